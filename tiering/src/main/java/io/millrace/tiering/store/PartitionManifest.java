@@ -1,0 +1,21 @@
+package io.millrace.tiering.store;
+
+import java.util.List;
+import java.util.SortedMap;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/// What a restore needs of a partition when its cluster is lost.
+///
+/// @param leaderEpoch of the leader that wrote it. The manifest of the highest epoch counts
+/// @param partitions how many the topic has
+/// @param settings the topic's own
+/// @param segments those that readers are served from, in ascending order. They may overlap
+public record PartitionManifest(
+    TopicIdPartition partition,
+    int leaderEpoch,
+    int partitions,
+    int replicas,
+    SortedMap<String, String> settings,
+    long logStartOffset,
+    List<RemoteLogSegmentMetadata> segments) {}
