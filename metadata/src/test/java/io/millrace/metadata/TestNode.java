@@ -103,6 +103,7 @@ final class TestNode implements AutoCloseable {
         Map.of(),
         null,
         false,
+        false,
         List.of());
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.runtime;
 
 import java.util.List;
+import java.util.Optional;
 
 /// Everything the core may ask of the outside. One instance a node; safe to share between loops.
 public interface World {
@@ -23,6 +24,11 @@ public interface World {
 
   /// Where work that blocks goes when it has no state of its own: fsync, deletion, cold reads.
   Workers workers();
+
+  /// The object store that this world brings along. It takes the place of what `tier.store` names.
+  default Optional<ObjectStore> objectStore() {
+    return Optional.empty();
+  }
 
   /// What requests and answers may take their share of.
   default MemoryLimits memory() {

@@ -57,6 +57,7 @@ public record FormatOptions(
         features,
         releaseVersion,
         config.values().getBoolean("unstable.feature.versions.enable"),
+        !config.roles().broker() || config.values().getBoolean("remote.log.storage.system.enable"),
         users);
   }
 

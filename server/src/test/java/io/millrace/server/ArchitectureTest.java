@@ -26,7 +26,8 @@ class ArchitectureTest {
       describe(
           "are core",
           type ->
-              isIn(type, "log", "metadata", "replication", "coordination", "server")
+              isIn(type, "log", "metadata", "replication", "coordination", "tiering", "server")
+                  && !isIn(type, "tiering.store.real")
                   && !type.getName().startsWith("io.millrace.server.Node$")
                   && !type.getName().equals("io.millrace.server.Node"));
 
@@ -54,18 +55,22 @@ class ArchitectureTest {
         .definedBy("io.millrace.replication..")
         .layer("coordination")
         .definedBy("io.millrace.coordination..")
+        .layer("tiering")
+        .definedBy("io.millrace.tiering..")
         .layer("server")
         .definedBy("io.millrace.server..")
         .whereLayer("server")
         .mayNotBeAccessedByAnyLayer()
-        .whereLayer("coordination")
+        .whereLayer("tiering")
         .mayOnlyBeAccessedByLayers("server")
+        .whereLayer("coordination")
+        .mayOnlyBeAccessedByLayers("tiering", "server")
         .whereLayer("replication")
-        .mayOnlyBeAccessedByLayers("coordination", "server")
+        .mayOnlyBeAccessedByLayers("coordination", "tiering", "server")
         .whereLayer("metadata")
-        .mayOnlyBeAccessedByLayers("replication", "coordination", "server")
+        .mayOnlyBeAccessedByLayers("replication", "coordination", "tiering", "server")
         .whereLayer("log")
-        .mayOnlyBeAccessedByLayers("metadata", "replication", "coordination", "server")
+        .mayOnlyBeAccessedByLayers("metadata", "replication", "coordination", "tiering", "server")
         .check(CLASSES);
   }
 

@@ -91,7 +91,7 @@ final class Examination {
                         .formatted(stored.extent().unreadBytes(), stored.extent().endOffset() - 1)
                     + " middle stops the start"));
       }
-      unserved = Admission.problems(stored, directory, true);
+      unserved = Admission.problems(stored, directory, true, true);
       unserved.stream().filter(it -> !refusals.contains(it)).forEach(refusals::add);
       image = StoredImage.read(disk, directory);
     } catch (IOException e) {

@@ -61,6 +61,7 @@ public final class DirectoryChecks {
                 Map.of(),
                 null,
                 false,
+                true,
                 List.of()));
     checks.owners();
     for (DirectoryScan scan : checks.scans) {
@@ -221,7 +222,9 @@ public final class DirectoryChecks {
     }
     try {
       StoredQuorum stored = StoredQuorum.read(disk, metadata.path());
-      problems.addAll(Admission.problems(stored, metadata.path(), request.unstableFeatures()));
+      problems.addAll(
+          Admission.problems(
+              stored, metadata.path(), request.unstableFeatures(), request.tieredTopics()));
       return stored;
     } catch (IOException e) {
       problems.add(

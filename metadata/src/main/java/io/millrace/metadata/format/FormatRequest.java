@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param features `--feature name=level`
 /// @param releaseVersion `--release-version`, null for the newest that is allowed
 /// @param unstableFeatures `unstable.feature.versions.enable`
+/// @param tieredTopics whether the node can do its part for topics with remote segments
 /// @param users `--add-scram`: the records of the cluster's first users
 public record FormatRequest(
     @Nullable Integer nodeId,
@@ -40,6 +41,7 @@ public record FormatRequest(
     Map<String, Short> features,
     @Nullable String releaseVersion,
     boolean unstableFeatures,
+    boolean tieredTopics,
     List<ApiMessageAndVersion> users) {
 
   public FormatRequest {

@@ -22,7 +22,8 @@ import org.apache.kafka.server.common.MetadataVersion;
 /// Refused are:
 /// 1. a `metadata.version` that is newer than the newest production version here, older than 3.3,
 ///    or missing where there is metadata; any other feature or level that is not known here;
-/// 2. topics with `remote.storage.enable=true`: a part of their log lies elsewhere;
+/// 2. topics with `remote.storage.enable=true` on a broker without a store: a part of their log
+///    lies elsewhere;
 /// 3. a quorum that could never elect this controller although it is alone.
 public final class Admission {
 
@@ -38,15 +39,19 @@ public final class Admission {
   ///
   /// @param metadataDirectory holds `__cluster_metadata-0`
   /// @param unstable whether `unstable.feature.versions.enable` is set
+  /// @param tiered whether tiered storage is switched on, or the node needs none
   /// @throws IOException when something cannot be read
-  public static List<String> problems(StoredQuorum stored, Path metadataDirectory, boolean unstable)
+  public static List<String> problems(
+      StoredQuorum stored, Path metadataDirectory, boolean unstable, boolean tiered)
       throws IOException {
     Admission admission = new Admission(stored);
     if (isEmpty(stored)) {
       return List.of();
     }
     admission.checkFeatures(metadataDirectory, unstable);
-    admission.checkRemoteTopics();
+    if (!tiered) {
+      admission.checkRemoteTopics();
+    }
     return admission.problems;
   }
 
@@ -142,10 +147,9 @@ public final class Admission {
       problems.add(
           "remote.storage.enable is true for "
               + String.join(", ", stored.remoteTopics())
-              + ": a part of these logs lies in an object store, which cannot be read here yet. Turn"
-              + " it off while Kafka runs (remote.storage.enable=false with"
-              + " remote.log.delete.on.disable=true loses what is only there), or delete the"
-              + " topics.");
+              + ": a part of these logs lies in an object store, and this node names none. Set"
+              + " tier.store as it was, or remote.log.storage.system.enable=true with the plugin"
+              + " that wrote the segments.");
     }
   }
 

@@ -88,6 +88,7 @@ final class FormatRequests {
         features,
         release,
         false,
+        false,
         List.of());
   }
 }

@@ -252,6 +252,7 @@ public final class RaftStage {
                 Map.of(),
                 null,
                 false,
+                false,
                 List.of()));
     if (outcome instanceof FormatOutcome.Refused refused) {
       throw new AssertionError(refused.problems());

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.server.config.QuotaConfig;
+import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 
 /// What becomes of a property by its name: honoured, named in a warning, or refused.
 ///
@@ -27,8 +28,15 @@ final class KeyPolicy {
   private static final Map<String, Refusal> REFUSED =
       Map.ofEntries(
           Map.entry(
-              "remote.log.storage.system.enable",
-              new Refusal(Boolean::parseBoolean, "tiered storage is not there yet")),
+              "remote.log.metadata.manager.class.name",
+              new Refusal(
+                  value ->
+                      !value
+                          .strip()
+                          .equals(
+                              RemoteLogManagerConfig
+                                  .DEFAULT_REMOTE_LOG_METADATA_MANAGER_CLASS_NAME),
+                  "the metadata of remote segments is kept in __remote_log_metadata only")),
           Map.entry(
               "create.topic.policy.class.name",
               new Refusal(SET, "policies for new topics are not there yet")),
@@ -55,7 +63,6 @@ final class KeyPolicy {
           "early.start.listeners",
           "errors.deadletterqueue.",
           "fetch.purgatory.purge.interval.requests",
-          "follower.fetch.last.tiered.offset.enable",
           "group.coordinator.background.threads",
           "group.coordinator.threads",
           "group.share.",
@@ -65,9 +72,7 @@ final class KeyPolicy {
           "log.cleaner.threads",
           "log.dir.failure.timeout.ms",
           "log.initial.task.delay.ms",
-          "log.local.retention.",
           "log.preallocate",
-          "log.remote.copy.lag.",
           "max.decompressed.message.bytes",
           "metric.reporters",
           "metrics.",
@@ -76,9 +81,6 @@ final class KeyPolicy {
           "num.replica.alter.log.dirs.threads",
           "producer.purgatory.purge.interval.requests",
           "queued.max.requests",
-          "remote.",
-          "rlmm.config.",
-          "rsm.config.",
           "replica.socket.receive.buffer.bytes",
           "sasl.client.",
           "sasl.jaas.config",
@@ -172,6 +174,8 @@ final class KeyPolicy {
   static boolean isUnknown(String key) {
     return !AbstractKafkaConfig.CONFIG_DEF.names().contains(key)
         && !key.startsWith("config.providers.")
+        && !key.startsWith("rsm.config.")
+        && !key.startsWith("rlmm.config.")
         && !key.startsWith("listener.name.")
         && !key.equals(MetricsAddress.KEY)
         && !isOfAuthorizer(key)

@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.tiering.store.TierSettings;
 import java.net.URI;
 import java.net.URISyntaxException;
 import org.apache.kafka.common.config.ConfigDef;
@@ -12,8 +13,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SslConfigs;
 import org.jspecify.annotations.Nullable;
 
-/// Properties that Kafka does not have, and that modules above this one read: how the process logs,
-/// and where logs and metrics are sent.
+/// Properties that Kafka does not have, and that other modules read: how the process logs, where
+/// logs and metrics are sent, and where remote segments lie.
 ///
 /// They are here so that a slip in them is found before the start, with all others.
 public final class ModuleKeys {
@@ -39,7 +40,7 @@ public final class ModuleKeys {
   private ModuleKeys() {}
 
   private static ConfigDef definitions() {
-    ConfigDef all = new ConfigDef();
+    ConfigDef all = new ConfigDef(TierSettings.DEFINITIONS);
     text(all, LOG_FORMAT, "text", ValidString.in("text", "ecs", "kafka"));
     text(all, LOG_FILE, "", null);
     all.define(

@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.tiering.store.TierSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,6 +58,7 @@ final class NodeConfigParser {
         new Roles(
             values.getList(ROLES).contains("broker"), values.getList(ROLES).contains("controller"));
     CrossChecks.run(values, roles, problems, warnings);
+    TierChecks.run(properties, values, roles, problems);
     @Nullable Listeners listeners = new ListenerParser(values, roles, problems).parse();
     @Nullable SocketLimits sockets = socketLimits(values);
     if (!unknown.isEmpty()) {
@@ -123,6 +125,9 @@ final class NodeConfigParser {
     if (!properties.containsKey(ROLES)) {
       needControllerListener();
       NodeConfig.DEFAULTS.forEach(this::fillIn);
+    }
+    if (!properties.getOrDefault(TierSettings.STORE, "").isBlank()) {
+      fillIn(TierChecks.ENABLE, "true");
     }
     boolean alone = isAlone();
     if (NodeConfig.SILENCE.keySet().stream().noneMatch(properties::containsKey)) {
@@ -275,7 +280,7 @@ final class NodeConfigParser {
   private static String shown(ConfigDef.ConfigKey definition, String value) {
     return definition.type == ConfigDef.Type.PASSWORD
         ? "[hidden]"
-        : value.replaceFirst("//[^/]*@", "//[hidden]@");
+        : value.replaceFirst("//.*@", "//[hidden]@");
   }
 
   private static String defaultOf(ConfigDef.ConfigKey definition) {

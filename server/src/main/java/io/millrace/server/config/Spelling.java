@@ -46,6 +46,7 @@ final class Spelling {
           "sasl.",
           "security.",
           "ssl.",
+          "tier.encryption.key.file",
           "transaction.state.log.min.isr",
           "transaction.state.log.replication.factor",
           "unclean.leader.election.enable");

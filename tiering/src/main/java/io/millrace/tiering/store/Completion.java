@@ -1,13 +1,28 @@
 package io.millrace.tiering.store;
 
+import io.millrace.runtime.ObjectStore;
 import java.io.IOException;
+import java.util.function.Consumer;
 
-/// Gets the outcome of a call to a store, exactly once and on any thread.
-public interface Completion<T> {
+/// Gets the outcome of a call to a [SegmentStore], exactly once and on any thread.
+public interface Completion<T> extends ObjectStore.Answer<T> {
 
-  void onDone(T result);
+  /// A step on the way to this outcome: its result goes to `next`, its failure comes here.
+  default <S> Completion<S> after(Consumer<S> next) {
+    return of(next, this::onFailed);
+  }
 
-  /// The call may have had its effect all the same. A [java.nio.file.NoSuchFileException] says that
-  /// the store has no such segment.
-  void onFailed(IOException failure);
+  static <T> Completion<T> of(Consumer<T> done, Consumer<IOException> failed) {
+    return new Completion<>() {
+      @Override
+      public void onDone(T result) {
+        done.accept(result);
+      }
+
+      @Override
+      public void onFailed(IOException failure) {
+        failed.accept(failure);
+      }
+    };
+  }
 }

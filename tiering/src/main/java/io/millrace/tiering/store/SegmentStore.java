@@ -34,7 +34,7 @@ public interface SegmentStore {
       DiskFile target,
       Completion<Done> then);
 
-  /// Reads an index as it was uploaded. A transaction index that is missing counts as empty.
+  /// Reads an index as it was uploaded. A segment without a transaction index has an empty one.
   void readIndex(RemoteLogSegmentMetadata segment, IndexType type, Completion<byte[]> then);
 
   /// Removes whatever there is of the segment, half an upload too.

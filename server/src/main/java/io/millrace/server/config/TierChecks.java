@@ -1,0 +1,51 @@
+package io.millrace.server.config;
+
+import io.millrace.tiering.store.StoreAddress;
+import io.millrace.tiering.store.TierSettings;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
+
+/// What the settings of tiered storage must agree on.
+final class TierChecks {
+  static final String ENABLE = RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP;
+  private static final String PLUGIN =
+      RemoteLogManagerConfig.REMOTE_STORAGE_MANAGER_CLASS_NAME_PROP;
+
+  private TierChecks() {}
+
+  static void run(
+      Map<String, String> properties, KafkaValues values, Roles roles, Problems problems) {
+    Predicate<String> set = key -> !properties.getOrDefault(key, "").isBlank();
+    boolean enabled = values.getBoolean(ENABLE);
+    if (set.test(TierSettings.STORE)) {
+      problems.require(
+          enabled, ENABLE, false, "tier.store switches tiered storage on", "Remove one of the two");
+      problems.require(
+          !set.test(PLUGIN),
+          PLUGIN,
+          properties.get(PLUGIN),
+          "tier.store names a store too, and neither reads the other's objects",
+          "Keep the one that has written your segments");
+    } else if (enabled && roles.broker()) {
+      problems.require(
+          set.test(PLUGIN),
+          ENABLE,
+          true,
+          "no store is named",
+          "Set tier.store to " + StoreAddress.FORMS + ", or name a plugin in " + PLUGIN);
+      problems.require(
+          !set.test(TierSettings.KEY_FILE),
+          TierSettings.KEY_FILE,
+          properties.get(TierSettings.KEY_FILE),
+          "only the stores of tier.store encrypt with it",
+          "Remove the property, and use the plugin's own encryption");
+    }
+    problems.require(
+        set.test(TierSettings.S3_ACCESS_KEY) == set.test(TierSettings.S3_SECRET_KEY),
+        TierSettings.S3_ACCESS_KEY,
+        null,
+        "it goes together with " + TierSettings.S3_SECRET_KEY,
+        "Set both, or neither for the AWS credential chain");
+  }
+}

@@ -1,0 +1,86 @@
+package io.millrace.tiering.store;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
+import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigDef.Type;
+import org.apache.kafka.common.config.ConfigDef.ValidString;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.types.Password;
+import org.jspecify.annotations.Nullable;
+
+/// The properties `tier.*`, which Kafka does not have.
+public final class TierSettings extends AbstractConfig {
+  public static final String STORE = "tier.store";
+  public static final String CACHE_BYTES = "tier.cache.bytes";
+  public static final String KEY_FILE = "tier.encryption.key.file";
+  public static final String TIMEOUT_MS = "tier.request.timeout.ms";
+  public static final String UPLOAD_PROOF = "tier.upload.proof";
+  public static final String S3_ENDPOINT = "tier.s3.endpoint";
+  public static final String S3_REGION = "tier.s3.region";
+  public static final String S3_PATH_STYLE = "tier.s3.path.style";
+  public static final String S3_ACCESS_KEY = "tier.s3.access.key.id";
+  public static final String S3_SECRET_KEY = "tier.s3.secret.access.key";
+
+  /// All of them, typed as Kafka types its own.
+  public static final ConfigDef DEFINITIONS = new ConfigDef();
+
+  static {
+    define(STORE, Type.STRING, "", readBy(StoreAddress::parse, StoreAddress.FORMS));
+    define(CACHE_BYTES, Type.LONG, 1L << 30, Range.atLeast(64L << 20));
+    define(KEY_FILE, Type.STRING, "", null);
+    define(TIMEOUT_MS, Type.INT, 30_000, Range.between(100, 3_600_000));
+    define(UPLOAD_PROOF, Type.STRING, "all", ValidString.in("all", "ends"));
+    define(
+        S3_ENDPOINT,
+        Type.STRING,
+        "",
+        readBy(TierSettings::checkEndpoint, "http://host:port or https://host:port"));
+    define(S3_REGION, Type.STRING, "", null);
+    define(S3_PATH_STYLE, Type.BOOLEAN, null, null);
+    define(S3_ACCESS_KEY, Type.STRING, "", null);
+    define(S3_SECRET_KEY, Type.PASSWORD, "", null);
+  }
+
+  /// @throws ConfigException at the first value that cannot be
+  public TierSettings(Map<String, ?> properties) {
+    super(DEFINITIONS, properties, false);
+  }
+
+  /// The value of a key of text; empty where it is not set.
+  public Optional<String> text(String key) {
+    Object value = get(key);
+    return Optional.of(value instanceof Password secret ? secret.value() : value.toString())
+        .filter(it -> !it.isEmpty());
+  }
+
+  private static void define(
+      String key, Type type, @Nullable Object unset, ConfigDef.@Nullable Validator validator) {
+    DEFINITIONS.define(key, type, unset, validator, Importance.LOW, "");
+  }
+
+  private static ConfigDef.Validator readBy(Consumer<String> parser, String forms) {
+    return LambdaValidator.with(
+        (key, value) -> {
+          try {
+            if (!value.toString().isEmpty()) {
+              parser.accept(value.toString());
+            }
+          } catch (IllegalArgumentException e) {
+            throw new ConfigException(key, "[hidden]", e.getMessage());
+          }
+        },
+        () -> forms);
+  }
+
+  private static void checkEndpoint(String url) {
+    if (!url.matches("https?://([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?(/[\\w./-]*)?")) {
+      throw new IllegalArgumentException("is not the plain address of a server");
+    }
+  }
+}

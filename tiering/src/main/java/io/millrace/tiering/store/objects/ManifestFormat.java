@@ -1,0 +1,77 @@
+package io.millrace.tiering.store.objects;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.runtime.Invariant;
+import io.millrace.tiering.store.PartitionManifest;
+import java.io.IOException;
+import java.util.List;
+import java.util.SortedMap;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/// The content of a manifest: the JSON of [Stored].
+final class ManifestFormat {
+  private static final int VERSION = 1;
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /// @param segments Kafka's `RemoteLogSegmentMetadataRecord` of each, in Base64
+  record Stored(
+      int version,
+      String topic,
+      String topicId,
+      int partition,
+      int leaderEpoch,
+      int partitions,
+      int replicas,
+      SortedMap<String, String> settings,
+      long logStartOffset,
+      List<byte[]> segments) {}
+
+  private ManifestFormat() {}
+
+  static byte[] write(PartitionManifest manifest) {
+    TopicIdPartition id = manifest.partition();
+    try {
+      return JSON.writeValueAsBytes(
+          new Stored(
+              VERSION,
+              id.topic(),
+              id.topicId().toString(),
+              id.partition(),
+              manifest.leaderEpoch(),
+              manifest.partitions(),
+              manifest.replicas(),
+              manifest.settings(),
+              manifest.logStartOffset(),
+              manifest.segments().stream().map(new RemoteLogMetadataSerde()::serialize).toList()));
+    } catch (IOException e) {
+      throw Invariant.broken("a manifest is text and numbers", e);
+    }
+  }
+
+  static PartitionManifest read(String key, byte[] content) throws IOException {
+    try {
+      Stored stored = JSON.readValue(content, Stored.class);
+      if (stored.version() != VERSION) {
+        throw new IOException("it has version " + stored.version());
+      }
+      return new PartitionManifest(
+          new TopicIdPartition(
+              Uuid.fromString(stored.topicId()), stored.partition(), stored.topic()),
+          stored.leaderEpoch(),
+          stored.partitions(),
+          stored.replicas(),
+          stored.settings(),
+          stored.logStartOffset(),
+          stored.segments().stream()
+              .map(new RemoteLogMetadataSerde()::deserialize)
+              .map(RemoteLogSegmentMetadata.class::cast)
+              .toList());
+    } catch (IOException | RuntimeException e) {
+      throw new IOException(
+          key + " is no manifest that this Millrace can read: " + e.getMessage(), e);
+    }
+  }
+}

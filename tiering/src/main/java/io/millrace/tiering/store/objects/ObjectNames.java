@@ -1,0 +1,81 @@
+package io.millrace.tiering.store.objects;
+
+import io.millrace.tiering.store.SegmentContent;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+
+/// The keys of objects.
+///
+/// ```
+/// segments/TOPIC/TOPIC-ID/PARTITION/OFFSET-SEGMENT-ID.000.log    the first 16 MiB of batches
+/// segments/TOPIC/TOPIC-ID/PARTITION/OFFSET-SEGMENT-ID.index      and the other indexes
+/// manifests/TOPIC/TOPIC-ID/PARTITION/EPOCH-TIME.manifest         the last in order counts
+/// ```
+final class ObjectNames {
+  static final int PART_BYTES = 16 << 20;
+  static final String MANIFESTS = "manifests/";
+  static final String MANIFEST = ".manifest";
+
+  private ObjectNames() {}
+
+  static String segments(TopicIdPartition partition) {
+    return "segments/" + folder(partition);
+  }
+
+  static String manifests(TopicIdPartition partition) {
+    return MANIFESTS + folder(partition);
+  }
+
+  static String manifest(TopicIdPartition partition, int leaderEpoch, long timeMs) {
+    return manifests(partition)
+        + String.format(Locale.ROOT, "%010d-%015d", leaderEpoch, timeMs)
+        + MANIFEST;
+  }
+
+  static int parts(RemoteLogSegmentMetadata segment) {
+    return Math.ceilDiv(segment.segmentSizeInBytes(), PART_BYTES);
+  }
+
+  static int partBytes(RemoteLogSegmentMetadata segment, int part) {
+    return Math.min(PART_BYTES, segment.segmentSizeInBytes() - part * PART_BYTES);
+  }
+
+  static String part(RemoteLogSegmentMetadata segment, int part) {
+    return stem(segment) + String.format(Locale.ROOT, ".%03d.log", part);
+  }
+
+  /// The indexes that have an object.
+  static List<IndexType> indexes(RemoteLogSegmentMetadata segment) {
+    return Arrays.stream(IndexType.values())
+        .filter(type -> type != IndexType.TRANSACTION || !segment.isTxnIdxEmpty())
+        .toList();
+  }
+
+  static String index(RemoteLogSegmentMetadata segment, IndexType type) {
+    return stem(segment) + SegmentContent.suffix(type);
+  }
+
+  /// All keys of a segment. They follow from its metadata, so a stale listing hides none.
+  static List<String> all(RemoteLogSegmentMetadata segment) {
+    return Stream.concat(
+            IntStream.range(0, parts(segment)).mapToObj(part -> part(segment, part)),
+            indexes(segment).stream().map(type -> index(segment, type)))
+        .toList();
+  }
+
+  private static String stem(RemoteLogSegmentMetadata segment) {
+    return segments(segment.topicIdPartition())
+        + String.format(
+            Locale.ROOT, "%020d-%s", segment.startOffset(), segment.remoteLogSegmentId().id());
+  }
+
+  private static String folder(TopicIdPartition partition) {
+    return partition.topic() + "/" + partition.topicId() + "/" + partition.partition() + "/";
+  }
+}

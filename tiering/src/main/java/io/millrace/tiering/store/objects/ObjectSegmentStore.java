@@ -1,0 +1,157 @@
+package io.millrace.tiering.store.objects;
+
+import io.millrace.runtime.Clock;
+import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.ObjectStore;
+import io.millrace.runtime.World;
+import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.PartitionManifest;
+import io.millrace.tiering.store.SegmentContent;
+import io.millrace.tiering.store.SegmentStore;
+import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.transfer.Call;
+import io.millrace.tiering.store.transfer.CallGroup;
+import io.millrace.tiering.store.transfer.Lanes;
+import io.millrace.tiering.store.transfer.LentFile;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.CustomMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+
+/// Keeps each segment as objects of at most 16 MiB, and its indexes beside them.
+///
+/// One object is one request. So it is the unit of rate limits, retries and deadlines, and a crash
+/// leaves no multipart upload behind.
+public final class ObjectSegmentStore implements SegmentStore {
+  private final SealedObjects objects;
+  private final Lanes lanes;
+  private final Clock clock;
+  private final AtomicLong lastManifestMs = new AtomicLong();
+
+  public ObjectSegmentStore(ObjectStore store, KeyRing keys, TierSettings settings, World world) {
+    this.objects =
+        new SealedObjects(
+            store,
+            keys,
+            world.entropy(),
+            settings.getString(TierSettings.UPLOAD_PROOF).equals("all"));
+    this.lanes = Lanes.of(world, settings);
+    this.clock = world.clock();
+  }
+
+  @Override
+  public void upload(
+      RemoteLogSegmentMetadata segment,
+      SegmentContent content,
+      Completion<Optional<CustomMetadata>> then) {
+    LentFile file = new LentFile(content.batches());
+    List<Call<Done>> writes = new ArrayList<>();
+    for (int part = 0; part < ObjectNames.parts(segment); part++) {
+      int base = part * ObjectNames.PART_BYTES;
+      writes.add(
+          objects.write(
+              lanes.uploads(),
+              ObjectNames.part(segment, part),
+              ObjectNames.partBytes(segment, part),
+              (into, at) -> file.read(into, base + at)));
+    }
+    for (IndexType type : ObjectNames.indexes(segment)) {
+      writes.add(
+          objects.write(lanes.uploads(), ObjectNames.index(segment, type), content.index(type)));
+    }
+    CallGroup.run(writes, file.returnedBefore(then.after(_ -> then.onDone(Optional.empty()))));
+  }
+
+  @Override
+  public void download(
+      RemoteLogSegmentMetadata segment,
+      int position,
+      int length,
+      DiskFile target,
+      Completion<Done> then) {
+    LentFile file = new LentFile(target);
+    List<Call<Done>> reads = new ArrayList<>();
+    int end = position + length;
+    for (int next = position; next < end; ) {
+      int part = next / ObjectNames.PART_BYTES;
+      int base = part * ObjectNames.PART_BYTES;
+      int to = Math.min(end - base, ObjectNames.PART_BYTES);
+      reads.add(
+          objects.read(
+              lanes.downloads(),
+              ObjectNames.part(segment, part),
+              next - base,
+              to,
+              (bytes, at) -> file.write(bytes, base + at - position)));
+      next = base + to;
+    }
+    CallGroup.run(reads, file.returnedBefore(then));
+  }
+
+  /// A transaction index that the metadata promises must be there: aborted records would show.
+  @Override
+  public void readIndex(RemoteLogSegmentMetadata segment, IndexType type, Completion<byte[]> then) {
+    if (ObjectNames.indexes(segment).contains(type)) {
+      objects.readWhole(lanes.downloads(), ObjectNames.index(segment, type)).start(then);
+    } else {
+      then.onDone(new byte[0]);
+    }
+  }
+
+  @Override
+  public void delete(RemoteLogSegmentMetadata segment, Completion<Done> then) {
+    deleteAll(ObjectNames.all(segment).stream(), then);
+  }
+
+  /// Each manifest has a new key, so that neither a late request nor a former leader replaces a
+  /// newer one.
+  @Override
+  public void writeManifest(PartitionManifest manifest, Completion<Done> then) {
+    long timeMs = lastManifestMs.updateAndGet(last -> Math.max(last + 1, clock.wallMs()));
+    String key = ObjectNames.manifest(manifest.partition(), manifest.leaderEpoch(), timeMs);
+    objects
+        .write(lanes.chores(), key, ManifestFormat.write(manifest))
+        .start(
+            then.after(_ ->
+                deleteIn(
+                    ObjectNames.manifests(manifest.partition()),
+                    other -> other.compareTo(key) < 0,
+                    then)));
+  }
+
+  @Override
+  public void deletePartition(TopicIdPartition partition, Completion<Done> then) {
+    deleteIn(
+        ObjectNames.manifests(partition),
+        _ -> true,
+        then.after(_ -> deleteIn(ObjectNames.segments(partition), _ -> true, then)));
+  }
+
+  @Override
+  public void limit(long uploadRate, long downloadRate) {
+    lanes.limit(uploadRate, downloadRate);
+  }
+
+  @Override
+  public void close() {
+    objects.store().close();
+  }
+
+  private void deleteIn(String folder, Predicate<String> which, Completion<Done> then) {
+    objects
+        .list(lanes.chores(), folder)
+        .start(
+            then.after(found ->
+                deleteAll(found.stream().map(ObjectStore.Entry::key).filter(which), then)));
+  }
+
+  private void deleteAll(Stream<String> keys, Completion<Done> then) {
+    CallGroup.run(keys.map(key -> objects.delete(lanes.chores(), key)).toList(), then);
+  }
+}

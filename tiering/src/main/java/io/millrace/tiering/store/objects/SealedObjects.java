@@ -1,0 +1,95 @@
+package io.millrace.tiering.store.objects;
+
+import io.millrace.runtime.Entropy;
+import io.millrace.runtime.ObjectStore;
+import io.millrace.tiering.store.SegmentStore.Done;
+import io.millrace.tiering.store.transfer.Call;
+import io.millrace.tiering.store.transfer.Lane;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// Writes and reads content as objects of [Blocks]. Bytes move on the store's threads.
+///
+/// @param provesAll whether a write reads back every block, or only the last
+record SealedObjects(ObjectStore store, KeyRing keys, Entropy entropy, boolean provesAll) {
+
+  Call<Done> write(Lane lane, String key, byte[] content) {
+    return write(
+        lane,
+        key,
+        content.length,
+        (into, position) -> into.put(content, (int) position, into.remaining()));
+  }
+
+  /// Stores an object and reads it back.
+  Call<Done> write(Lane lane, String key, int bytes, Blocks.Transfer source) {
+    long salt = entropy.uuid().getLeastSignificantBits();
+    Call<Done> proof = range(key, provesAll ? 0 : Math.max(0, bytes - 1), bytes, (_, _) -> {});
+    return lane.queued(
+        key,
+        bytes,
+        then ->
+            store.put(
+                key,
+                Blocks.storedBytes(bytes),
+                () -> new SealingStream(new Blocks(key, keys, bytes), bytes, salt, source),
+                then.after(_ -> proof.start(then))));
+  }
+
+  /// Gives `target` the content from position `from` up to `to`.
+  Call<Done> read(Lane lane, String key, int from, int to, Blocks.Transfer target) {
+    return lane.queued(key, to - from, range(key, from, to, target));
+  }
+
+  Call<byte[]> readWhole(Lane lane, String key) {
+    ObjectStore.RangeReader<byte[]> reader =
+        stored -> {
+          Blocks blocks = new Blocks(key, keys, Blocks.CONTENT_BYTES);
+          ByteArrayOutputStream whole = new ByteArrayOutputStream();
+          int number = 0;
+          do {
+            ByteBuffer content = blocks.open(number++, stored);
+            whole.write(content.array(), content.arrayOffset(), content.remaining());
+          } while (!blocks.isLast());
+          return whole.toByteArray();
+        };
+    return lane.queued(key, 0, then -> store.get(key, 0, ObjectStore.TO_END, reader, then));
+  }
+
+  Call<List<ObjectStore.Entry>> list(Lane lane, String folder) {
+    return lane.queued(folder, 0, then -> store.list(folder, then));
+  }
+
+  Call<String> delete(Lane lane, String key) {
+    return lane.queued(key, 0, then -> store.delete(key, then));
+  }
+
+  private Call<Done> range(String key, int from, int to, Blocks.Transfer target) {
+    int first = from / Blocks.CONTENT_BYTES;
+    int end = Blocks.count(to);
+    ObjectStore.RangeReader<Done> reader =
+        stored -> {
+          Blocks blocks = new Blocks(key, keys, Blocks.CONTENT_BYTES);
+          for (int number = first; number < end; number++) {
+            ByteBuffer content = blocks.open(number, stored);
+            int base = number * Blocks.CONTENT_BYTES;
+            int limit = Math.min(to - base, Blocks.CONTENT_BYTES);
+            if (content.remaining() < limit) {
+              throw new IOException(key + " is shorter than its segment");
+            }
+            int position = Math.max(from, base);
+            target.at(content.limit(limit).position(position - base), position);
+          }
+          return Done.DONE;
+        };
+    return then ->
+        store.get(
+            key,
+            (long) first * Blocks.STORED_BYTES,
+            (long) (end - first) * Blocks.STORED_BYTES,
+            reader,
+            then);
+  }
+}

@@ -1,0 +1,64 @@
+package io.millrace.tiering.store.open;
+
+import io.millrace.runtime.Disk;
+import io.millrace.runtime.ObjectStore;
+import io.millrace.runtime.World;
+import io.millrace.tiering.store.SegmentStore;
+import io.millrace.tiering.store.StoreAddress;
+import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.objects.KeyRing;
+import io.millrace.tiering.store.objects.ObjectSegmentStore;
+import io.millrace.tiering.store.real.FolderStore;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigException;
+
+/// Opens stores, without waiting for the network.
+public final class SegmentStores {
+  private SegmentStores() {}
+
+  /// The store of a node that has tiered storage switched on.
+  ///
+  /// @param scratchDirectory belongs to the store, best on the volume of the logs
+  /// @throws ConfigException with the remedy, if the keys or the plugin cannot be loaded
+  public static SegmentStore open(
+      Map<String, String> nodeSettings, World world, Path scratchDirectory) {
+    TierSettings settings = new TierSettings(nodeSettings);
+    return ofObjects(settings, world);
+  }
+
+  /// The store that `tier.store` names, unless the world brings its own.
+  public static ObjectSegmentStore ofObjects(TierSettings settings, World world) {
+    KeyRing keys =
+        settings
+            .text(TierSettings.KEY_FILE)
+            .map(file -> keys(file, world.disk()))
+            .orElse(KeyRing.EMPTY);
+    return new ObjectSegmentStore(
+        world.objectStore().orElseGet(() -> named(settings, world)), keys, settings, world);
+  }
+
+  private static ObjectStore named(TierSettings settings, World world) {
+    return switch (StoreAddress.parse(settings.getString(TierSettings.STORE))) {
+      case StoreAddress.Folder folder -> new FolderStore(folder.path(), world.disk());
+      case StoreAddress.Bucket _ -> throw new ConfigException("S3 is not there yet");
+    };
+  }
+
+  private static KeyRing keys(String file, Disk disk) {
+    try {
+      if (!disk.exists(Path.of(file))) {
+        throw new IOException("there is no such file");
+      }
+      return KeyRing.parse(new String(disk.read(Path.of(file)), StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new ConfigException(
+          TierSettings.KEY_FILE,
+          file,
+          e.getMessage()
+              + ". Name a readable file with one key a line, as `openssl rand -base64 32` prints it");
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.millrace.tiering.store.real;
+
+import io.millrace.runtime.ObjectStore;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/// Threads that wait for a store. Lanes do the queueing, so all are busy only if the store hangs.
+///
+/// Nobody interrupts them: an interrupt would close the segment's file for the whole broker.
+final class StoreThreads {
+  static final int MOST = 96;
+
+  private final ThreadPoolExecutor pool;
+
+  StoreThreads(String name) {
+    pool =
+        new ThreadPoolExecutor(
+            0,
+            MOST,
+            1,
+            TimeUnit.MINUTES,
+            new SynchronousQueue<>(),
+            Thread.ofPlatform().name(name + "-", 0).daemon().factory());
+  }
+
+  <T> void run(ObjectStore.Answer<T> then, Callable<T> work) {
+    try {
+      pool.execute(() -> answer(then, work));
+    } catch (RejectedExecutionException e) {
+      then.onFailed(
+          new IOException(
+              pool.isShutdown()
+                  ? "the store is closed"
+                  : MOST + " earlier requests still wait for the store",
+              e));
+    }
+  }
+
+  void close() {
+    pool.shutdown();
+  }
+
+  private static <T> void answer(ObjectStore.Answer<T> then, Callable<T> work) {
+    T result;
+    try {
+      result = work.call();
+    } catch (Exception | LinkageError e) {
+      then.onFailed(e instanceof IOException failure ? failure : new IOException(e));
+      return;
+    }
+    then.onDone(result);
+  }
+}

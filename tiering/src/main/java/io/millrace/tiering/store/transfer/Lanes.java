@@ -1,0 +1,26 @@
+package io.millrace.tiering.store.transfer;
+
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.World;
+import io.millrace.tiering.store.TierSettings;
+
+/// The queues of one store. What hangs in one keeps nothing waiting in another.
+///
+/// @param chores deletions, listings and manifests, which no rate limits
+public record Lanes(Lane uploads, Lane downloads, Lane chores) {
+
+  public static Lanes of(World world, TierSettings settings) {
+    EventLoop loop = world.dedicatedLoop("tier-store");
+    int timeoutMs = settings.getInt(TierSettings.TIMEOUT_MS);
+    return new Lanes(
+        new Lane(loop, world.clock(), 16, timeoutMs),
+        new Lane(loop, world.clock(), 32, timeoutMs),
+        new Lane(loop, world.clock(), 8, timeoutMs));
+  }
+
+  /// Sets the rates, in bytes a second.
+  public void limit(long uploadRate, long downloadRate) {
+    uploads.limit(uploadRate);
+    downloads.limit(downloadRate);
+  }
+}

@@ -1,0 +1,151 @@
+package io.millrace.tiering.store;
+
+import static io.millrace.tiering.store.StoreBench.PARTITION;
+import static io.millrace.tiering.store.StoreBench.await;
+import static io.millrace.tiering.store.StoreBench.bytes;
+import static io.millrace.tiering.store.StoreBench.done;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FolderStoreTest {
+  private static final String OLD_KEY = "A".repeat(43) + "=";
+  private static final String NEW_KEY = "Q".repeat(43) + "=";
+
+  private final Path directory;
+  private final Path folder;
+  private final StoreBench bench;
+
+  FolderStoreTest(@TempDir Path directory) {
+    this.directory = directory;
+    this.folder = directory.resolve("store");
+    this.bench = new StoreBench(directory);
+  }
+
+  @AfterEach
+  void close() {
+    bench.close();
+  }
+
+  @Test
+  void givesBackEveryRangeAndIndexUntilTheSegmentIsDeleted() throws IOException {
+    SegmentStore store = open("");
+    int part = 16 << 20;
+    byte[] batches = bytes(part + 70_000);
+    var segment = bench.upload(store, batches);
+
+    for (int[] range :
+        new int[][] {
+          {0, 1},
+          {65_535, 65_537},
+          {65_536, 131_072},
+          {part - 9, part},
+          {part - 70_001, batches.length}
+        }) {
+      assertThat(bench.download(store, segment, range[0], range[1] - range[0]))
+          .isEqualTo(Arrays.copyOfRange(batches, range[0], range[1]));
+    }
+    for (IndexType type : IndexType.values()) {
+      byte[] index = await(then -> store.readIndex(segment, type, then));
+      assertThat(index).isEqualTo(StoreBench.index(type));
+    }
+    done(then -> store.delete(segment, then));
+    assertThat(folder).isEmptyDirectory();
+    assertThatThrownBy(() -> bench.download(store, segment, 0, 1))
+        .hasCauseInstanceOf(NoSuchFileException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void findsEveryFlippedByteEveryCutAndAnotherSegmentsObject(boolean encrypted) throws IOException {
+    SegmentStore store = open(encrypted ? OLD_KEY : "");
+    var other = bench.upload(store, bytes(20));
+    List<byte[]> damaged = new ArrayList<>(List.of(Files.readAllBytes(files(".log").getFirst())));
+    done(then -> store.delete(other, then));
+    var segment = bench.upload(store, bytes(20));
+    Path object = files(".log").getFirst();
+    byte[] sound = Files.readAllBytes(object);
+    for (int i = 0; i < sound.length; i++) {
+      damaged.add(Arrays.copyOf(sound, i));
+      damaged.add(sound.clone());
+      damaged.getLast()[i] ^= 1;
+    }
+
+    for (byte[] content : damaged) {
+      Files.write(object, content);
+      assertThatThrownBy(() -> bench.download(store, segment, 0, 20))
+          .hasMessageContaining(object.getFileName().toString());
+    }
+  }
+
+  @Test
+  void readsWithAnyKeyOfTheFileAndWritesWithTheFirst() throws IOException {
+    byte[] secret = "card 4111".repeat(9_000).getBytes(StandardCharsets.UTF_8);
+    var old = bench.upload(open(OLD_KEY), secret);
+    SegmentStore rotated = open(NEW_KEY + "\n# until March\n" + OLD_KEY);
+    var recent = bench.upload(rotated, secret);
+
+    assertThat(files(".log"))
+        .hasSize(2)
+        .allSatisfy(file ->
+            assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("card 4111"));
+    assertThat(bench.download(rotated, old, 0, secret.length)).isEqualTo(secret);
+    assertThat(bench.download(open(NEW_KEY), recent, 0, secret.length)).isEqualTo(secret);
+    assertThatThrownBy(() -> bench.download(open(NEW_KEY), old, 0, 1))
+        .hasMessageContaining("not in tier.encryption.key.file");
+    assertThatThrownBy(() -> open("hunter2"))
+        .hasMessageContaining("line 1")
+        .hasMessageNotContaining("hunter2");
+  }
+
+  @Test
+  void aFormerLeaderDoesNotReplaceTheManifest() throws IOException {
+    SegmentStore store = open("");
+    var segment = bench.upload(store, bytes(20));
+    for (int epoch : new int[] {9, 10, 10, 9}) {
+      done(then -> store.writeManifest(manifest(epoch, segment), then));
+    }
+
+    assertThat(files(".manifest")).hasSize(2);
+    done(then -> store.deletePartition(PARTITION, then));
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  private static PartitionManifest manifest(int epoch, RemoteLogSegmentMetadata segment) {
+    return new PartitionManifest(
+        PARTITION, epoch, 1, 3, new TreeMap<>(Map.of("retention.ms", "-1")), 4, List.of(segment));
+  }
+
+  private SegmentStore open(String keys) throws IOException {
+    return bench.open(
+        Map.of(
+            TierSettings.STORE,
+            "file:" + folder,
+            TierSettings.KEY_FILE,
+            keys.isEmpty() ? "" : Files.writeString(directory.resolve("keys"), keys).toString()));
+  }
+
+  private List<Path> files(String suffix) throws IOException {
+    try (Stream<Path> all = Files.walk(folder)) {
+      return all.filter(file -> file.toString().endsWith(suffix)).toList();
+    }
+  }
+}
