@@ -457,9 +457,9 @@ public final class PartitionLog {
     }
   }
 
-  /// Gives the files of old segments back that nobody has wanted since the last call.
+  /// Gives the files back that nobody has wanted since the last call.
   public void releaseIdleFiles() {
-    for (int i = 0; i + 1 < log.segments.count(); i++) {
+    for (int i = 0; i < log.segments.count(); i++) {
       log.segments.get(i).releaseIdleFiles();
     }
   }

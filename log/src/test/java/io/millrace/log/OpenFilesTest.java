@@ -78,7 +78,7 @@ class OpenFilesTest {
   }
 
   @Test
-  void oldSegmentsAreNotKeptOpen() {
+  void anIdleLogKeepsNoFileOpen() {
     for (int i = 0; i < 200; i++) {
       hosted.append(ORDERS, 9);
     }
@@ -86,9 +86,9 @@ class OpenFilesTest {
     hosted.verify(ORDERS, 1_800);
     assertThat(openLogs()).hasSizeGreaterThan(5);
     hosted.runFor(200);
-    // The one that is appended to.
-    assertThat(openLogs()).hasSize(1);
-    hosted.verify(ORDERS, 1_800);
+    assertThat(openLogs()).isEmpty();
+    hosted.append(ORDERS, 9);
+    hosted.verify(ORDERS, 1_809);
   }
 
   private List<Path> openLogs() {

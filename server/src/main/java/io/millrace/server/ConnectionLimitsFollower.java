@@ -1,8 +1,8 @@
 package io.millrace.server;
 
 import io.millrace.metadata.image.ImageListener;
+import io.millrace.runtime.OpenFileShares;
 import io.millrace.runtime.World;
-import io.millrace.server.api.OpenFileShares;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.Listener;

@@ -10,7 +10,6 @@ import io.millrace.runtime.World;
 import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.api.Forwarder;
 import io.millrace.server.api.LongRequests;
-import io.millrace.server.api.OpenFileShares;
 import io.millrace.server.api.ReplicaAdmission;
 import io.millrace.server.api.SlowLane;
 import io.millrace.server.api.TopicCreation;
@@ -168,7 +167,7 @@ final class NodeApis {
             authorization,
             configs,
             () -> partitions.table().partitions().size(),
-            new OpenFileShares(world.disk().openFileLimit()));
+            world.memory().heapBytes());
     TopicCreation creation = new TopicCreation(forwarder, cluster, configs);
     AtomicReference<ApiTable> table = new AtomicReference<>();
     ApiTable.Builder apis = ApiTable.builder();

@@ -501,7 +501,7 @@ public final class Segment {
   }
 
   /// Gives back what nobody has wanted since the last call: consumers that read far back would
-  /// otherwise leave every segment of a log open. For segments that take no more appends.
+  /// otherwise leave every segment of a log open, and idle logs their last.
   public void releaseIdleFiles() {
     if (!fileWanted) {
       closeFiles();

@@ -9,6 +9,7 @@ import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.FileLimitException;
+import io.millrace.runtime.OpenFileShares;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -39,9 +40,19 @@ final class NioDisk implements Disk {
   private static final long OPEN_FILE_LIMIT = OpenFiles.limit();
 
   private final OpenFiles openFiles = new OpenFiles();
+  private final Descriptors descriptors;
 
   /// Lock files that this process holds.
   private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
+
+  NioDisk() {
+    this(new OpenFileShares(OPEN_FILE_LIMIT).files());
+  }
+
+  /// @param descriptors how many its files may have together
+  NioDisk(int descriptors) {
+    this.descriptors = new Descriptors(descriptors);
+  }
 
   @Override
   public DiskFile open(Path path) throws IOException {
@@ -53,8 +64,7 @@ final class NioDisk implements Disk {
     return open(path, false, READ);
   }
 
-  private static DiskFile open(Path path, boolean writable, OpenOption... options)
-      throws IOException {
+  private DiskFile open(Path path, boolean writable, OpenOption... options) throws IOException {
     FileChannel channel;
     try {
       channel = FileChannel.open(path, options);
@@ -64,7 +74,7 @@ final class NioDisk implements Disk {
           : failed("cannot open", path, e);
     }
     try {
-      return new NioFile(path, channel, writable);
+      return new NioFile(path, channel, writable, descriptors);
     } catch (IOException e) {
       channel.close();
       throw failed("cannot open", path, e);
@@ -118,6 +128,7 @@ final class NioDisk implements Disk {
 
   @Override
   public void delete(Path path) throws IOException {
+    descriptors.pin(path);
     try {
       Files.deleteIfExists(path);
     } catch (DirectoryNotEmptyException e) {
@@ -139,6 +150,8 @@ final class NioDisk implements Disk {
 
   @Override
   public void rename(Path from, Path to) throws IOException {
+    descriptors.pin(from);
+    descriptors.pin(to);
     try {
       Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
@@ -328,7 +341,7 @@ final class NioDisk implements Disk {
   }
 
   /// NIO's own exceptions name the path and tell the kind by their type; the others do not.
-  private static IOException failed(String what, Path path, IOException cause) {
+  static IOException failed(String what, Path path, IOException cause) {
     if (OpenFiles.areTooMany(cause)) {
       return new FileLimitException(path, cause);
     }

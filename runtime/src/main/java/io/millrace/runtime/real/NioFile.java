@@ -1,17 +1,24 @@
 package io.millrace.runtime.real;
 
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.Invariant;
+import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.util.concurrent.Semaphore;
+import java.util.EnumSet;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
-/// A file of the machine, behind a [FileChannel].
+/// A file of the machine, behind a [FileChannel]. It has a [Descriptor] while it is in use, and as
+/// long as [Descriptors] can spare one.
 ///
 /// A direct buffer is written with `pwrite` through [RawFile]: the channel's write costs 0.3 µs a
 /// small and 2.5 µs a bulk request more. What `pwrite` does not take, the channel writes, and
@@ -21,16 +28,24 @@ final class NioFile implements DiskFile {
   /// What was appended through this handle counts as cached: up to so many bytes, for so long.
   private static final long RECENT_BYTES = 16L << 20;
 
-  /// How many files may be open twice. A node may host more logs than half of the files that it may
-  /// open, and those beyond this number are written a little slower.
-  private static final Semaphore OPEN_TWICE = new Semaphore(2_000);
-
   private static final long RECENT_NANOS = 10_000_000_000L;
 
-  private final FileChannel channel;
-  private final RawFile raw;
+  /// The clock is read once in so many bytes: it would take a hundredth of a small request.
+  private static final int TIMED_BYTES = 4096;
+
+  private final Descriptors descriptors;
+  private final boolean writable;
+  private final @Nullable Object inode;
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile Path path;
+
+  /// The last one that it had, open or not.
+  private volatile Descriptor descriptor;
+
+  /// Guards [#pinned] and changes of the path and the descriptor. Never held over a sync.
+  private final Object naming = new Object();
+
+  private boolean pinned;
 
   /// The range that was appended last without a gap, and when. Published by [#recentEnd]; what a
   /// reader makes of it is a guess, so it may see an older one.
@@ -39,15 +54,61 @@ final class NioFile implements DiskFile {
   private long recentNanos;
   private volatile long recentEnd;
 
-  NioFile(Path path, FileChannel channel, boolean writable) throws IOException {
+  NioFile(Path path, FileChannel channel, boolean writable, Descriptors descriptors)
+      throws IOException {
     this.path = path;
-    this.channel = channel;
-    this.raw = new RawFile(path, writable, OPEN_TWICE);
+    this.writable = writable;
+    this.descriptors = descriptors;
+    this.inode = RawFile.inode(path);
+    this.descriptor = descriptors.add(channel, inode, writable);
+    descriptors.register(this);
+    descriptor.leave();
   }
 
-  /// For `sendfile`. Closed with the last reference, by nobody else.
-  FileChannel channel() {
-    return channel;
+  /// The descriptor, which stays open until the caller leaves it.
+  Descriptor enter() throws IOException {
+    Descriptor last = descriptor;
+    return last.enter() ? last : reopen();
+  }
+
+  private Descriptor reopen() throws IOException {
+    synchronized (naming) {
+      if (descriptor.enter()) {
+        return descriptor;
+      }
+      try {
+        if (references.get() == 0) {
+          throw new ClosedChannelException();
+        }
+        if (!Objects.equals(inode, RawFile.inode(path))) {
+          throw new IOException("another program has replaced the file");
+        }
+        FileChannel channel =
+            FileChannel.open(path, writable ? EnumSet.of(READ, WRITE) : EnumSet.of(READ));
+        descriptor = descriptors.add(channel, inode, writable);
+        return descriptor;
+      } catch (IOException e) {
+        throw failed("cannot open", e);
+      }
+    }
+  }
+
+  /// Keeps the descriptor until the file is released or [#renamed], since its path will not lead to
+  /// it any more.
+  void pin() throws IOException {
+    synchronized (naming) {
+      if (pinned) {
+        return;
+      }
+      try {
+        enter();
+        pinned = true;
+      } catch (ShortageException e) {
+        throw e;
+      } catch (IOException e) {
+        // It is released or gone already. Who still reads it is told so.
+      }
+    }
   }
 
   @Override
@@ -57,24 +118,36 @@ final class NioFile implements DiskFile {
 
   @Override
   public void renamed(Path to) {
-    path = to;
+    synchronized (naming) {
+      descriptors.forget(this);
+      path = to;
+      descriptors.register(this);
+      if (pinned) {
+        pinned = false;
+        descriptor.leave();
+      }
+    }
   }
 
   @Override
   public long size() throws IOException {
+    Descriptor open = enter();
     try {
-      return channel.size();
+      return open.channel().size();
     } catch (IOException e) {
       throw failed("cannot read the size of", e);
+    } finally {
+      open.leave();
     }
   }
 
   @Override
   public int read(ByteBuffer dst, long position) throws IOException {
     int done = 0;
+    Descriptor open = enter();
     try {
       while (dst.hasRemaining()) {
-        int n = channel.read(dst, position + done);
+        int n = open.channel().read(dst, position + done);
         if (n <= 0) {
           break;
         }
@@ -82,6 +155,8 @@ final class NioFile implements DiskFile {
       }
     } catch (IOException e) {
       throw failed("cannot read", e);
+    } finally {
+      open.leave();
     }
     return done;
   }
@@ -89,26 +164,33 @@ final class NioFile implements DiskFile {
   @Override
   public void write(ByteBuffer src, long position) throws IOException {
     long at = position;
-    if (src.isDirect()) {
-      at += raw.write(path, src, position);
-    }
+    Descriptor open = enter();
     try {
+      if (src.isDirect()) {
+        at += open.raw().write(path, src, position);
+      }
       while (src.hasRemaining()) {
-        at += channel.write(src, at);
+        at += open.channel().write(src, at);
       }
     } catch (IOException e) {
       throw writeFailed(e, src.remaining());
+    } finally {
+      open.leave();
     }
     if (position != recentEnd) {
       recentStart = position;
     }
-    recentNanos = System.nanoTime();
+    if (position % TIMED_BYTES == 0 || position / TIMED_BYTES != at / TIMED_BYTES) {
+      recentNanos = System.nanoTime();
+    }
     recentEnd = at;
   }
 
   @Override
   public void truncate(long size) throws IOException {
+    Descriptor open = enter();
     try {
+      FileChannel channel = open.channel();
       long now = channel.size();
       if (size < now) {
         channel.truncate(size);
@@ -117,15 +199,20 @@ final class NioFile implements DiskFile {
       }
     } catch (IOException e) {
       throw writeFailed(e, 1);
+    } finally {
+      open.leave();
     }
   }
 
   @Override
   public void sync() throws IOException {
+    Descriptor open = enter();
     try {
-      channel.force(false);
+      open.channel().force(false);
     } catch (IOException e) {
       throw failed("cannot sync", e);
+    } finally {
+      open.leave();
     }
   }
 
@@ -137,7 +224,17 @@ final class NioFile implements DiskFile {
         && System.nanoTime() - recentNanos < RECENT_NANOS) {
       return true;
     }
-    return !LibC.supported() || raw.isResident(path, position, length);
+    Descriptor open;
+    try {
+      open = enter();
+    } catch (IOException e) {
+      return false; // The read will say why.
+    }
+    try {
+      return !LibC.supported() || open.raw().isResident(path, position, length);
+    } finally {
+      open.leave();
+    }
   }
 
   @Override
@@ -156,11 +253,9 @@ final class NioFile implements DiskFile {
   }
 
   private void close() {
-    raw.close();
-    try {
-      channel.close();
-    } catch (IOException e) {
-      // The descriptor is gone either way, and what had to be durable was synced before.
+    synchronized (naming) {
+      descriptors.forget(this);
+      descriptors.close(descriptor);
     }
   }
 
@@ -171,8 +266,6 @@ final class NioFile implements DiskFile {
   }
 
   private IOException failed(String what, IOException cause) {
-    return cause instanceof FileSystemException
-        ? cause
-        : new IOException(what + " " + path + ": " + cause, cause);
+    return NioDisk.failed(what, path, cause);
   }
 }

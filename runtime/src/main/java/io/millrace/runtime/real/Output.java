@@ -36,6 +36,9 @@ final class Output implements ChannelFutureListener {
   /// Handed to Netty in advance of the socket.
   private static final long AHEAD_BYTES = 1 << 20;
 
+  /// The same in messages: each part of a file among them keeps a descriptor open.
+  private static final int AHEAD_MESSAGES = 32;
+
   /// File slices are probed, read and sent in parts of this size.
   private static final int PART_BYTES = 1 << 20;
 
@@ -326,7 +329,7 @@ final class Output implements ChannelFutureListener {
     if (encryptedMemory != null) {
       beginAhead(encryptedMemory);
     }
-    while (handedBytes < aheadBytes) {
+    while (handedBytes < aheadBytes && handed.size() < AHEAD_MESSAGES) {
       Object head = held.peek();
       if (head == null) {
         return;
@@ -386,7 +389,12 @@ final class Output implements ChannelFutureListener {
 
   private void handOver(Part part) {
     if (part.file instanceof NioFile file && !encrypts) {
-      handOver(new SliceRegion(file, part.position, part.length), -part.length);
+      try {
+        handOver(new SliceRegion(file, part.position, part.length), -part.length);
+      } catch (IOException e) {
+        file.release();
+        fail(e);
+      }
       return;
     }
     ByteBuf copy;

@@ -50,10 +50,11 @@ final class RawFile {
 
   private boolean closed;
 
+  /// @param fileKey the [#inode] of the file
   /// @param spare how many more descriptors may be kept beside those of channels
-  RawFile(Path path, boolean writable, Semaphore spare) throws IOException {
+  RawFile(@Nullable Object fileKey, boolean writable, Semaphore spare) {
     this.spare = spare;
-    inode = LibC.supported() ? inode(path) : null;
+    inode = LibC.supported() ? fileKey : null;
     descriptor = writable && inode != null ? NOT_OPENED : NONE;
     asking = inode != null ? NOT_OPENED : NONE;
   }
@@ -110,7 +111,8 @@ final class RawFile {
     return NONE;
   }
 
-  private static @Nullable Object inode(Path path) throws IOException {
+  /// What tells the file from others, whatever its name. Null where the system has no such thing.
+  static @Nullable Object inode(Path path) throws IOException {
     return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.runtime.real;
 
 import io.netty.channel.DefaultFileRegion;
+import java.io.IOException;
 
 /// A part of a file for `sendfile`. Only [DefaultFileRegion] gets there; any other region would be
 /// copied. Gives its reference to the file back when it was sent or dropped, instead of closing the
@@ -8,14 +9,18 @@ import io.netty.channel.DefaultFileRegion;
 final class SliceRegion extends DefaultFileRegion {
 
   private final NioFile file;
+  private final Descriptor descriptor;
 
-  SliceRegion(NioFile file, long position, int length) {
-    super(file.channel(), position, length);
+  SliceRegion(NioFile file, long position, int length) throws IOException {
+    Descriptor open = file.enter();
+    super(open.channel(), position, length);
+    this.descriptor = open;
     this.file = file;
   }
 
   @Override
   protected void deallocate() {
+    descriptor.leave();
     file.release();
   }
 }

@@ -95,7 +95,7 @@ class NioFileTest {
   void bothWaysToAskForPagesAgree() throws IOException {
     Path path = directory.resolve("f");
     Files.write(path, new byte[300_000]);
-    RawFile file = new RawFile(path, false, new Semaphore(1));
+    RawFile file = new RawFile(RawFile.inode(path), false, new Semaphore(1));
     for (int position = 0; position < 400_000; position += 33_333) {
       for (int length : new int[] {1, 4_096, 70_000}) {
         assertThat(file.isResident(path, position, length))
@@ -112,13 +112,13 @@ class NioFileTest {
     Path path = directory.resolve("f");
     Files.createFile(path);
     Semaphore one = new Semaphore(1);
-    RawFile first = new RawFile(path, true, one);
-    RawFile second = new RawFile(path, true, one);
+    RawFile first = new RawFile(RawFile.inode(path), true, one);
+    RawFile second = new RawFile(RawFile.inode(path), true, one);
     assertThat(first.write(path, direct("abc"), 0)).isEqualTo(3);
     assertThat(second.write(path, direct("xyz"), 0)).as("left to the channel").isZero();
     first.close();
     second.close();
-    RawFile third = new RawFile(path, true, one);
+    RawFile third = new RawFile(RawFile.inode(path), true, one);
     assertThat(third.write(path, direct("de"), 3)).isEqualTo(2);
     third.close();
     assertThat(Files.readString(path)).isEqualTo("abcde");

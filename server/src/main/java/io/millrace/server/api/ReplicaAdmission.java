@@ -28,14 +28,16 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses topics and partitions that this broker could not open the files of, before the
-/// controller hears of them. Where the controller places the replicas, this broker reckons with its
-/// even share of them.
+/// Refuses topics and partitions that this broker has no heap for, before the controller hears of
+/// them. Where the controller places the replicas, this broker reckons with its even share of them.
 ///
 /// Internal topics are always let through: without them no group and no transaction works. So is
 /// what the client has no right to: the controller refuses it, and the client does not learn from
 /// another refusal that a topic exists.
 public final class ReplicaAdmission implements Forwarder {
+
+  /// A replica takes half of this. The rest is for requests and for the collector.
+  static final int REPLICA_BYTES = 12 * 1024;
 
   private final Forwarder next;
   private final int brokerId;
@@ -43,7 +45,7 @@ public final class ReplicaAdmission implements Forwarder {
   private final Authorization authorization;
   private final ConfigView configs;
   private final IntSupplier hosted;
-  private final OpenFileShares files;
+  private final long heapBytes;
 
   /// Replicas of requests that are not answered yet.
   private final AtomicLong underWay = new AtomicLong();
@@ -56,14 +58,14 @@ public final class ReplicaAdmission implements Forwarder {
       Authorization authorization,
       ConfigView configs,
       IntSupplier hosted,
-      OpenFileShares files) {
+      long heapBytes) {
     this.next = next;
     this.brokerId = brokerId;
     this.cluster = cluster;
     this.authorization = authorization;
     this.configs = configs;
     this.hosted = hosted;
-    this.files = files;
+    this.heapBytes = heapBytes;
   }
 
   @Override
@@ -163,15 +165,16 @@ public final class ReplicaAdmission implements Forwarder {
       long before = underWay.getAndAdd(replicas);
       admitted += replicas;
       long then = hosted.getAsInt() + before + replicas;
-      if (then <= files.replicas() || replicas == 0 || Topic.isInternal(topic)) {
+      long most = heapBytes / REPLICA_BYTES;
+      if (then <= most || replicas == 0 || Topic.isInternal(topic)) {
         return null;
       }
       underWay.addAndGet(-replicas);
       admitted -= replicas;
       return String.format(
-          "Broker %d would have %d replicas and takes %d, since its process may open %d files. Raise"
-              + " that limit (ulimit -n, LimitNOFILE in the systemd unit), or delete topics.",
-          brokerId, then, files.replicas(), files.limit());
+          "Broker %d would have %d replicas and takes %d, since its heap has %d MB. Raise"
+              + " that limit (-Xmx in MILLRACE_OPTS), or delete topics.",
+          brokerId, then, most, heapBytes >> 20);
     }
 
     CompletionStage<ApiMessage> forward(Request request, ApiMessage body) {

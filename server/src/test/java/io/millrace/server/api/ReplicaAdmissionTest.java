@@ -39,7 +39,7 @@ class ReplicaAdmissionTest {
             Rights.of((_, _, _) -> mayAlter),
             cluster.configs,
             () -> hosted,
-            new OpenFileShares(OpenFileShares.OWN + 80));
+            20L * ReplicaAdmission.REPLICA_BYTES);
     return ApiTable.builder()
         .serve(ApiKeys.CREATE_TOPICS, new ForwardingHandler(admission))
         .serve(ApiKeys.CREATE_PARTITIONS, new ForwardingHandler(admission))
@@ -84,7 +84,7 @@ class ReplicaAdmissionTest {
     assertThat(answer.topics().find("more").errorCode()).isEqualTo(Errors.POLICY_VIOLATION.code());
     assertThat(answer.topics().find("more").errorMessage())
         .contains("21 replicas and takes 20")
-        .contains("ulimit -n");
+        .contains("-Xmx");
   }
 
   @Test

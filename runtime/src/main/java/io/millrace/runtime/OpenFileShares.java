@@ -1,4 +1,4 @@
-package io.millrace.server.api;
+package io.millrace.runtime;
 
 /// How the files and sockets that the process may have open are shared out, so that neither
 /// partitions nor connections can use up what the other needs.
@@ -7,25 +7,25 @@ package io.millrace.server.api;
 /// |---|---|
 /// | [#OWN] | the process itself: its jars, loops, the metadata log, connections to other nodes |
 /// | half of the rest | connections of clients |
-/// | the other half | replicas, two files each |
+/// | the other half | the files of logs that were used last |
 ///
 /// @param limit of the process (`ulimit -n`)
 public record OpenFileShares(long limit) {
 
-  static final int OWN = 256;
+  private static final int OWN = 256;
 
   /// What a node takes however low the limit is: it may get by with fewer files.
-  static final int LEAST = 16;
+  private static final int LEAST = 16;
 
   public int connections() {
-    return share(2);
+    return half();
   }
 
-  public int replicas() {
-    return share(4);
+  public int files() {
+    return half();
   }
 
-  private int share(int parts) {
-    return Math.clamp((limit - OWN) / parts, LEAST, Integer.MAX_VALUE);
+  private int half() {
+    return Math.clamp((limit - OWN) / 2, LEAST, Integer.MAX_VALUE);
   }
 }
