@@ -56,7 +56,20 @@ final class Comparison {
   }
 
   private Report.Row run(Row row) throws IOException {
-    List<BrokerUnderTest> brokers = field.brokers();
+    if (!row.hasFloor() || options.noFloor) {
+      return new Report.Row(row.name(), row.title(), run(row, field.brokers()));
+    }
+    try (BrokerUnderTest floor = field.floor()) {
+      floor.start();
+      List<BrokerUnderTest> all = new ArrayList<>(field.brokers());
+      all.add(floor);
+      List<RunLog> logs = run(row, all);
+      return new Report.Row(
+          row.name(), row.title(), logs.subList(0, logs.size() - 1), logs.getLast());
+    }
+  }
+
+  private List<RunLog> run(Row row, List<BrokerUnderTest> brokers) throws IOException {
     List<RunLog> logs = new ArrayList<>();
     for (BrokerUnderTest _ : brokers) {
       logs.add(new RunLog(options.maxNoisePercent / PERCENT));
@@ -68,7 +81,7 @@ final class Comparison {
         play(row, List.of(brokers.get(i)), List.of(logs.get(i)));
       }
     }
-    return new Report.Row(row.name(), row.title(), logs);
+    return logs;
   }
 
   private void play(Row row, List<BrokerUnderTest> brokers, List<RunLog> logs) throws IOException {

@@ -1,6 +1,7 @@
 package io.millrace.benchmark;
 
 import io.millrace.benchmark.broker.BrokerUnderTest;
+import io.millrace.benchmark.broker.FloorBroker;
 import io.millrace.benchmark.broker.KafkaBroker;
 import io.millrace.benchmark.broker.KafkaLibrary;
 import io.millrace.benchmark.broker.MillraceBroker;
@@ -48,6 +49,11 @@ final class Field implements AutoCloseable {
 
   List<BrokerUnderTest> brokers() {
     return List.copyOf(brokers);
+  }
+
+  /// A floor for one row, which the caller closes.
+  BrokerUnderTest floor() throws IOException {
+    return FloorBroker.prepare(home("floor"));
   }
 
   Path directory() {

@@ -3,10 +3,13 @@ package io.millrace.benchmark;
 import io.millrace.benchmark.page.Page;
 import io.millrace.benchmark.report.HtmlReport;
 import io.millrace.benchmark.report.Json;
+import io.millrace.benchmark.report.KnownRatios;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.Table;
 import io.millrace.benchmark.row.Row;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -17,7 +20,7 @@ import picocli.CommandLine.ParseResult;
 
 /// The program behind `millrace bench`. The table goes to standard output, progress to standard
 /// error. Exit codes: 0, every row is a result; 1, a run failed; 2, wrong usage; 3, a row was too
-/// noisy to be a result.
+/// noisy to be a result; 4, `--check` has found a regression.
 @Command(
     name = "bench",
     mixinStandardHelpOptions = true,
@@ -32,6 +35,7 @@ import picocli.CommandLine.ParseResult;
 public final class Main implements Callable<Integer> {
   private static final int FAILED = 1;
   private static final int NOISY = 3;
+  private static final int WORSE = 4;
 
   @Mixin Options options = new Options();
   @CommandLine.Spec CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
@@ -63,6 +67,10 @@ public final class Main implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    KnownRatios known = options.check == null ? null : known(options.check);
+    if (known != null) {
+      options.rows.addAll(known.rows());
+    }
     List<Row> rows = chosen();
     if (options.list) {
       rows.forEach(row -> System.out.printf("%-14s %s%n", row.name(), row.title()));
@@ -85,7 +93,24 @@ public final class Main implements Callable<Integer> {
     if (report.failed()) {
       return FAILED;
     }
-    return report.rows().stream().allMatch(Report.Row::isResult) ? 0 : NOISY;
+    if (!report.rows().stream().allMatch(Report.Row::isResult)) {
+      return NOISY;
+    }
+    List<String> regressions = known == null ? List.of() : known.regressions(report);
+    regressions.forEach(line -> System.err.println("bench: " + line));
+    return regressions.isEmpty() ? 0 : WORSE;
+  }
+
+  private KnownRatios known(Path file) {
+    try {
+      return KnownRatios.of(Files.readAllLines(file));
+    } catch (IOException e) {
+      throw new ParameterException(
+          spec.commandLine(), "--check " + file + ": it cannot be read", e);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(
+          spec.commandLine(), "--check " + file + ": " + e.getMessage(), e);
+    }
   }
 
   /// Before the work of many minutes.

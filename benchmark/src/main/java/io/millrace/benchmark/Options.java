@@ -52,6 +52,18 @@ public final class Options {
   String against = "kafka";
 
   @Option(
+      names = "--no-floor",
+      description = "Without the trivial program that moves the same bytes.")
+  boolean noFloor;
+
+  @Option(
+      names = "--check",
+      paramLabel = "FILE",
+      description =
+          "Run the rows that FILE has ratios for, and fail where one is over 10 %% worse.")
+  @Nullable Path check;
+
+  @Option(
       names = "--millrace",
       paramLabel = "PATH",
       description = "The millrace command to measure, or none (default: ./millrace).")

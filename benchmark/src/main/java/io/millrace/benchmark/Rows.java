@@ -1,5 +1,10 @@
 package io.millrace.benchmark;
 
+import io.millrace.benchmark.busy.BesideRow;
+import io.millrace.benchmark.busy.BulkReaders;
+import io.millrace.benchmark.busy.BusyThreads;
+import io.millrace.benchmark.busy.FullNodeRow;
+import io.millrace.benchmark.busy.LastingRow;
 import io.millrace.benchmark.failover.Blow;
 import io.millrace.benchmark.failover.ClusterStartRow;
 import io.millrace.benchmark.failover.ControllerRow;
@@ -12,6 +17,7 @@ import io.millrace.benchmark.replicated.ReplicatedRow;
 import io.millrace.benchmark.replicated.SteadyRow;
 import io.millrace.benchmark.row.CommitsRow;
 import io.millrace.benchmark.row.FetchRow;
+import io.millrace.benchmark.row.FirstStartRow;
 import io.millrace.benchmark.row.GroupsRow;
 import io.millrace.benchmark.row.IdleRow;
 import io.millrace.benchmark.row.NeighboursRow;
@@ -35,6 +41,9 @@ public final class Rows {
   private static final int SMALL_CONNECTIONS = 16;
   private static final int DEPTH = 5;
   private static final int JSON_RECORDS = 800;
+
+  /// The length of a [NeighboursRow] that takes a minute in a full run.
+  private static final int MINUTE = 12;
 
   private Rows() {}
 
@@ -91,11 +100,49 @@ public final class Rows {
                 + " consumer (a request is one batch, produced and consumed)",
             Payload.random(100, 500),
             2_000),
-        new NeighboursRow("hostile", "1,000 hostile requests/s", HostileNeighbours::at),
+        new NeighboursRow("hostile", "1,000 hostile requests/s", MINUTE, HostileNeighbours::at),
         new NeighboursRow(
             "greedy",
             "a Java producer with a quota of 10 MB/s, which wants more",
+            MINUTE,
             GreedyProducer::at),
+        new BesideRow(
+            new ProduceRow(
+                "mixed-bulk",
+                "as produce-1k, beside 6 connections that fetch from page cache",
+                Payload.randomBatch(1024),
+                BULK_CONNECTIONS,
+                DEPTH),
+            BulkReaders::hot),
+        new NeighboursRow(
+            "mixed-small", "6 connections that fetch from page cache", 1, BulkReaders::hot),
+        new NeighboursRow(
+            "mixed-cold", "3 connections that fetch from the disk", 1, BulkReaders::cold),
+        new BesideRow(
+            new ProduceRow(
+                "neighbours",
+                "as small-5, beside 15 busy threads",
+                small,
+                SMALL_CONNECTIONS,
+                DEPTH),
+            (_, _) -> new BusyThreads(15)),
+        new PacedRow(
+            "fan-out",
+            "100 consumers at the end of one topic, which gets 50 batches of 64 KiB a second",
+            Payload.randomBatch(1024),
+            50,
+            1,
+            100),
+        new PacedRow(
+            "connections",
+            "5,000 connections that each send a record of 100 B a second, and one consumer",
+            small,
+            5_000,
+            5_000,
+            1),
+        new LastingRow(),
+        new FullNodeRow(),
+        new FirstStartRow(),
         new PartitionsRow(),
         new StartRow(),
         new IdleRow(),

@@ -194,6 +194,12 @@ public final class BrokerUnderTest implements AutoCloseable {
     waitFor(sync, SETTLE_TIMEOUT);
   }
 
+  /// Has the kernel forget the segments of a topic, as far as they are written back.
+  public void dropFromPageCache(String topic) throws IOException {
+    String drop = "for f in \"$0\"-*/*.log; do dd if=\"$f\" iflag=nocache count=0 || exit; done";
+    Command.run(List.of("/bin/sh", "-c", drop, topic), launch.logDirectory());
+  }
+
   /// Requests that met a bug in the broker since it started, by its own figures; 0 where it tells
   /// none.
   public long faults() throws IOException {

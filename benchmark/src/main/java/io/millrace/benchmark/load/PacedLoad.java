@@ -1,6 +1,5 @@
 package io.millrace.benchmark.load;
 
-import io.millrace.benchmark.wire.Link;
 import io.millrace.benchmark.wire.Payload;
 import io.millrace.benchmark.wire.PlainLink;
 import io.millrace.benchmark.wire.ProduceAnswer;
@@ -13,11 +12,13 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/// An open loop: a producer that sends at a fixed rate and a consumer that reads everything, a
+/// An open loop: producers that send at a fixed rate and consumers that read everything, a
 /// connection each. Latencies run from when a batch was due, so that they are free of coordinated
 /// omission. The calling thread receives; a [Pacer] sends.
 public final class PacedLoad implements AutoCloseable {
@@ -28,13 +29,10 @@ public final class PacedLoad implements AutoCloseable {
 
   private final Payload payload;
   private final Selector selector;
-  private final SocketChannel producer;
-  private final Link producerLink;
-  private final SelectionKey producerKey;
-  private final TailReader consumer;
+  private final List<SocketChannel> producers = new ArrayList<>();
+  private final List<TailReader> consumers = new ArrayList<>();
   private final ProduceFrame frame;
   private final ProduceAnswer answer = new ProduceAnswer();
-  private final AnswerBuffer in = new AnswerBuffer(ProduceTraffic.RECEIVE_BYTES);
   private final Ledger acknowledged;
 
   /// What a run saw.
@@ -47,18 +45,36 @@ public final class PacedLoad implements AutoCloseable {
   /// @param read notes every batch that the consumer got
   public PacedLoad(
       InetSocketAddress address, Uuid topicId, Payload payload, Ledger acknowledged, Ledger read) {
+    this(address, topicId, payload, 1, acknowledged, List.of(read));
+  }
+
+  /// @param producerCount connections that take turns
+  /// @param read one for each consumer
+  public PacedLoad(
+      InetSocketAddress address,
+      Uuid topicId,
+      Payload payload,
+      int producerCount,
+      Ledger acknowledged,
+      List<Ledger> read) {
     this.payload = payload;
     this.acknowledged = acknowledged;
     this.frame = new ProduceFrame(topicId, payload, ACKS_LEADER);
     try {
       this.selector = Selector.open();
-      this.producer = connect(address);
-      this.producerLink = new PlainLink(producer);
-      this.producerKey = producer.register(selector, SelectionKey.OP_READ);
-      SocketChannel fetching = connect(address);
-      fetching.register(selector, SelectionKey.OP_READ);
-      this.consumer = new TailReader(fetching, topicId, payload, read);
-      consumer.ask();
+      for (int i = 0; i < producerCount; i++) {
+        SocketChannel channel = connect(address);
+        producers.add(channel);
+        channel.register(
+            selector, SelectionKey.OP_READ, new AnswerBuffer(ProduceTraffic.RECEIVE_BYTES));
+      }
+      for (Ledger each : read) {
+        SocketChannel channel = connect(address);
+        TailReader consumer = new TailReader(channel, topicId, payload, each, read.size() == 1);
+        consumers.add(consumer);
+        channel.register(selector, SelectionKey.OP_READ, consumer);
+        consumer.ask();
+      }
     } catch (IOException e) {
       throw new LoadException("no connection to " + address, e);
     }
@@ -71,11 +87,12 @@ public final class PacedLoad implements AutoCloseable {
         new Pacer.Schedule(System.nanoTime() + LEAD_NANOS, 1e9 / perSecond, requests);
     Histogram ackNanos = new Histogram(DIGITS);
     Histogram endToEndNanos = new Histogram(DIGITS);
-    Pacer pacer = new Pacer(producer, frame, acknowledged.partitions(), schedule);
+    Pacer pacer = new Pacer(producers, frame, acknowledged.partitions(), schedule);
     Thread sender = Thread.ofPlatform().daemon().name("pacer").start(pacer);
-    consumer.record(endToEndNanos);
+    consumers.forEach(consumer -> consumer.record(endToEndNanos));
+    long deliveries = requests * consumers.size();
     try {
-      while (ackNanos.getTotalCount() < requests || endToEndNanos.getTotalCount() < requests) {
+      while (ackNanos.getTotalCount() < requests || endToEndNanos.getTotalCount() < deliveries) {
         int ready = selector.select(key -> ready(key, schedule, ackNanos), SILENCE_MS);
         if (pacer.failure() != null) {
           throw new LoadException("the producer's connection broke", pacer.failure());
@@ -91,17 +108,17 @@ public final class PacedLoad implements AutoCloseable {
     }
     double took = (System.nanoTime() - schedule.startNanos()) / 1e9;
     return new Paced(
-        new Outcome(requests, took, ackNanos), new Outcome(requests, took, endToEndNanos));
+        new Outcome(requests, took, ackNanos), new Outcome(deliveries, took, endToEndNanos));
   }
 
   private void ready(SelectionKey key, Pacer.Schedule schedule, Histogram ackNanos) {
     try {
-      if (key == producerKey) {
+      if (key.attachment() instanceof AnswerBuffer in) {
         in.receive(
-            producerLink,
+            new PlainLink((SocketChannel) key.channel()),
             (buffer, position, size) -> acknowledged(buffer, position, schedule, ackNanos));
       } else {
-        consumer.receive();
+        ((TailReader) key.attachment()).receive();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -128,8 +145,12 @@ public final class PacedLoad implements AutoCloseable {
   @Override
   public void close() {
     try {
-      producer.close();
-      consumer.close();
+      for (SocketChannel producer : producers) {
+        producer.close();
+      }
+      for (TailReader consumer : consumers) {
+        consumer.close();
+      }
       selector.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

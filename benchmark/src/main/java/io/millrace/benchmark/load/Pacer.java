@@ -4,6 +4,7 @@ import io.millrace.benchmark.wire.ProduceFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Pacer implements Runnable {
   private static final long RETRY_NANOS = 20_000;
 
-  private final SocketChannel channel;
+  private final List<SocketChannel> channels;
   private final ProduceFrame frame;
   private final int partitions;
   private final Schedule schedule;
@@ -26,8 +27,9 @@ final class Pacer implements Runnable {
     }
   }
 
-  Pacer(SocketChannel channel, ProduceFrame frame, int partitions, Schedule schedule) {
-    this.channel = channel;
+  /// @param channels that take turns
+  Pacer(List<SocketChannel> channels, ProduceFrame frame, int partitions, Schedule schedule) {
+    this.channels = channels;
     this.frame = frame;
     this.partitions = partitions;
     this.schedule = schedule;
@@ -49,6 +51,7 @@ final class Pacer implements Runnable {
         }
         frame.stamp(due);
         ByteBuffer bytes = frame.next((int) k, (int) (k % partitions));
+        SocketChannel channel = channels.get((int) (k % channels.size()));
         while (bytes.hasRemaining()) {
           if (channel.write(bytes) == 0) {
             LockSupport.parkNanos(RETRY_NANOS);

@@ -26,7 +26,7 @@ final class TailReader implements AutoCloseable {
   private final FetchFrame frame;
   private final FetchAnswer answer = new FetchAnswer();
   private final Batch batch = new Batch();
-  private final AnswerBuffer answers = new AnswerBuffer(RECEIVE_BYTES);
+  private final AnswerBuffer answers;
   private final Payload payload;
   private final Ledger read;
   private final long[] offsets;
@@ -37,10 +37,13 @@ final class TailReader implements AutoCloseable {
   private int sessionId;
   private int epoch;
 
-  TailReader(SocketChannel channel, Uuid topicId, Payload payload, Ledger read) {
+  /// @param alone false for one of many, which asks for a MiB at most
+  TailReader(SocketChannel channel, Uuid topicId, Payload payload, Ledger read, boolean alone) {
+    this.answers = new AnswerBuffer(alone ? RECEIVE_BYTES : FetchTraffic.RECEIVE_BYTES);
     this.channel = channel;
     this.link = new PlainLink(channel);
-    this.frame = new FetchFrame(topicId, FetchFrame.Limits.CONSUMER);
+    this.frame =
+        new FetchFrame(topicId, alone ? FetchFrame.Limits.CONSUMER : FetchFrame.Limits.MEBIBYTE);
     this.payload = payload;
     this.read = read;
     this.offsets = new long[read.partitions()];

@@ -4,19 +4,11 @@ import io.millrace.benchmark.page.Balance;
 import io.millrace.benchmark.page.Html;
 import io.millrace.benchmark.page.Page;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.OptionalDouble;
-import java.util.Set;
 
 /// The report as a page: for each row its figures, and a bar that says who is better and how much.
 public final class HtmlReport {
-  private static final Set<Metric> MORE_IS_BETTER =
-      EnumSet.of(
-          Metric.MEGABYTES_PER_SECOND,
-          Metric.RECORDS_PER_SECOND,
-          Metric.REQUESTS_PER_SECOND,
-          Metric.PER_CPU_SECOND);
 
   private final Report report;
   private final boolean compares;
@@ -61,6 +53,9 @@ public final class HtmlReport {
     if (compares) {
       head.addAll(List.of("ratio", ""));
     }
+    if (report.hasFloor()) {
+      head.addAll(Report.FLOOR_HEAD);
+    }
     return head;
   }
 
@@ -75,6 +70,9 @@ public final class HtmlReport {
       line.add(Html.text(Table.ratio(figures.getFirst(), figures.getLast())));
       line.add(bar(metric, figures.getFirst().orElse(0), figures.getLast().orElse(0)));
     }
+    if (report.hasFloor()) {
+      row.floorCells(metric).forEach(cell -> line.add(Html.text(cell)));
+    }
     return line;
   }
 
@@ -82,6 +80,6 @@ public final class HtmlReport {
   private static Html bar(Metric metric, double ours, double theirs) {
     return metric == Metric.CLIENT_CPU_PERCENT || ours <= 0 || theirs <= 0
         ? Html.EMPTY
-        : Balance.of(MORE_IS_BETTER.contains(metric) ? ours / theirs : theirs / ours);
+        : Balance.of(metric.moreIsBetter() ? ours / theirs : theirs / ours);
   }
 }

@@ -23,6 +23,9 @@ public final class Json {
       for (int i = 0; i < row.logs().size(); i++) {
         broker(row, row.logs().get(i), brokers.putObject(report.brokers().get(i)));
       }
+      if (row.floor() != null) {
+        broker(row, row.floor(), node.putObject("floor"));
+      }
     }
     return root.toString();
   }

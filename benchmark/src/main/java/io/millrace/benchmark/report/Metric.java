@@ -3,6 +3,7 @@ package io.millrace.benchmark.report;
 /// What a run can measure, in the order in which the table shows it.
 public enum Metric {
   MEGABYTES_PER_SECOND("throughput", "MB/s", 0),
+  FETCHED_MEGABYTES_PER_SECOND("fetched beside it", "MB/s", 0),
   RECORDS_PER_SECOND("records", "1/s", 0),
   REQUESTS_PER_SECOND("requests", "1/s", 0),
   STOP_SECONDS("stop", "s", 1),
@@ -20,6 +21,7 @@ public enum Metric {
   P99_MS("latency p99", "ms", 3),
   CALM_P99_MS("latency p99 without them", "ms", 3),
   P999_MS("latency p99.9", "ms", 3),
+  P99_DRIFT("latency p99, last sixth", "/ first sixth", 2),
   GAP_P50_MS("gap p50", "ms", 0),
   GAP_P99_MS("gap p99", "ms", 0, 99),
   GAP_MAX_MS("gap max", "ms", 0, 100),
@@ -58,6 +60,10 @@ public enum Metric {
   /// The unit, as the table prints it.
   public String unit() {
     return unit;
+  }
+
+  boolean moreIsBetter() {
+    return unit.equals("MB/s") || unit.equals("1/s");
   }
 
   /// Which percentile of the runs the table shows: of most the median, 50.

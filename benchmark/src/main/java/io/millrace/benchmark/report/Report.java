@@ -3,6 +3,8 @@ package io.millrace.benchmark.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
+import org.jspecify.annotations.Nullable;
 
 /// Everything a comparison found out, ready to be printed.
 ///
@@ -11,12 +13,27 @@ import java.util.Map;
 /// @param rows what each row measured, in the order in which they ran
 public record Report(Map<String, String> conditions, List<String> brokers, List<Row> rows) {
 
+  static final List<String> FLOOR_HEAD = List.of("floor", "to floor");
+
   /// One row.
   ///
   /// @param name its short name, as `--rows` takes it
   /// @param title what it does, in words
   /// @param logs the runs of each broker, in the order of [Report#brokers]
-  public record Row(String name, String title, List<RunLog> logs) {
+  /// @param floor the runs of a trivial program that moves the same bytes, where the row has one
+  public record Row(String name, String title, List<RunLog> logs, @Nullable RunLog floor) {
+
+    public Row(String name, String title, List<RunLog> logs) {
+      this(name, title, logs, null);
+    }
+
+    /// The floor's figure, and the ratio of the first broker to it.
+    List<String> floorCells(Metric metric) {
+      OptionalDouble figure = floor == null ? OptionalDouble.empty() : floor.figure(metric);
+      return List.of(
+          figure.isPresent() ? metric.format(figure.getAsDouble()) : "-",
+          Table.ratio(logs.getFirst().figure(metric), figure));
+    }
 
     /// The metrics that any broker has.
     public List<Metric> metrics() {
@@ -33,6 +50,10 @@ public record Report(Map<String, String> conditions, List<String> brokers, List<
     public boolean isResult() {
       return logs.stream().allMatch(RunLog::isResult);
     }
+  }
+
+  boolean hasFloor() {
+    return rows.stream().anyMatch(row -> row.floor() != null);
   }
 
   /// Whether any run of any row failed.

@@ -66,6 +66,9 @@ public final class Table {
     if (compares()) {
       head.add("ratio");
     }
+    if (report.hasFloor()) {
+      head.addAll(Report.FLOOR_HEAD);
+    }
     lines.add(head);
     for (Report.Row row : report.rows()) {
       boolean first = true;
@@ -88,6 +91,9 @@ public final class Table {
     }
     if (compares()) {
       line.add(ratio(medians.get(0), medians.get(1)));
+    }
+    if (report.hasFloor()) {
+      line.addAll(row.floorCells(metric));
     }
     return line;
   }
@@ -122,13 +128,16 @@ public final class Table {
     for (Report.Row row : report.rows()) {
       out.append(bullet).append(row.name()).append(": ").append(row.title()).append('\n');
       for (int i = 0; i < row.logs().size(); i++) {
-        out.append(bullet.isBlank() ? bullet + "  " : "  " + bullet)
-            .append(report.brokers().get(i))
-            .append(": ")
-            .append(verdict(row.logs().get(i)))
-            .append('\n');
+        note(bullet, report.brokers().get(i), row.logs().get(i), out);
+      }
+      if (row.floor() != null) {
+        note(bullet, "floor", row.floor(), out);
       }
     }
+  }
+
+  private static void note(String bullet, String broker, RunLog log, StringBuilder out) {
+    out.append("  ").append(bullet).append(broker).append(": ").append(verdict(log)).append('\n');
   }
 
   /// How far the runs can be believed.

@@ -11,7 +11,6 @@ import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// Reads what lies in the page cache, round and round: six connections, a partition each, answers
 /// of one MiB.
 public final class FetchRow implements Row {
-  private static final int CONNECTIONS = ProduceRow.PARTITIONS;
 
   private final Map<BrokerUnderTest, Filled> filled = new HashMap<>();
 
@@ -32,6 +30,11 @@ public final class FetchRow implements Row {
   @Override
   public String title() {
     return "fetch from page cache, 6 connections, answers of 1 MiB, records of 1 KiB";
+  }
+
+  @Override
+  public boolean hasFloor() {
+    return true;
   }
 
   @Override
@@ -48,16 +51,7 @@ public final class FetchRow implements Row {
       throw new IllegalStateException("not prepared");
     }
     Ledger read = new Ledger(ProduceRow.PARTITIONS);
-    List<FetchTraffic> traffic = new ArrayList<>();
-    for (int i = 0; i < CONNECTIONS; i++) {
-      traffic.add(
-          new FetchTraffic(
-              source.topic().id(),
-              new int[] {i},
-              source.acknowledged(),
-              read,
-              FetchTraffic.Manner.ENDLESS));
-    }
+    List<FetchTraffic> traffic = source.readers(read);
     try (ClosedLoop loop =
         new ClosedLoop(trial.entrance(), traffic, 1, FetchTraffic.RECEIVE_BYTES)) {
       loop.run(Limit.seconds(trial.scale().warmSeconds()));

@@ -19,16 +19,16 @@ public final class NeighboursRow implements Row {
   private static final double RECORDS_PER_SECOND = 1_000;
   private static final int THEIR_PARTITIONS = 3;
 
-  /// Times the seconds of other loaded rows: a minute in a full run.
-  private static final int LENGTH = 12;
-
   private final String name;
   private final String title;
+  private final int length;
   private final Neighbours.Arrival arrival;
   private final Payload payload = Payload.random(100, 1);
 
   /// @param title what they do, behind "beside"
-  public NeighboursRow(String name, String title, Neighbours.Arrival arrival) {
+  /// @param length times the seconds of other loaded rows
+  public NeighboursRow(String name, String title, int length, Neighbours.Arrival arrival) {
+    this.length = length;
     this.name = name;
     this.title = title;
     this.arrival = arrival;
@@ -60,7 +60,7 @@ public final class NeighboursRow implements Row {
     Topic theirs = Topic.create(trial, name() + "-bait", THEIR_PARTITIONS);
     Ledger acknowledged = new Ledger(ProduceRow.PARTITIONS);
     Ledger read = new Ledger(ProduceRow.PARTITIONS);
-    double seconds = trial.scale().seconds() * LENGTH;
+    double seconds = trial.scale().seconds() * length;
     Measurement measured;
     try (PacedLoad load = new PacedLoad(topic.address(), topic.id(), payload, acknowledged, read)) {
       load.run(RECORDS_PER_SECOND, trial.scale().warmSeconds());

@@ -9,17 +9,35 @@ import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.wire.Payload;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/// A producer at a fixed rate and a consumer at the tail of six partitions; latencies from when a
+/// Producers at a fixed rate and consumers at the tail of six partitions; latencies from when a
 /// batch was due to its arrival at the consumer.
 public final class PacedRow implements Row {
   private final String name;
   private final String title;
   private final Payload payload;
   private final double batchesPerSecond;
+  private final int producers;
+  private final int consumers;
 
   public PacedRow(String name, String title, Payload payload, double batchesPerSecond) {
+    this(name, title, payload, batchesPerSecond, 1, 1);
+  }
+
+  /// @param batchesPerSecond of all producers together
+  /// @param consumers each reads everything, and a batch counts once for each
+  public PacedRow(
+      String name,
+      String title,
+      Payload payload,
+      double batchesPerSecond,
+      int producers,
+      int consumers) {
+    this.producers = producers;
+    this.consumers = consumers;
     this.name = name;
     this.title = title;
     this.payload = payload;
@@ -37,19 +55,26 @@ public final class PacedRow implements Row {
   }
 
   @Override
+  public boolean onlyByName() {
+    return producers > 1 || consumers > 1;
+  }
+
+  @Override
   public Measurement run(Trial trial) throws IOException {
     Topic topic = Topic.create(trial, name, ProduceRow.PARTITIONS);
     Ledger acknowledged = new Ledger(ProduceRow.PARTITIONS);
-    Ledger read = new Ledger(ProduceRow.PARTITIONS);
+    List<Ledger> read =
+        Stream.generate(() -> new Ledger(ProduceRow.PARTITIONS)).limit(consumers).toList();
     Outcome endToEnd;
     Usage usage;
-    try (PacedLoad load = new PacedLoad(topic.address(), topic.id(), payload, acknowledged, read)) {
+    try (PacedLoad load =
+        new PacedLoad(topic.address(), topic.id(), payload, producers, acknowledged, read)) {
       load.run(batchesPerSecond, trial.scale().warmSeconds());
       Meter meter = trial.meter();
       endToEnd = load.run(batchesPerSecond, trial.scale().seconds()).endToEnd();
       usage = trial.stop(meter);
     }
-    acknowledged.mustEqual(read);
+    read.forEach(acknowledged::mustEqual);
     String checked = ReadBack.check(topic, acknowledged) + ", and by the consumer as they came";
     topic.delete();
     return new Measurement(values(endToEnd, usage), usage.foreign(), checked);

@@ -1,15 +1,10 @@
 package io.millrace.benchmark.row;
 
-import io.millrace.benchmark.load.ClosedLoop;
-import io.millrace.benchmark.load.Ledger;
-import io.millrace.benchmark.load.Limit;
 import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
-import io.millrace.benchmark.wire.Payload;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -44,12 +39,7 @@ public final class PartitionsRow implements Row {
     topic.awaitServing();
     double serving = (System.nanoTime() - begin) / 1e9;
     Usage usage = trial.stop(meter);
-    Ledger acknowledged = new Ledger(partitions);
-    try (ClosedLoop loop =
-        ProduceRow.loop(trial.entrance(), topic, acknowledged, Payload.random(100, 1), 1, 1)) {
-      loop.run(new Limit(partitions, Duration.ofMinutes(1)));
-    }
-    String checked = ReadBack.check(topic, acknowledged);
+    String checked = ReadBack.check(topic, Filled.withOneEach(trial, topic).acknowledged());
     topic.delete();
     Map<Metric, Double> values = new EnumMap<>(Metric.class);
     values.put(Metric.METADATA_SECONDS, led);

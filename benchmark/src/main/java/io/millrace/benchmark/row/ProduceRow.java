@@ -46,6 +46,11 @@ public final class ProduceRow implements Row {
   }
 
   @Override
+  public boolean hasFloor() {
+    return true;
+  }
+
+  @Override
   public Measurement run(Trial trial) throws IOException {
     Topic topic = Topic.create(trial, name, PARTITIONS);
     Ledger acknowledged = new Ledger(PARTITIONS);
@@ -97,6 +102,7 @@ public final class ProduceRow implements Row {
     values.put(Metric.REQUESTS_PER_SECOND, outcome.requests() / outcome.seconds());
     values.put(Metric.P50_MS, outcome.millis(50));
     values.put(Metric.P99_MS, outcome.millis(99));
+    values.put(Metric.P999_MS, outcome.millis(99.9));
     return values;
   }
 }

@@ -24,6 +24,11 @@ public interface Row {
     return true;
   }
 
+  /// Whether the floor can take its load, too.
+  default boolean hasFloor() {
+    return false;
+  }
+
   /// Whether the first run on a broker only warms it up.
   default boolean warms() {
     return !alone();

@@ -7,7 +7,6 @@ import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import java.io.IOException;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -45,17 +44,24 @@ public final class StartRow implements Row {
     Meter meter = Meter.startUnborn(trial.others());
     BrokerUnderTest.Start start = trial.broker().start();
     Usage usage = trial.stop(meter);
-    Map<Metric, Double> values = new EnumMap<>(Metric.class);
-    values.put(Metric.SECONDS, start.seconds());
-    values.put(Metric.CPU_SECONDS, start.cpuSeconds());
-    values.put(Metric.RSS_MB, Trial.megabytesOfKb(usage.rssKb()));
+
     Filled data = filled.get(trial.broker());
     if (data == null) {
       throw new LoadException("not prepared");
     }
     data.topic().awaitServing();
     return new Measurement(
-        values, usage.foreign(), ReadBack.check(data.topic(), data.acknowledged()));
+        values(start, usage), usage.foreign(), ReadBack.check(data.topic(), data.acknowledged()));
+  }
+
+  static Map<Metric, Double> values(BrokerUnderTest.Start start, Usage usage) {
+    return Map.of(
+        Metric.SECONDS,
+        start.seconds(),
+        Metric.CPU_SECONDS,
+        start.cpuSeconds(),
+        Metric.RSS_MB,
+        Trial.megabytesOfKb(usage.rssKb()));
   }
 
   @Override

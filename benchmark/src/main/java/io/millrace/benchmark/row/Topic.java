@@ -92,7 +92,7 @@ public record Topic(InetSocketAddress address, String name, Uuid id, int partiti
 
   /// Waits until the broker answers for every partition as its leader, and fails unless each ends
   /// where the last acknowledged record does.
-  void awaitServing(Ledger acknowledged) throws IOException {
+  public void awaitServing(Ledger acknowledged) throws IOException {
     awaitServing();
     try (ControlConnection connection = new ControlConnection(address)) {
       for (ListOffsetsPartitionResponse partition :

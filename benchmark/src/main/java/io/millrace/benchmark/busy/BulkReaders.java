@@ -1,0 +1,99 @@
+package io.millrace.benchmark.busy;
+
+import io.millrace.benchmark.load.ClosedLoop;
+import io.millrace.benchmark.load.FetchTraffic;
+import io.millrace.benchmark.load.Ledger;
+import io.millrace.benchmark.load.Limit;
+import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.report.Metric;
+import io.millrace.benchmark.row.Filled;
+import io.millrace.benchmark.row.Neighbours;
+import io.millrace.benchmark.row.Topic;
+import io.millrace.benchmark.row.Trial;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/// Connections that read a topic from its start, round and round, in answers of one MiB.
+public final class BulkReaders implements Neighbours {
+  private static final int CONNECTIONS = 6;
+
+  /// The part of a bulk row's bytes that the topic has.
+  private static final int PART = 4;
+
+  private final List<FetchTraffic> traffic = new ArrayList<>();
+  private final long beginNanos = System.nanoTime();
+  private final CompletableFuture<Void> reading;
+  private volatile double megabytesPerSecond;
+  private volatile boolean closed;
+
+  private BulkReaders(Trial trial, Filled source, boolean cold) {
+    do {
+      traffic.addAll(source.readers(new Ledger(source.topic().partitions())));
+    } while (!cold && traffic.size() < CONNECTIONS);
+    reading =
+        CompletableFuture.runAsync(
+            () -> read(trial, source.topic(), cold),
+            Thread.ofPlatform().daemon().name("readers")::start);
+  }
+
+  /// Six connections, which find everything in the page cache.
+  public static Neighbours hot(Trial trial, Topic topic) throws IOException {
+    return new BulkReaders(trial, fill(trial, topic), false);
+  }
+
+  /// A connection a partition. The topic is dropped from the page cache before each round.
+  public static Neighbours cold(Trial trial, Topic topic) throws IOException {
+    return new BulkReaders(trial, fill(trial, topic), true);
+  }
+
+  private static Filled fill(Trial trial, Topic topic) throws IOException {
+    Filled source = Filled.with(trial, topic, trial.scale().bulkBytes() / PART);
+    trial.broker().settle();
+    return source;
+  }
+
+  private void read(Trial trial, Topic topic, boolean cold) {
+    Limit round = new Limit((trial.scale().bulkBytes() / PART) >> 20, Duration.ofSeconds(1));
+    try (ClosedLoop loop =
+        new ClosedLoop(trial.entrance(), traffic, 1, FetchTraffic.RECEIVE_BYTES)) {
+      while (!closed) {
+        if (cold) {
+          trial.broker().dropFromPageCache(topic.name());
+        }
+        loop.run(round);
+        megabytesPerSecond =
+            1e3
+                * traffic.stream().mapToLong(FetchTraffic::bytes).sum()
+                / (System.nanoTime() - beginNanos);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void count(Map<Metric, Double> values, double seconds) {
+    values.put(Metric.FETCHED_MEGABYTES_PER_SECOND, megabytesPerSecond);
+  }
+
+  @Override
+  public String story() {
+    return "%d readers got offsets without a gap".formatted(traffic.size());
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    try {
+      reading.join();
+    } catch (CompletionException e) {
+      throw new LoadException("the readers have failed", e.getCause());
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.millrace.benchmark.busy;
+
+import io.millrace.benchmark.load.Ledger;
+import io.millrace.benchmark.load.Outcome;
+import io.millrace.benchmark.load.PacedLoad;
+import io.millrace.benchmark.proc.Meter;
+import io.millrace.benchmark.proc.Usage;
+import io.millrace.benchmark.report.Measurement;
+import io.millrace.benchmark.report.Metric;
+import io.millrace.benchmark.row.ProduceRow;
+import io.millrace.benchmark.row.Row;
+import io.millrace.benchmark.row.Topic;
+import io.millrace.benchmark.row.Trial;
+import io.millrace.benchmark.wire.Payload;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Whether latency grows under a load that lasts. The rate is 70 % of what this broker takes from
+/// the same producer and consumer when all requests are due at once.
+public final class LastingRow implements Row {
+  private static final double LOAD = 0.7;
+  private static final int PARTS = 6;
+
+  /// More requests a second than one connection can send.
+  private static final double FLOOD = 1_000_000;
+
+  @Override
+  public String name() {
+    return "steady";
+  }
+
+  @Override
+  public String title() {
+    return "30 minutes (30 s with --quick) of 100 B a request at 70 % of what the broker takes:"
+        + " from due to the consumer, in the last sixth";
+  }
+
+  @Override
+  public boolean onlyByName() {
+    return true;
+  }
+
+  @Override
+  public int mostRuns() {
+    return 1;
+  }
+
+  @Override
+  public boolean warms() {
+    return false;
+  }
+
+  @Override
+  public Measurement run(Trial trial) throws IOException {
+    Topic topic = Topic.create(trial, name(), ProduceRow.PARTITIONS);
+    Ledger acknowledged = new Ledger(topic.partitions());
+    Ledger read = new Ledger(topic.partitions());
+    List<Outcome> parts = new ArrayList<>();
+    Usage usage;
+    try (PacedLoad load =
+        new PacedLoad(topic.address(), topic.id(), Payload.random(100, 1), acknowledged, read)) {
+      load.run(FLOOD, trial.scale().warmSeconds());
+      Outcome most = load.run(FLOOD, trial.scale().warmSeconds()).endToEnd();
+      double rate = LOAD * most.requests() / most.seconds();
+      Meter meter = trial.meter();
+      for (int i = 0; i < PARTS; i++) {
+        parts.add(load.run(rate, trial.scale().steadySeconds() / 2 / PARTS).endToEnd());
+      }
+      usage = trial.stop(meter);
+    }
+    acknowledged.mustEqual(read);
+    topic.delete();
+    long requests = parts.stream().mapToLong(Outcome::requests).sum();
+    Map<Metric, Double> values = Trial.costs(usage, requests, 0);
+    values.put(Metric.REQUESTS_PER_SECOND, requests / usage.seconds());
+    values.put(Metric.P99_MS, parts.getLast().millis(99));
+    values.put(Metric.P99_DRIFT, parts.getLast().millis(99) / parts.getFirst().millis(99));
+    return new Measurement(
+        values,
+        usage.foreign(),
+        "%,d acknowledged records reached the consumer".formatted(read.records()));
+  }
+}
