@@ -1,6 +1,6 @@
 package io.millrace.server;
 
-import io.millrace.coordination.transaction.BrokerLinks;
+import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.peer.Peers;

@@ -1,5 +1,6 @@
 package io.millrace.coordination.transaction;
 
+import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.coordination.transaction.MarkerWriter.Marker;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;

@@ -1,5 +1,6 @@
 package io.millrace.coordination.transaction;
 
+import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.coordination.log.CoordinatorLogs;
 import io.millrace.coordination.shard.LoadTimes;
 import io.millrace.coordination.shard.RuntimeSettings;

@@ -1,6 +1,6 @@
 package io.millrace.server.metrics.group;
 
-import io.millrace.coordination.transaction.BrokerLinks;
+import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;

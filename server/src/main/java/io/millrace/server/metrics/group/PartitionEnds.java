@@ -1,6 +1,6 @@
 package io.millrace.server.metrics.group;
 
-import io.millrace.coordination.transaction.BrokerLinks;
+import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.EventLoop;

@@ -1,11 +1,5 @@
-package io.millrace.coordination.transaction;
+package io.millrace.metadata.peer;
 
-import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerObserver;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import java.util.Map;
 import java.util.TreeMap;
