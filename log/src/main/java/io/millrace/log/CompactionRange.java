@@ -28,6 +28,7 @@ public record CompactionRange(
   /// - so is what decides its transactions: a marker that is lost with the power may be followed by
   ///   another decision;
   /// - nothing in it is corrupt;
+  /// - the log is not tiered: then its leader compacts the remote segments;
   /// - it is not the last one with batches, which tells where the log ends.
   ///
   /// @param stableOffset high watermark, or where the earliest undecided transaction begins
@@ -46,6 +47,7 @@ public record CompactionRange(
       long limit = log.segments.endOffset(i, log.nextOffset);
       boolean isDirty = limit > dirtyFrom;
       if (limit > bound
+          || log.config.tier().enabled()
           || !segment.corruption().isEmpty()
           || (isDirty && isTooYoung(segment, config.minLagMs(), nowMs))) {
         break;

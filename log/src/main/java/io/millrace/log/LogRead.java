@@ -68,7 +68,8 @@ public sealed interface LogRead {
     }
   }
 
-  /// @param error OFFSET_OUT_OF_RANGE, or CORRUPT_MESSAGE for a range known to be damaged
+  /// @param error OFFSET_OUT_OF_RANGE, OFFSET_MOVED_TO_TIERED_STORAGE below the local start, or
+  ///   CORRUPT_MESSAGE for a range known to be damaged
   record Refused(Errors error, String message) implements LogRead {
 
     @Override

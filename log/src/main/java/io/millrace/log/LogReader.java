@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// Turns offsets into slices of segment files.
 final class LogReader {
 
+  private static final LogRead REMOTE =
+      new LogRead.Refused(Errors.OFFSET_MOVED_TO_TIERED_STORAGE, "The offset is in remote storage");
+
   private final LogState log;
 
   LogReader(LogState log) {
@@ -33,6 +36,9 @@ final class LogReader {
               + log.logStartOffset
               + " to "
               + log.nextOffset);
+    }
+    if (startOffset < log.segments.first().baseOffset()) {
+      return REMOTE;
     }
     long end = Math.min(maxOffsetExclusive, log.nextOffset);
     if (startOffset >= end) {

@@ -71,7 +71,7 @@ final class LogRecovery {
     }
     cleanup.finish();
     dropWhatStartPassed();
-    log.logStartOffset = Math.max(stored.logStartOffset(), log.segments.first().baseOffset());
+    findStart();
     new EpochRecovery(log).run(epochsLost);
     // Snapshots are as good as the batches: those of a killed process are all believed.
     new ProducerRecovery(log)
@@ -91,6 +91,18 @@ final class LogRecovery {
     if (lacksPromised) {
       log.integrity = Integrity.LACKING;
       reports.lacking(log.dir, log.nextOffset);
+    }
+  }
+
+  /// A tiered log may begin before its first segment. Epochs and producers were durable up to that
+  /// segment before it became the first, whatever recovery point was written down.
+  private void findStart() {
+    long first = log.segments.first().baseOffset();
+    if (log.config.tier().enabled()) {
+      log.logStartOffset = stored.logStartOffset();
+      trustedBelow = Math.max(trustedBelow, first);
+    } else {
+      log.logStartOffset = Math.max(stored.logStartOffset(), first);
     }
   }
 

@@ -61,6 +61,12 @@ final class LogState {
   /// Every transaction that began below was decided by a marker that is durable.
   long decidedPoint;
 
+  /// What lies below is in remote storage, too.
+  long copiedBelow;
+
+  /// What lies below is compacted in remote storage.
+  long supersededBelow;
+
   /// What lies below was compacted before.
   long compactedBelow;
 
@@ -106,6 +112,10 @@ final class LogState {
     this.dir = dir;
     this.config = config;
     this.snapshots = new SnapshotFiles(disk, dir);
+  }
+
+  long localStartOffset() {
+    return Math.max(logStartOffset, segments.first().baseOffset());
   }
 
   long nowMs() {

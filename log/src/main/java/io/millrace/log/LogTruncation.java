@@ -1,5 +1,7 @@
 package io.millrace.log;
 
+import io.millrace.log.epoch.EpochFile;
+import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
@@ -7,6 +9,7 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentSearch;
+import io.millrace.log.tier.LogPrefix;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,7 +49,8 @@ final class LogTruncation {
       return;
     }
     if (offset < log.segments.first().baseOffset()) {
-      fullyTo(offset);
+      // A tiered log learns anew from its leader what lies between its start and the offset.
+      fullyTo(Math.min(offset, log.logStartOffset));
       return;
     }
     int keep = log.segments.floor(offset);
@@ -140,6 +144,22 @@ final class LogTruncation {
     log.unflushedMessages = 0;
   }
 
+  /// The new segment comes last: a start that finds it also finds the epochs and the producers.
+  void behind(LogPrefix prefix) throws IOException {
+    long end = prefix.endOffset();
+    LeaderEpochs epochs = EpochFile.parse(prefix.epochs()).below(end);
+    epochs.truncateFromStart(prefix.logStartOffset());
+    fullyTo(prefix.logStartOffset());
+    log.epochs.markDirty();
+    log.disk.replace(log.dir.resolve(LogFiles.LEADER_EPOCHS), EpochFile.content(epochs, end));
+    log.disk.replace(LogFiles.file(log.dir, end, LogFiles.SNAPSHOT), prefix.producers());
+    fullyTo(end);
+    log.logStartOffset = prefix.logStartOffset();
+    log.epochs = epochs;
+    log.snapshots.found(end, false);
+    new ProducerRecovery(log).afterTruncation();
+  }
+
   private void lowerPoints(long offset) throws IOException {
     log.truncations++;
     log.asLeft = false;
@@ -148,6 +168,7 @@ final class LogTruncation {
     log.indexedPoint = Math.min(log.indexedPoint, offset);
     log.decidedPoint = Math.min(log.decidedPoint, offset);
     log.compactedBelow = Math.min(log.compactedBelow, offset);
+    log.copiedBelow = 0;
     if (lowered) {
       log.environment.reports().recoveryPointLowered(owner);
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariants:
 ///
-/// 1. `logStartOffset <= logEndOffset`, and the first segment begins at or below the start.
+/// 1. `logStartOffset <= logEndOffset`, and what lies before the first segment is remote.
 /// 2. `checkpointOffset <= recoveryPoint <= logEndOffset`.
 /// 3. Batches below the recovery point are never written again, except by the very same bytes where
 ///    they have rotted ([#repair]); a cut takes the point back first.
@@ -90,7 +90,12 @@ public final class PartitionLog {
     return log.logStartOffset;
   }
 
-  /// Where the first file begins: at the log start, or below it.
+  /// First offset that is read from disk. Only a tiered log has offsets before it.
+  public long localStartOffset() {
+    return log.localStartOffset();
+  }
+
+  /// Where the first file begins: at the local start, or below it.
   public long firstSegmentOffset() {
     return log.segments.first().baseOffset();
   }
@@ -152,6 +157,10 @@ public final class PartitionLog {
 
   public ProducerStates producers() {
     return producers;
+  }
+
+  public Tierable tierable() {
+    return new Tierable(log, this);
   }
 
   public Compactable compactable() {
@@ -432,16 +441,17 @@ public final class PartitionLog {
   public RetentionResult applyRetention(long nowMs, long highWatermark) throws IOException {
     Retention retention = new Retention(log, nowMs, highWatermark);
     int count = log.damage.isEmpty() ? retention.deletableSegments() : 0;
+    if (count == log.segments.count() && !rolled()) {
+      count--;
+    }
+    if (log.config.tier().enabled()) {
+      count = retention.copiedAmong(count);
+    } else {
+      incrementLogStartOffset(log.segments.get(count).baseOffset());
+    }
     if (count == 0) {
       return RetentionResult.nothing(log.logStartOffset);
     }
-    if (count == log.segments.count() && !rolled()) {
-      count--;
-      if (count == 0) {
-        return RetentionResult.nothing(log.logStartOffset);
-      }
-    }
-    incrementLogStartOffset(log.segments.get(count).baseOffset());
     RetentionResult result = retention.delete(count);
     checkInvariants();
     return result;
@@ -578,8 +588,7 @@ public final class PartitionLog {
 
   private void checkInvariants() {
     Invariant.check(
-        log.logStartOffset <= log.nextOffset
-            && log.segments.first().baseOffset() <= log.logStartOffset,
+        log.logStartOffset <= log.nextOffset && log.segments.first().baseOffset() <= log.nextOffset,
         "1");
     Invariant.check(
         log.indexedPoint <= log.recoveryPoint && log.recoveryPoint <= log.nextOffset, "2");

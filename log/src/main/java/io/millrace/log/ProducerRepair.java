@@ -34,17 +34,24 @@ final class ProducerRepair {
   private long from;
 
   ProducerRepair(LogState log) {
+    this(log, log.nextOffset);
+  }
+
+  /// @param endOffset where a segment ends
+  ProducerRepair(LogState log, long endOffset) {
     this.log = log;
     this.dir = log.dir;
     this.revision = log.revision();
-    this.endOffset = log.nextOffset;
+    this.endOffset = endOffset;
     this.logStartOffset = log.logStartOffset;
     this.firstOffset = log.segments.first().baseOffset();
     this.nowMs = log.nowMs();
-    this.snapshots = List.copyOf(log.snapshots.offsets());
+    this.snapshots = List.copyOf(log.snapshots.offsets().headSet(endOffset, true));
     for (int i = 0; i < log.segments.count(); i++) {
       long end = log.segments.endOffset(i, log.nextOffset);
-      segments.add(new SegmentView(log.disk, log.segments.get(i), end));
+      if (end <= endOffset) {
+        segments.add(new SegmentView(log.disk, log.segments.get(i), end));
+      }
     }
   }
 
@@ -58,6 +65,12 @@ final class ProducerRepair {
         segment.walk(logStartOffset, this::replay);
       }
     }
+  }
+
+  /// Builds the table, for a snapshot of it.
+  byte[] snapshot() throws IOException {
+    build();
+    return table.snapshot();
   }
 
   private void restore() throws IOException {

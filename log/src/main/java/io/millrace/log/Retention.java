@@ -11,6 +11,8 @@ import java.util.List;
 /// Which segments a log may let go, oldest first: those below the log start offset, and with
 /// `cleanup.policy=delete` those beyond `retention.bytes` and `retention.ms`. A segment goes only
 /// when all of it lies below the high watermark, and the newest never goes while it is empty.
+///
+/// A tiered log goes by `local.retention.*`, and lets go only of what is copied. Its start stays.
 final class Retention {
 
   private final LogState log;
@@ -25,19 +27,37 @@ final class Retention {
 
   /// How many of the first segments go.
   int deletableSegments() throws IOException {
-    int count = belowLogStart();
-    if (log.config.delete()) {
+    int count = below(log.logStartOffset);
+    if (log.config.tier().enabled()) {
+      count = below(Math.max(log.logStartOffset, log.supersededBelow));
+    }
+    if (log.config.delete() || log.config.tier().enabled()) {
       count = Math.max(count, beyondSize());
       count = Math.max(count, beyondAge(count));
     }
     return count;
   }
 
-  private int belowLogStart() {
+  /// How many of the first `wanted` segments a tiered log can do without.
+  int copiedAmong(int wanted) {
+    int deleted = Math.min(wanted, below(log.logStartOffset));
+    int count = Math.min(wanted, below(log.copiedBelow));
+    while (count > deleted && !canBeginAt(log.segments.get(count).baseOffset())) {
+      count--;
+    }
+    return Math.max(count, deleted);
+  }
+
+  /// Whether a start finds the epochs and producers of all that lies before the offset.
+  private boolean canBeginAt(long offset) {
+    return log.snapshots.has(offset) && log.indexedPoint >= Math.min(offset + 1, log.nextOffset);
+  }
+
+  private int below(long offset) {
     int count = 0;
     // The end of a segment is the next one's base: the active one never qualifies.
     while (count + 1 < log.segments.count()
-        && log.segments.get(count + 1).baseOffset() <= log.logStartOffset
+        && log.segments.get(count + 1).baseOffset() <= offset
         && mayGo(count)) {
       count++;
     }
@@ -45,7 +65,7 @@ final class Retention {
   }
 
   private int beyondSize() {
-    long bound = log.config.retentionBytes();
+    long bound = log.config.localRetentionBytes();
     if (bound < 0) {
       return 0;
     }
@@ -61,7 +81,7 @@ final class Retention {
   }
 
   private int beyondAge(int from) throws IOException {
-    long bound = log.config.retentionMs();
+    long bound = log.config.localRetentionMs();
     int count = from;
     while (bound >= 0
         && count < log.segments.count()

@@ -11,6 +11,7 @@ import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.ReplicaHost;
+import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.repair.CorruptionRepairs;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.replication.state.RoleChange;
@@ -42,6 +43,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   private final LogStarts logStarts;
   private final RoleLog roles = new RoleLog();
   private volatile ClusterImage cluster = ClusterImage.EMPTY;
+  private volatile @Nullable Function<Partition, RemoteLog> remoteLogs;
 
   /// When the last committed metadata was followed.
   private volatile long newsNanos;
@@ -87,6 +89,16 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   boolean isRegistered() {
     BrokerRegistration registration = cluster.broker(brokerId);
     return registration != null && registration.epoch() == brokerEpoch();
+  }
+
+  void tierTo(Function<Partition, RemoteLog> logs) {
+    remoteLogs = logs;
+  }
+
+  @Override
+  public @Nullable RemoteLog remoteLog(Partition partition) {
+    Function<Partition, RemoteLog> logs = remoteLogs;
+    return logs == null ? null : logs.apply(partition);
   }
 
   CorruptionRepairs repairs() {

@@ -16,6 +16,7 @@ import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.move.DirectoryMoves;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.replication.report.PlacementReports;
 import io.millrace.replication.state.LeaderState;
@@ -27,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -143,6 +145,11 @@ public final class Partitions implements ImageListener {
     this.reportLoop = reportLoop;
     this.loadListener = loadListener;
     this.followers = List.copyOf(followers);
+  }
+
+  /// Gives tiered partitions their remote segments. Before the first image.
+  public void tierTo(Function<Partition, RemoteLog> remoteLogs) {
+    services.tierTo(remoteLogs);
   }
 
   /// What this broker hosts. Any thread.

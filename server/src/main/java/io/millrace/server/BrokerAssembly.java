@@ -20,6 +20,7 @@ import io.millrace.server.config.ModuleSettings;
 import io.millrace.server.hot.HotPartitions;
 import io.millrace.server.request.connection.ApiTable;
 import io.millrace.server.security.Authorization;
+import io.millrace.tiering.Tiering;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -28,6 +29,7 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
 import org.apache.kafka.server.config.ServerLogConfigs;
+import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 import org.jspecify.annotations.Nullable;
 
 /// The broker in a node: its partitions, its share of the coordinators, and when it may be seen by
@@ -52,6 +54,7 @@ final class BrokerAssembly {
   private final Partitions partitions;
   private final Coordinators coordinators;
   private final HotPartitions hot;
+  private final @Nullable Tiering tiering;
 
   // On the duty loop.
   private boolean loaded;
@@ -105,7 +108,8 @@ final class BrokerAssembly {
             quorum.metadataLoop(),
             dutyLoop,
             failure -> dutyLoop.execute(() -> onLoaded(failure)),
-            ImageRoute.behindPartitions(coordinator, clients, new ServingGate(nodeId, onServing)));
+            ImageRoute.behindPartitions(
+                coordinator, new TierFollower(), clients, new ServingGate(nodeId, onServing)));
     coordinators =
         Coordinators.of(
             world,
@@ -116,6 +120,13 @@ final class BrokerAssembly {
             quorum.producerIds()::next,
             authorization);
     coordinator.follow(coordinators);
+    tiering =
+        configs
+                .node()
+                .values()
+                .getBoolean(RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP)
+            ? new TierAssembly(configs, quorum, dutyLoop).open(world, peers.brokers(), partitions)
+            : null;
     hot =
         new HotPartitions(
             world,
@@ -160,6 +171,11 @@ final class BrokerAssembly {
     return hot;
   }
 
+  /// Null where the broker has no store.
+  @Nullable Tiering tiering() {
+    return tiering;
+  }
+
   Coordinators coordinators() {
     return coordinators;
   }
@@ -168,6 +184,9 @@ final class BrokerAssembly {
   void begin() {
     quorum.lifecycle().whenCaughtUp(() -> dutyLoop.execute(this::onCaughtUp));
     hot.start();
+    if (tiering != null) {
+      tiering.start();
+    }
     quorum.lifecycle().onRegistration(() -> world.workers().execute(this::noteRegistration));
   }
 
@@ -192,6 +211,15 @@ final class BrokerAssembly {
         followers.start(image);
       }
       followers.onImage(delta, image);
+    }
+  }
+
+  private final class TierFollower implements ImageListener {
+    @Override
+    public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+      if (tiering != null) {
+        tiering.onImage(delta, image);
+      }
     }
   }
 
@@ -281,6 +309,9 @@ final class BrokerAssembly {
   /// Serves nothing any more. On the duty loop.
   void close() {
     hot.close();
+    if (tiering != null) {
+      tiering.close();
+    }
     coordinators.close();
     partitions.stopServing();
   }

@@ -1,8 +1,8 @@
 package io.millrace.server;
 
-import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.QuorumNode;
+import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.runtime.EventLoop;
@@ -18,6 +18,7 @@ import io.millrace.server.metrics.source.CorruptionFigures;
 import io.millrace.server.metrics.source.Fetchers;
 import io.millrace.server.metrics.source.HotPartitionFigures;
 import io.millrace.server.metrics.source.PartitionFigures;
+import io.millrace.server.metrics.source.TierFigures;
 import io.millrace.server.metrics.source.TransactionFigures;
 import java.util.List;
 
@@ -52,6 +53,7 @@ final class BrokerMetrics {
             sessions,
             new Fetchers(broker.partitions(), world.clock())),
         new PartitionFigures(broker.partitions()),
+        TierFigures.of(broker.tiering()),
         new HotPartitionFigures(broker.hotPartitions()),
         new CorruptionFigures(logs.scrubber().figures()),
         new CompactionFigures(logs.compactor().figures()),

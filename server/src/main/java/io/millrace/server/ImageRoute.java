@@ -85,10 +85,15 @@ final class ImageRoute {
   ///
   /// @param serving opens the listeners for clients
   static List<ImageListener> behindPartitions(
-      ImageListener coordinators, ClientClusterView clients, ImageListener serving) {
+      ImageListener coordinators,
+      ImageListener tiering,
+      ClientClusterView clients,
+      ImageListener serving) {
     return List.of(
         // Coordinators load from the partitions that this image gives to the broker.
         coordinators,
+        // Tiered storage looks at the roles that the partitions have now. Nobody waits for it.
+        tiering,
         // Clients are sent only to partitions and coordinators that serve.
         clients,
         // The first clients find this broker in the metadata that they are shown.

@@ -244,7 +244,7 @@ final class NodeApis {
         .serve(
             ApiKeys.LIST_OFFSETS,
             new LongRequests<>(
-                new ListOffsetsHandler(topics, authorization),
+                new ListOffsetsHandler(topics, authorization, slowLane),
                 (_, body) -> ListOffsetsHandler.takesLong(body),
                 slowLane))
         .serve(

@@ -1,7 +1,7 @@
 package io.millrace.coordination.transaction;
 
-import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.coordination.shard.Enrolments;
+import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;

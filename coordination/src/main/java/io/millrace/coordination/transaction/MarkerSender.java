@@ -1,7 +1,7 @@
 package io.millrace.coordination.transaction;
 
-import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.coordination.transaction.MarkerWriter.Marker;
+import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;

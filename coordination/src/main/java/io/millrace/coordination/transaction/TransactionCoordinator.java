@@ -1,12 +1,12 @@
 package io.millrace.coordination.transaction;
 
-import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.coordination.log.CoordinatorLogs;
 import io.millrace.coordination.shard.LoadTimes;
 import io.millrace.coordination.shard.RuntimeSettings;
 import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
 import io.millrace.coordination.transaction.TransactionShard.Decision;
+import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;

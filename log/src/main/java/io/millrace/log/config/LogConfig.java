@@ -36,7 +36,8 @@ public record LogConfig(
     @Nullable Compression compression,
     boolean compact,
     boolean delete,
-    CompactionConfig compaction) {
+    CompactionConfig compaction,
+    TierConfig tier) {
 
   /// Kafka's defaults.
   public static final LogConfig DEFAULTS =
@@ -58,7 +59,8 @@ public record LogConfig(
           null,
           false,
           true,
-          CompactionConfig.DEFAULTS);
+          CompactionConfig.DEFAULTS,
+          TierConfig.DEFAULTS);
 
   /// From effective topic settings (names and values of `TopicConfig`); what is absent keeps its
   /// default. Values have been validated before.
@@ -70,6 +72,20 @@ public record LogConfig(
   public long rollMs() {
     long lagMs = compaction.maxLagMs();
     return compact && lagMs > 0 ? Math.min(segmentMs, lagMs) : segmentMs;
+  }
+
+  /// How long segments stay on disk; -1 for no bound.
+  public long localRetentionMs() {
+    return local(tier.localRetentionMs(), retentionMs);
+  }
+
+  /// How many bytes stay on disk; -1 for no bound.
+  public long localRetentionBytes() {
+    return local(tier.localRetentionBytes(), retentionBytes);
+  }
+
+  private long local(long own, long whole) {
+    return tier.copies() && own != TierConfig.AS_RETENTION ? own : whole;
   }
 
   /// Whether nothing is acknowledged before it is synced.
@@ -101,7 +117,8 @@ public record LogConfig(
         v.compression(compression),
         policy == null ? compact : Values.names(policy, TopicConfig.CLEANUP_POLICY_COMPACT),
         policy == null ? delete : Values.names(policy, TopicConfig.CLEANUP_POLICY_DELETE),
-        compaction.with(settings));
+        compaction.with(settings),
+        tier.with(v));
   }
 
   /// This with one setting replaced, by Kafka's name.
@@ -112,7 +129,7 @@ public record LogConfig(
   }
 
   /// Reads typed values out of Kafka's strings.
-  private record Values(Map<String, String> settings) {
+  record Values(Map<String, String> settings) {
 
     int integer(String name, int otherwise) {
       String value = settings.get(name);
@@ -122,6 +139,11 @@ public record LogConfig(
     long number(String name, long otherwise) {
       String value = settings.get(name);
       return value == null ? otherwise : Long.parseLong(value.trim());
+    }
+
+    boolean flag(String name, boolean otherwise) {
+      String value = settings.get(name);
+      return value == null ? otherwise : Boolean.parseBoolean(value.trim());
     }
 
     static boolean names(String list, String word) {

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// For one duty that runs now and then: after a jump it is left out once. A new time that is still
 /// there at the next round is believed.
-final class ClockWatch {
+public final class ClockWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
 
@@ -23,7 +23,7 @@ final class ClockWatch {
   private long nanos;
 
   /// @param duty what waits after a jump, for the log
-  ClockWatch(Clock clock, String duty) {
+  public ClockWatch(Clock clock, String duty) {
     this.clock = clock;
     this.duty = duty;
     this.wallMs = clock.wallMs();
@@ -31,7 +31,7 @@ final class ClockWatch {
   }
 
   /// Whether the wall clock went on as time did, since the last call.
-  boolean isSteady() {
+  public boolean isSteady() {
     long nowMs = clock.wallMs();
     long now = clock.nanos();
     long jumpMs = (nowMs - wallMs) - (now - nanos) / 1_000_000;

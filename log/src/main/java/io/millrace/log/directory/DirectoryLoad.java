@@ -4,6 +4,7 @@ import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogOpenState;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.HostedLog;
@@ -140,7 +141,9 @@ final class DirectoryLoad {
   private @Nullable Folder folder(LogDirectory directory, String name, LastStop lastStop)
       throws IOException {
     Path path = directory.path().resolve(name);
-    if (!world.disk().isDirectory(path) || name.startsWith(".")) {
+    if (!world.disk().isDirectory(path)
+        || name.startsWith(".")
+        || name.equals(LogFiles.REMOTE_CACHE)) {
       return null;
     }
     if (name.endsWith(FolderRemoval.DELETE_SUFFIX)) {

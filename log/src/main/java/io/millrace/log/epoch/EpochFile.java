@@ -17,7 +17,16 @@ public final class EpochFile {
   /// @throws MalformedFileException when the content cannot be used
   public static LeaderEpochs read(Disk disk, Path dir) throws IOException {
     Path file = dir.resolve(LogFiles.LEADER_EPOCHS);
-    List<String[]> entries = CheckpointLines.read(file, disk.read(file), 2);
+    return parse(file, disk.read(file));
+  }
+
+  /// @throws MalformedFileException when the content cannot be used
+  public static LeaderEpochs parse(byte[] content) throws IOException {
+    return parse(Path.of(LogFiles.LEADER_EPOCHS), content);
+  }
+
+  private static LeaderEpochs parse(Path file, byte[] content) throws IOException {
+    List<String[]> entries = CheckpointLines.read(file, content, 2);
     int[] epochs = new int[entries.size()];
     long[] starts = new long[entries.size()];
     for (int i = 0; i < epochs.length; i++) {

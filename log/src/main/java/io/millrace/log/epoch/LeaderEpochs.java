@@ -37,6 +37,13 @@ public final class LeaderEpochs {
     return loaded;
   }
 
+  /// A copy with the epochs that begin below the offset.
+  public LeaderEpochs below(long offset) {
+    LeaderEpochs copy = new LeaderEpochs();
+    forEachBelow(offset, copy::add);
+    return copy;
+  }
+
   /// What was written is not there after all.
   public void markDirty() {
     storedCount = -1;

@@ -25,6 +25,9 @@ public final class LogFiles {
 
   private static final int DIGITS = 20;
 
+  /// The folder of a log directory for what is fetched from remote storage. Kafka knows the name.
+  public static final String REMOTE_CACHE = "remote-log-index-cache";
+
   private LogFiles() {}
 
   public static Path file(Path dir, long offset, String suffix) {

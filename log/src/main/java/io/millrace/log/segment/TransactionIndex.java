@@ -15,7 +15,7 @@ import java.util.List;
 /// marker was appended (8).
 public final class TransactionIndex {
 
-  static final int ENTRY_SIZE = 34;
+  static final int ENTRY_SIZE = AbortedTransaction.BYTES;
 
   private final IndexFile file;
   private boolean exists;
@@ -50,8 +50,7 @@ public final class TransactionIndex {
     while (!waiting.isEmpty()) {
       AbortedTransaction aborted = waiting.getFirst();
       ByteBuffer entry = ByteBuffer.allocate(ENTRY_SIZE);
-      entry.putShort((short) 0).putLong(aborted.producerId()).putLong(aborted.firstOffset());
-      entry.putLong(aborted.lastOffset()).putLong(aborted.lastStableOffset());
+      aborted.write(entry);
       file.append(entry.flip());
       exists = true;
       waiting.removeFirst();
@@ -67,7 +66,7 @@ public final class TransactionIndex {
     for (int i = 0; i < file.entries() + waiting.size(); i++) {
       AbortedTransaction aborted =
           i < file.entries() ? entry(i, entry) : waiting.get(i - file.entries());
-      if (aborted.lastOffset() >= startOffset && aborted.firstOffset() < endOffset) {
+      if (aborted.touches(startOffset, endOffset)) {
         found.add(aborted);
       }
       if (aborted.lastStableOffset() >= endOffset) {
@@ -100,7 +99,6 @@ public final class TransactionIndex {
 
   private AbortedTransaction entry(int index, ByteBuffer entry) throws IOException {
     file.read(index, entry);
-    return new AbortedTransaction(
-        entry.getLong(2), entry.getLong(10), entry.getLong(18), entry.getLong(26));
+    return AbortedTransaction.read(entry, 0);
   }
 }

@@ -76,6 +76,9 @@ final class ConfigurationRules implements ConfigurationValidator {
         checkTopicName(resource.name());
         Map<String, String> judged = withoutNulls(newConfigs, "topic");
         OutdatedSettings.of(existingConfigs).forEach(judged::remove);
+        if (remoteStorage) {
+          TierRules.apply(resource.name(), judged, topicDefaults);
+        }
         LogConfig.validate(existingConfigs, judged, topicDefaults, remoteStorage);
       }
       case BROKER -> checkBrokerName(resource.name());

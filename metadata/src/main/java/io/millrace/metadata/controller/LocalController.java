@@ -2,6 +2,7 @@ package io.millrace.metadata.controller;
 
 import io.millrace.runtime.Clock;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,9 +19,12 @@ import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.message.ControllerRegistrationRequestData;
 import org.apache.kafka.common.message.ControllerRegistrationResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.image.MetadataImage;
@@ -83,6 +87,14 @@ public final class LocalController {
                   .assignReplicasToDirs(context(request, version, 0), assign)
                   .exceptionally(failure ->
                       new AssignReplicasToDirsResponseData().setErrorCode(code(failure)));
+          case CreateTopicsRequestData create ->
+              controller
+                  .createTopics(context(request, version, 0), create, Set.of(), false)
+                  .exceptionally(failure ->
+                      (CreateTopicsResponseData)
+                          new CreateTopicsRequest(create, version)
+                              .getErrorResponse(failure)
+                              .data());
           default -> throw new IllegalArgumentException("no request of a broker: " + request);
         };
     response.thenAccept(onAnswer::accept);

@@ -3,8 +3,12 @@ package io.millrace.replication.fetcher;
 import io.millrace.metadata.peer.PeerConnection;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.replication.follower.CutPoint;
+import io.millrace.replication.remote.LeaderTier;
+import io.millrace.replication.remote.RemoteLog;
+import io.millrace.runtime.EventLoop;
 import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -15,34 +19,79 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/// Asks a leader where its log begins and ends (ListOffsets as a replica).
-final class LeaderOffsets {
+/// Asks a leader where its log begins and ends (ListOffsets as a replica), to find where a follower
+/// goes on whose fetch was refused. One inquiry, on the fetcher's loop.
+///
+/// @param onCut gets where the follower's log is cut
+/// @param onFailure runs instead where that cannot be known now
+record LeaderOffsets(
+    FetcherHost host,
+    EventLoop loop,
+    PeerConnection leader,
+    FollowedPartition of,
+    Consumer<CutPoint> onCut,
+    Runnable onFailure) {
 
-  /// The first version that knows [ListOffsetsRequest#EARLIEST_LOCAL_TIMESTAMP].
-  private static final short OLDEST_VERSION = 8;
+  /// The first version that knows [ListOffsetsRequest#LATEST_TIERED_TIMESTAMP].
+  private static final short OLDEST_VERSION = 9;
 
-  private final int brokerId;
-  private final int timeoutMs;
-
-  LeaderOffsets(int brokerId, int timeoutMs) {
-    this.brokerId = brokerId;
-    this.timeoutMs = timeoutMs;
+  /// @param error that the fetch was refused with
+  void findCut(Errors error) {
+    long end = of.sentOffset;
+    if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
+      ask(ListOffsetsRequest.EARLIEST_TIMESTAMP, start -> askTier(end, start.offset()));
+    } else {
+      ask(ListOffsetsRequest.LATEST_TIMESTAMP, latest -> onLeaderEnd(end, latest.offset()));
+    }
   }
 
-  /// @param then gets the log end, -1 when the leader did not say
-  void latest(PeerConnection leader, FollowedPartition of, LongConsumer then) {
-    ask(leader, of, ListOffsetsRequest.LATEST_TIMESTAMP, then);
+  private void onLeaderEnd(long end, long leaderEnd) {
+    if (leaderEnd < end) {
+      onCut.accept(new CutPoint.LeaderEndsBelow(end, leaderEnd));
+    } else {
+      ask(ListOffsetsRequest.EARLIEST_TIMESTAMP, start -> onLeaderStart(end, start.offset()));
+    }
   }
 
-  /// @param then gets the log start, -1 when the leader did not say
-  void earliest(PeerConnection leader, FollowedPartition of, LongConsumer then) {
-    ask(leader, of, ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP, then);
+  private void onLeaderStart(long end, long leaderStart) {
+    if (leaderStart > end) {
+      onCut.accept(new CutPoint.LeaderStartsAbove(end, leaderStart));
+    } else {
+      onFailure.run();
+    }
   }
 
-  private void ask(PeerConnection leader, FollowedPartition of, long timestamp, LongConsumer then) {
+  private void askTier(long end, long start) {
+    ask(
+        ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP,
+        local ->
+            ask(
+                ListOffsetsRequest.LATEST_TIERED_TIMESTAMP,
+                last ->
+                    onTier(
+                        end,
+                        new LeaderTier(start, local.offset(), last.offset(), last.leaderEpoch()))));
+  }
+
+  private void onTier(long end, LeaderTier tier) {
+    RemoteLog remote = of.partition.tier().remote();
+    if (remote == null) {
+      onFailure.run();
+      return;
+    }
+    remote.fetchPrefix(
+        tier,
+        prefix ->
+            loop.execute(
+                prefix == null
+                    ? onFailure
+                    : () -> onCut.accept(new CutPoint.MovedToTier(end, prefix))));
+  }
+
+  private void ask(long timestamp, Consumer<ListOffsetsPartitionResponse> then) {
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
-            .setReplicaId(brokerId)
+            .setReplicaId(host.brokerId())
             .setTopics(
                 List.of(
                     new ListOffsetsTopic()
@@ -56,21 +105,23 @@ final class LeaderOffsets {
     ApiKeys api = ApiKeys.LIST_OFFSETS;
     leader.send(
         new PeerRequest(api, OLDEST_VERSION, api.latestVersion(false), _ -> request),
-        timeoutMs,
+        host.settings().socketTimeoutMs(),
         ResponseHandler.parsed(
             api,
-            message -> then.accept(offset((ListOffsetsResponseData) message)),
-            _ -> then.accept(-1)));
+            message -> onAnswer((ListOffsetsResponseData) message, then),
+            _ -> onFailure.run()));
   }
 
-  private static long offset(ListOffsetsResponseData response) {
+  private void onAnswer(
+      ListOffsetsResponseData response, Consumer<ListOffsetsPartitionResponse> then) {
     for (ListOffsetsTopicResponse topic : response.topics()) {
       for (ListOffsetsPartitionResponse partition : topic.partitions()) {
-        if (partition.errorCode() == Errors.NONE.code()) {
-          return partition.offset();
+        if (partition.errorCode() == Errors.NONE.code() && partition.offset() >= 0) {
+          then.accept(partition);
+          return;
         }
       }
     }
-    return -1;
+    onFailure.run();
   }
 }

@@ -68,7 +68,7 @@ final class ReplicaFetcher {
   private final FetchResponseReader reader = new FetchResponseReader();
   private final FollowerPosition position = new FollowerPosition();
   private final SyncWatch syncs;
-  private final LeaderOffsets offsets;
+
   private @Nullable PeerConnection connection;
   private FetcherHost.@Nullable Address connectedTo;
 
@@ -90,7 +90,6 @@ final class ReplicaFetcher {
     this.settings = host.settings();
     this.session = new FetcherSession(settings, host.brokerId());
     this.syncs = new SyncWatch(new Mailbox(loop, () -> {}));
-    this.offsets = new LeaderOffsets(host.brokerId(), settings.socketTimeoutMs());
   }
 
   EventLoop loop() {
@@ -352,8 +351,9 @@ final class ReplicaFetcher {
     if (one == null || !one.inSession || one.held || one.sentIn > number) {
       return;
     }
-    if (fetched.error == Errors.OFFSET_OUT_OF_RANGE) {
-      askOffsets(one);
+    if (fetched.error == Errors.OFFSET_OUT_OF_RANGE
+        || fetched.error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
+      askOffsets(one, fetched.error);
     } else if (fetched.error != Errors.NONE) {
       LOG.debug("{}: broker {} answers {}", one.partition, source, fetched.error);
       if (isTransient(fetched.error) && ++one.disagreements <= SOON) {
@@ -441,35 +441,14 @@ final class ReplicaFetcher {
         });
   }
 
-  /// The leader has nothing at the offset: its log ends below this one's, or begins behind it.
-  private void askOffsets(FollowedPartition one) {
+  /// The leader has nothing on disk at the offset.
+  private void askOffsets(FollowedPartition one, Errors error) {
     PeerConnection to = connection;
     hold(one);
-    if (to == null) {
-      return;
+    if (to != null) {
+      new LeaderOffsets(host, loop, to, one, point -> cut(one, point), () -> retryLater(one))
+          .findCut(error);
     }
-    long end = one.sentOffset;
-    offsets.latest(
-        to,
-        one,
-        leaderEnd -> {
-          if (leaderEnd < 0) {
-            retryLater(one);
-          } else if (leaderEnd < end) {
-            cut(one, new CutPoint.LeaderEndsBelow(end, leaderEnd));
-          } else {
-            offsets.earliest(
-                to,
-                one,
-                leaderStart -> {
-                  if (leaderStart > end) {
-                    cut(one, new CutPoint.LeaderStartsAbove(end, leaderStart));
-                  } else {
-                    retryLater(one);
-                  }
-                });
-          }
-        });
   }
 
   private void watch(FollowedPartition one) {

@@ -6,6 +6,7 @@ import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.tier.LogPrefix;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -103,6 +104,25 @@ public sealed interface CutPoint {
       } else {
         log.truncateFullyAndStartAt(target);
       }
+    }
+  }
+
+  /// The leader has what the follower asks for only in remote storage: the log begins again behind
+  /// a remote segment.
+  record MovedToTier(long asked, LogPrefix prefix) implements CutPoint {
+    @Override
+    public long target(Follower follower) {
+      return prefix.endOffset();
+    }
+
+    @Override
+    public void cut(PartitionLog log, long target, int leaderEpoch) throws IOException {
+      log.tierable().beginBehind(prefix);
+    }
+
+    @Override
+    public String toString() {
+      return "MovedToTier[asked=" + asked + ", remote below " + prefix.endOffset() + "]";
     }
   }
 

@@ -9,6 +9,7 @@ import io.millrace.log.directory.FutureLogs;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.tier.LogPrefix;
 import io.millrace.replication.limits.ReplicationQuota;
 import io.millrace.replication.partition.Partition;
 import java.io.IOException;
@@ -169,7 +170,7 @@ final class DirectoryMove {
     Glance glance = new Glance();
     partition.guarded(original -> {
       glance.truncations = original.truncations();
-      glance.start = original.logStartOffset();
+      glance.start = original.localStartOffset();
       glance.end = original.logEndOffset();
       if (from >= glance.start && from <= glance.end) {
         glance.read = original.read(from, PIECE_BYTES, glance.end, true);
@@ -188,7 +189,7 @@ final class DirectoryMove {
     truncations = glance.truncations;
     LogRead read = glance.read;
     if (!agrees || read == null) {
-      log.truncateFullyAndStartAt(glance.start);
+      beginAgain(log);
       note(log);
       return 0;
     }
@@ -205,6 +206,21 @@ final class DirectoryMove {
         yield ENDED;
       }
     };
+  }
+
+  /// The copy of a tiered log takes over what the original knows of its remote segments.
+  private void beginAgain(PartitionLog log) throws IOException {
+    long[] start = {0};
+    @Nullable LogPrefix[] prefix = new LogPrefix[1];
+    partition.guarded(original -> {
+      start[0] = original.logStartOffset();
+      prefix[0] = original.tierable().prefix();
+    });
+    if (prefix[0] == null) {
+      log.truncateFullyAndStartAt(start[0]);
+    } else {
+      log.tierable().beginBehind(prefix[0]);
+    }
   }
 
   private ByteBuffer load(LogRead.Data data) {

@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.RangeFit;
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.replication.follower.CutPoint;
@@ -144,10 +145,15 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       replica.cutting = true;
       replica.lowerHighWatermark(target);
     }
+    rewrite(target, () -> cutAt(target, point, leaderEpoch));
+  }
+
+  /// Changes the log without the guard, and ends [Replica#cutting], which the caller has begun.
+  void rewrite(long target, LogDirectories.DiskStep change) {
     IOException failure = null;
     boolean damaged = false;
     try {
-      replica.host.maintain(partition, () -> cutAt(target, point, leaderEpoch));
+      replica.host.maintain(partition, change);
     } catch (DamagedBatchException e) {
       // The leader's next answer asks for the cut again; by then it may be repaired.
       LOG.warn("{}: is cut later: {}", replica, e.getMessage());
@@ -162,7 +168,7 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       replica.progress++;
       if (failure == null && !replica.deleted && !replica.offline) {
         replica.lowerHighWatermark(replica.log.logEndOffset());
-        replica.raiseHighWatermark(replica.log.logStartOffset());
+        replica.raiseHighWatermark(replica.log.localStartOffset());
         // Producers may have been made anew.
         replica.log.producers().onHighWatermark(replica.highWatermark());
       }

@@ -66,6 +66,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   private final Deletions deletions;
   private final LogSwap swap;
   private final PartitionCorruption corruption;
+  private final PartitionTier tier;
 
   public Partition(
       TopicIdPartition id, int brokerId, HostedLog hosted, long highWatermark, ReplicaHost host) {
@@ -79,6 +80,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     this.deletions = new Deletions(this, replica);
     this.swap = new LogSwap(this, replica);
     this.corruption = new PartitionCorruption(this, replica);
+    this.tier = new PartitionTier(this, replica, following);
   }
 
   public TopicIdPartition id() {
@@ -396,6 +398,11 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// What is corrupt in its log.
   public PartitionCorruption corruption() {
     return corruption;
+  }
+
+  /// Its remote segments.
+  public PartitionTier tier() {
+    return tier;
   }
 
   /// How a copy in another log directory takes its log's place.

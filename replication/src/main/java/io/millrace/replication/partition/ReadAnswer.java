@@ -22,6 +22,7 @@ public final class ReadAnswer {
   boolean throttled;
   boolean atEnd;
   boolean more;
+  int remoteWaitMs;
   private int preferredReplica = -1;
 
   /// Forgets what the last read said; its records must have been given back.
@@ -37,6 +38,7 @@ public final class ReadAnswer {
     throttled = false;
     atEnd = false;
     more = false;
+    remoteWaitMs = 0;
     preferredReplica = -1;
   }
 
@@ -119,6 +121,11 @@ public final class ReadAnswer {
   /// there is nothing to wait for.
   public boolean more() {
     return more;
+  }
+
+  /// How long to wait for records that are on their way from remote storage; 0 where none are.
+  public int remoteWaitMs() {
+    return remoteWaitMs;
   }
 
   /// The broker that the consumer had better read from, -1 for this one (KIP-392).

@@ -4,6 +4,8 @@ import io.millrace.log.LogRead;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.DamagedBatchException;
+import io.millrace.log.tier.RemoteRead;
+import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.ReplicaView;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -145,14 +147,9 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   private void records(ReadRequest request, long limit, ReadAnswer answer) {
     Errors error;
     try {
-      LogRead read =
-          replica.log.read(request.fetchOffset, request.maxBytes, limit, request.minOneBatch);
-      error = read.match(this, answer);
-      if (error == Errors.NONE && request.isolation == ReadRequest.Isolation.COMMITTED) {
-        answer.aborted =
-            answer.slice == null
-                ? List.of()
-                : replica.log.abortedTransactions(request.fetchOffset, limit);
+      error = local(request, request.fetchOffset, limit, answer);
+      if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE && request.replicaId < 0) {
+        error = remote(request, limit, answer);
       }
     } catch (IOException e) {
       replica.effects.failDisk(e);
@@ -173,6 +170,51 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       }
     }
     answer.atEnd = isAtEnd(request, limit);
+  }
+
+  private Errors local(ReadRequest request, long offset, long limit, ReadAnswer answer)
+      throws IOException {
+    Errors error =
+        replica.log.read(offset, request.maxBytes, limit, request.minOneBatch).match(this, answer);
+    if (error == Errors.NONE && request.isolation == ReadRequest.Isolation.COMMITTED) {
+      answer.aborted =
+          answer.slice == null ? List.of() : replica.log.abortedTransactions(offset, limit);
+    }
+    return error;
+  }
+
+  private Errors remote(ReadRequest request, long limit, ReadAnswer answer) throws IOException {
+    RemoteLog remote = partition.tier().remote();
+    if (remote == null) {
+      return Errors.KAFKA_STORAGE_ERROR;
+    }
+    long localStart = replica.log.localStartOffset();
+    boolean committed = request.isolation == ReadRequest.Isolation.COMMITTED;
+    switch (remote.read(
+        request.fetchOffset,
+        Math.min(limit, localStart),
+        request.maxBytes,
+        request.minOneBatch,
+        committed ? localStart : 0)) {
+      case RemoteRead.Batches batches -> {
+        answer.slice = batches.slice();
+        answer.more = true;
+        if (committed) {
+          answer.aborted = new ArrayList<>(batches.aborted());
+          answer.aborted.addAll(
+              replica.log.abortedTransactions(request.fetchOffset, batches.endOffset()));
+        }
+      }
+      case RemoteRead.None.LOADING -> answer.remoteWaitMs = remote.fetchWaitMs();
+      case RemoteRead.None.FULL -> answer.more = true;
+      case RemoteRead.None.UNAVAILABLE -> {
+        return Errors.KAFKA_STORAGE_ERROR;
+      }
+      case RemoteRead.None.EXHAUSTED -> {
+        return local(request, localStart, limit, answer);
+      }
+    }
+    return Errors.NONE;
   }
 
   @Override

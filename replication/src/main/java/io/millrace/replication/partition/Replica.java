@@ -99,7 +99,7 @@ final class Replica {
     this.host = host;
     this.durableLogStart = log.logStartOffset();
     this.highWatermark =
-        Math.max(log.logStartOffset(), Math.min(checkpointedHighWatermark, log.logEndOffset()));
+        Math.max(log.localStartOffset(), Math.min(checkpointedHighWatermark, log.logEndOffset()));
   }
 
   /// A step begins.
@@ -232,9 +232,10 @@ final class Replica {
   }
 
   /// How far deletions survive a crash: what is written down, or what begins with the first file
-  /// that is there.
+  /// that is there. The files of a tiered log do not tell.
   long durableLogStart() {
-    return Math.min(log.logStartOffset(), Math.max(durableLogStart, log.firstSegmentOffset()));
+    long byFiles = log.config().tier().enabled() ? 0 : log.firstSegmentOffset();
+    return Math.min(log.logStartOffset(), Math.max(durableLogStart, byFiles));
   }
 
   boolean isLogStartDurable() {

@@ -4,8 +4,10 @@ import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
+import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.RoleChange;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// What a [Partition] asks of whoever hosts it. Called outside of the partition's guard, except
 /// where said.
@@ -51,6 +53,11 @@ public interface ReplicaHost {
   /// The partition leads with damage that its start has found, and takes no appends before that is
   /// repaired.
   void repair(Partition partition, CorruptRange range);
+
+  /// The partition's remote segments; null where this broker has no store. Called under a guard.
+  default @Nullable RemoteLog remoteLog(Partition partition) {
+    return null;
+  }
 
   /// Runs a step that rewrites the partition's files, while nobody else syncs or renames them.
   /// Blocks; does nothing when the log has left this broker. Called on a worker.

@@ -86,6 +86,9 @@ final class RoleTransitions {
       // What followers had in an earlier epoch says nothing: another leader may have been between.
       boolean sameEpoch = previous.leaderEpoch() == next.leaderEpoch();
       LeaderReplica same = sameEpoch ? replica.leader() : null;
+      if (!replica.isLeading() && partition.tier().mustCheck()) {
+        return ReplicaRole.None.NONE;
+      }
       LeaderReplica leader = same != null ? same : new LeaderReplica(replica, replica.host);
       leader.onState(same == null);
       return leader;

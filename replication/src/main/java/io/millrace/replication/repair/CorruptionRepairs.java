@@ -12,6 +12,7 @@ import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.replication.fetcher.FetchResponseReader;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.remote.RemoteLog;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.EventLoop;
 import java.nio.ByteBuffer;
@@ -53,6 +54,8 @@ import org.slf4j.LoggerFactory;
 ///  ASKING  --none left--> WAITING again, later; *lost* where all have answered
 /// ```
 ///
+/// Remote storage is asked last, where the topic is tiered.
+///
 /// Lives on one connection loop.
 public final class CorruptionRepairs implements ScrubListener {
 
@@ -61,6 +64,10 @@ public final class CorruptionRepairs implements ScrubListener {
   private static final short OLDEST_FETCH = FetchResponseReader.OLDEST_VERSION;
   private static final int PIECE_BYTES = 1 << 20;
   private static final int MOST_WAITING = 10_000;
+
+  /// Stands for remote storage among the ids of brokers.
+  private static final int REMOTE = -1;
+
   private static final long FIRST_PAUSE_MS = 1_000;
 
   /// Where all have answered; and where somebody may come back who can help.
@@ -116,6 +123,14 @@ public final class CorruptionRepairs implements ScrubListener {
     Repair(Partition partition, CorruptRange range) {
       this.partition = partition;
       this.range = range;
+    }
+
+    long nextOffset() {
+      return copy == null ? range.firstOffset() : copy.next();
+    }
+
+    int nextBytes() {
+      return copy == null ? Math.min(range.length(), PIECE_BYTES) : PIECE_BYTES;
     }
 
     boolean isFor(Partition of, CorruptRange found) {
@@ -190,6 +205,9 @@ public final class CorruptionRepairs implements ScrubListener {
     next.unheard = false;
     next.sources.clear();
     next.sources.addAll(next.partition.corruption().sources());
+    if (next.partition.tier().remote() != null) {
+      next.sources.add(REMOTE);
+    }
     askNext(next);
   }
 
@@ -209,6 +227,16 @@ public final class CorruptionRepairs implements ScrubListener {
   }
 
   private void ask(Repair repair, int source) {
+    RemoteLog remote = source == REMOTE ? repair.partition.tier().remote() : null;
+    if (remote != null) {
+      new RemoteBatches(
+              remote,
+              loop,
+              host.world().workers(),
+              (error, batches) -> onBatches(repair, source, error, batches))
+          .read(repair.nextOffset(), repair.nextBytes());
+      return;
+    }
     PeerConnection to = connected(source);
     if (to == null) {
       repair.unheard = true;
@@ -238,10 +266,9 @@ public final class CorruptionRepairs implements ScrubListener {
   }
 
   private FetchRequestData fetchOf(Repair repair) {
-    RangeCopy copy = repair.copy;
     repair.asLeader = repair.partition.corruption().isLeadersEnd(repair.range);
-    int bytes = copy == null ? Math.min(repair.range.length(), PIECE_BYTES) : PIECE_BYTES;
-    long offset = copy == null ? repair.range.firstOffset() : copy.next();
+    int bytes = repair.nextBytes();
+    long offset = repair.nextOffset();
     ReplicaState asker = new ReplicaState();
     if (repair.asLeader) {
       asker.setReplicaId(host.brokerId()).setReplicaEpoch(host.brokerEpoch());
@@ -276,7 +303,6 @@ public final class CorruptionRepairs implements ScrubListener {
   }
 
   private void onAnswer(Repair repair, int source, ByteBuffer body) {
-    RangeCopy copy = repair.copy;
     @Nullable ByteBuffer[] sent = new ByteBuffer[1];
     Errors[] error = {Errors.NONE};
     reader.read(
@@ -288,13 +314,20 @@ public final class CorruptionRepairs implements ScrubListener {
             sent[0] = ByteBuffer.allocateDirect(length).put(0, bytes, fetched.recordsAt, length);
           }
         });
-    Errors refused = reader.error() != Errors.NONE ? reader.error() : error[0];
-    ByteBuffer batches = sent[0];
+    onBatches(repair, source, reader.error() != Errors.NONE ? reader.error() : error[0], sent[0]);
+  }
+
+  private static String nameOf(int source) {
+    return source == REMOTE ? "remote storage" : "broker " + source;
+  }
+
+  private void onBatches(Repair repair, int source, Errors refused, @Nullable ByteBuffer batches) {
+    RangeCopy copy = repair.copy;
     if (refused != Errors.NONE) {
       // Its own copy may be corrupt there, which is the one answer that time does not change.
       repair.unheard |= refused != Errors.CORRUPT_MESSAGE && refused != Errors.OFFSET_OUT_OF_RANGE;
       LOG.info(
-          "{}: broker {} cannot repair {}: {}", repair.partition, source, repair.range, refused);
+          "{}: {} cannot repair {}: {}", repair.partition, nameOf(source), repair.range, refused);
       askNext(repair);
     } else if (batches == null) {
       // A follower that has not heard yet that the records are committed sends none.
@@ -310,7 +343,7 @@ public final class CorruptionRepairs implements ScrubListener {
   }
 
   private void onUnfit(Repair repair, int source, String why) {
-    LOG.warn("{}: broker {} cannot repair {}: {}", repair.partition, source, repair.range, why);
+    LOG.warn("{}: {} cannot repair {}: {}", repair.partition, nameOf(source), repair.range, why);
     askNext(repair);
   }
 
@@ -369,10 +402,10 @@ public final class CorruptionRepairs implements ScrubListener {
   private void onRepaired(Repair repair, int source) {
     figures.onRepaired();
     LOG.warn(
-        "{}: repaired up to offset {} from broker {}",
+        "{}: repaired up to offset {} from {}",
         repair.partition,
         repair.range.nextOffset() - 1,
-        source);
+        nameOf(source));
     over();
   }
 

@@ -1,6 +1,8 @@
 package io.millrace.server.api;
 
 import io.millrace.server.config.EffectiveConfig;
+import io.millrace.tiering.catalog.Catalog;
+import io.millrace.tiering.catalog.CatalogTopic;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.TopicConfig;
@@ -40,6 +42,7 @@ public final class InternalTopics {
                           text(config, "offsets.topic.segment.bytes"))));
       case Topic.TRANSACTION_STATE_TOPIC_NAME -> transactionState(config, image);
       case Topic.SHARE_GROUP_STATE_TOPIC_NAME -> shareGroupState(config, image);
+      case Catalog.TOPIC -> remoteLogMetadata(config, image);
       default -> ordinary(name, config);
     };
   }
@@ -82,6 +85,16 @@ public final class InternalTopics {
                 "-1")));
   }
 
+  private static CreatableTopic remoteLogMetadata(EffectiveConfig config, MetadataImage image) {
+    CatalogTopic wanted = CatalogTopic.of(config.values());
+    short replicas = wanted.replicas().orElse(usualReplicas(image));
+    return new CreatableTopic()
+        .setName(Catalog.TOPIC)
+        .setNumPartitions(wanted.partitions())
+        .setReplicationFactor(replicas)
+        .setConfigs(configs(wanted.settings(replicas)));
+  }
+
   /// Leaves to the controller what is not set here.
   private static CreatableTopic ordinary(String name, EffectiveConfig config) {
     Map<String, Object> set = config.values().originals();
@@ -112,6 +125,10 @@ public final class InternalTopics {
     if (config.values().originals().containsKey(key)) {
       return config.values().getShort(key);
     }
+    return usualReplicas(image);
+  }
+
+  private static short usualReplicas(MetadataImage image) {
     int registered = image.cluster().brokers().size();
     return (short) Math.max(1, Math.min(WANTED_REPLICAS, registered));
   }

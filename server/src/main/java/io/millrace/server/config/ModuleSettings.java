@@ -53,7 +53,7 @@ public final class ModuleSettings {
   }
 
   /// The map of keys takes an eighth of the heap at most: it is there for one log at a time.
-  private static CompactorSettings compactor(KafkaValues values) {
+  public static CompactorSettings compactor(KafkaValues values) {
     return new CompactorSettings(
         values.getBoolean("log.cleaner.enable"),
         values.getLong(CleanerConfig.LOG_CLEANER_BACKOFF_MS_PROP),

@@ -44,7 +44,7 @@ final class LateMutants {
         Mutant.of(
                 "a new leader tells the end that it knows",
                 ANY + "kill,slow-link",
-                in("server.api.data.ListOffsetsHandler", "fill").takes("leaderEpochStart", -1L))
+                in("server.api.data.OffsetLookup", "ask").takes("leaderEpochStart", -1L))
             .caught(1, Set.of("LatestIsKnown")),
         Mutant.of(
                 "tells the end of another epoch",

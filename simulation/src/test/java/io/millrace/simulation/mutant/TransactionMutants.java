@@ -27,7 +27,7 @@ final class TransactionMutants {
         Mutant.of(
                 "does not name aborted transactions",
                 ANY + "none",
-                in("replication.partition.Reads", "records").doesNotCall("abortedTransactions"))
+                in("replication.partition.Reads", "local").doesNotCall("abortedTransactions"))
             .caught(1, Mutant.HALF),
         Mutant.of(
                 "commits transactions that were aborted",

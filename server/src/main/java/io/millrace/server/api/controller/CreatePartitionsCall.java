@@ -3,6 +3,7 @@ package io.millrace.server.api.controller;
 import io.millrace.metadata.controller.Reassignments;
 import io.millrace.server.request.Request;
 import io.millrace.server.security.Authorization;
+import io.millrace.tiering.catalog.Catalog;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -64,7 +65,13 @@ final class CreatePartitionsCall implements ControllerCall<CreatePartitionsReque
     for (CreatePartitionsTopic topic : body.topics()) {
       if (allowed.contains(topic.name())) {
         partitions += Math.max(0, topic.count());
-        if (partitions > MOST_PARTITIONS) {
+        if (topic.name().equals(Catalog.TOPIC)) {
+          refused.add(
+              refusal(
+                  topic.name(),
+                  Errors.INVALID_PARTITIONS,
+                  "Brokers would no longer find the remote segments that this topic lists."));
+        } else if (partitions > MOST_PARTITIONS) {
           refused.add(refusal(topic.name(), Errors.INVALID_PARTITIONS, TOO_MANY));
         } else {
           wanted.add(topic);

@@ -3,6 +3,7 @@ package io.millrace.server.api.controller;
 import io.millrace.server.request.Request;
 import io.millrace.server.security.Authorization;
 import io.millrace.server.security.Authorization.Refusal;
+import io.millrace.tiering.catalog.Catalog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -41,13 +42,17 @@ final class DeleteTopicsCall implements ControllerCall<DeleteTopicsRequestData> 
   private final ControllerContexts contexts;
   private final Authorization authorization;
   private final boolean enabled;
+  private final boolean tiered;
 
   /// @param enabled `delete.topic.enable`
+  /// @param tiered whether the cluster has remote storage
   DeleteTopicsCall(
       Controller controller,
       ControllerContexts contexts,
       Authorization authorization,
-      boolean enabled) {
+      boolean enabled,
+      boolean tiered) {
+    this.tiered = tiered;
     this.controller = controller;
     this.contexts = contexts;
     this.authorization = authorization;
@@ -119,11 +124,29 @@ final class DeleteTopicsCall implements ControllerCall<DeleteTopicsRequestData> 
           })
           .thenCompose(idsByName -> {
             acceptNames(idsByName);
+            keepCatalog();
             return controller.deleteTopics(context, toDelete.keySet());
           })
           .thenApply(errors -> {
             errors.forEach((id, error) -> answer(toDelete.get(id), id, error));
             return response();
+          });
+    }
+
+    private void keepCatalog() {
+      toDelete
+          .entrySet()
+          .removeIf(topic -> {
+            boolean needed = tiered && topic.getValue().equals(Catalog.TOPIC);
+            if (needed) {
+              answer(
+                  topic.getValue(),
+                  topic.getKey(),
+                  new ApiError(
+                      Errors.POLICY_VIOLATION,
+                      "This topic lists all remote segments. Switch tiered storage off first."));
+            }
+            return needed;
           });
     }
 

@@ -69,6 +69,9 @@ final class FetchAnswer extends Answer {
   /// A follower is to learn of a new high watermark: with the next records, or without them soon.
   private boolean tellSoon;
 
+  /// How long the last look asks to wait for remote storage, where it found no other records.
+  private int remoteWaitMs;
+
   FetchAnswer(
       WireConnection connection,
       WireHeader header,
@@ -115,7 +118,7 @@ final class FetchAnswer extends Answer {
     ask.isProgress = request.fromFollower();
     boolean enough = look();
     ask.isProgress = false;
-    if (enough || request.maxWaitMs <= 0) {
+    if (enough || patienceMs() <= 0) {
       answer();
     } else {
       park();
@@ -150,12 +153,14 @@ final class FetchAnswer extends Answer {
     long bytes = 0;
     boolean news = false;
     boolean watermarks = false;
+    remoteWaitMs = 0;
     for (int i = 0; i < results.length; i++) {
       FetchPartition asked = partitions.get(i);
       ReadAnswer result = results[i];
       result.release();
       read(asked, hosted, bytes, result);
       bytes += result.bytes();
+      remoteWaitMs = Math.max(remoteWaitMs, result.remoteWaitMs());
       news |=
           result.error() != Errors.NONE
               || result.more()
@@ -168,7 +173,14 @@ final class FetchAnswer extends Answer {
       }
     }
     tellSoon |= watermarks && request.fromFollower() && context.incremental();
-    return news || bytes >= request.minBytes;
+    if (bytes > 0) {
+      remoteWaitMs = 0;
+    }
+    return news || (bytes >= request.minBytes && remoteWaitMs == 0);
+  }
+
+  private int patienceMs() {
+    return Math.max(request.maxWaitMs, remoteWaitMs);
   }
 
   private void settle(FetchPartition asked, TopicTable hosted, ReadAnswer result) {
@@ -235,7 +247,7 @@ final class FetchAnswer extends Answer {
     Watch parked = new Watch();
     watch = parked;
     watchAll(parked);
-    waitFor(tellSoon ? Math.min(request.maxWaitMs, WATERMARK_LINGER_MS) : request.maxWaitMs);
+    waitFor(tellSoon ? Math.min(request.maxWaitMs, WATERMARK_LINGER_MS) : patienceMs());
   }
 
   private void watchAll(Watch parked) {

@@ -1,19 +1,17 @@
 package io.millrace.server.api.data;
 
-import io.millrace.log.OffsetTimestamp;
-import io.millrace.log.PartitionLog;
-import io.millrace.log.TimestampSearch;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.PartitionQuery;
 import io.millrace.server.request.ApiHandler;
 import io.millrace.server.request.Request;
 import io.millrace.server.request.Responder;
 import io.millrace.server.security.Authorization;
 import io.millrace.server.security.Caller;
-import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -23,10 +21,8 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.resource.ResourceType;
-import org.jspecify.annotations.Nullable;
 
 /// ListOffsets, versions 1 to 11. The first and the last offset are in memory. A search by time may
 /// read the log, and belongs on a worker ([#takesLong]).
@@ -35,13 +31,13 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
   /// A loop answers for so many partitions without keeping its other connections waiting.
   private static final int SOME_PARTITIONS = 500;
 
-  private static final byte READ_COMMITTED = 1;
-  private static final OffsetTimestamp NOT_FOUND = new OffsetTimestamp(-1, -1, -1);
-
   private final ClusterTopics topics;
   private final Authorization authorization;
+  private final Executor workers;
 
-  public ListOffsetsHandler(ClusterTopics topics, Authorization authorization) {
+  /// @param workers go on with searches that have waited for remote storage
+  public ListOffsetsHandler(ClusterTopics topics, Authorization authorization, Executor workers) {
+    this.workers = workers;
     this.topics = topics;
     this.authorization = authorization;
   }
@@ -63,11 +59,19 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
 
   @Override
   public void handle(Request request, ListOffsetsRequestData body, Responder out) {
-    out.respond(answer(request.caller(), request.version(), body));
+    List<OffsetLookup> waiting = new ArrayList<>();
+    ListOffsetsResponseData response = answer(request.caller(), request.version(), body, waiting);
+    if (waiting.isEmpty()) {
+      out.respond(response);
+    } else {
+      long timeoutMs = body.timeoutMs() > 0 ? body.timeoutMs() : waiting.getFirst().remoteWaitMs();
+      new RemoteLookups(waiting, request.connection().loop(), workers, response, out)
+          .begin(timeoutMs);
+    }
   }
 
   private ListOffsetsResponseData answer(
-      Caller caller, short version, ListOffsetsRequestData body) {
+      Caller caller, short version, ListOffsetsRequestData body, List<OffsetLookup> waiting) {
     Set<TopicPartition> duplicates = duplicates(body);
     ListOffsetsResponseData response = new ListOffsetsResponseData();
     for (ListOffsetsTopic topic : body.topics()) {
@@ -88,7 +92,10 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
         } else if (partition == null) {
           answer.setErrorCode(topics.absent(topic.name(), asked.partitionIndex()).code());
         } else {
-          fill(answer, asked, partition, body, version);
+          OffsetLookup lookup = new OffsetLookup(partition, asked, body, version, answer);
+          if (!lookup.attempt()) {
+            waiting.add(lookup);
+          }
         }
         topicAnswer.partitions().add(answer);
       }
@@ -126,87 +133,5 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
       return version >= 9;
     }
     return timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP && version >= 11;
-  }
-
-  private static void fill(
-      ListOffsetsPartitionResponse answer,
-      ListOffsetsPartition asked,
-      Partition partition,
-      ListOffsetsRequestData body,
-      short version) {
-    boolean consumer = body.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID;
-    boolean committed = body.isolationLevel() == READ_COMMITTED;
-    TimestampSearch search =
-        asked.timestamp() == ListOffsetsRequest.MAX_TIMESTAMP
-            ? TimestampSearch.largest()
-            : TimestampSearch.firstAtOrAfter(asked.timestamp());
-    PartitionQuery.Question question =
-        (log, query) -> {
-          long end = log.logEndOffset();
-          long visible =
-              !consumer ? end : committed ? query.lastStableOffset() : query.highWatermark();
-          // KIP-207: a new leader does not know the committed end yet.
-          Errors unknownEnd =
-              !consumer || query.leaderEpochStart() <= query.highWatermark()
-                  ? Errors.NONE
-                  : version >= 5 ? Errors.OFFSET_NOT_AVAILABLE : Errors.LEADER_NOT_AVAILABLE;
-          query.found = find(log, asked.timestamp(), search, visible, unknownEnd, query);
-        };
-    boolean anyReplica = body.replicaId() == ListOffsetsRequest.DEBUGGING_REPLICA_ID;
-    PartitionQuery result = null;
-    while (result == null || (result.error() == Errors.NONE && result.found == null)) {
-      // A batch was found that may hold the record.
-      search.read();
-      result =
-          anyReplica
-              ? partition.queryAnyReplica(asked.currentLeaderEpoch(), question)
-              : partition.query(asked.currentLeaderEpoch(), question);
-    }
-    answer.setErrorCode(result.error().code());
-    OffsetTimestamp found = result.found;
-    if (result.error() == Errors.NONE && found != null) {
-      answer.setOffset(found.offset()).setTimestamp(found.timestampMs());
-      if (version >= 4) {
-        answer.setLeaderEpoch(found.leaderEpoch());
-      }
-    }
-  }
-
-  /// Null while the search goes on.
-  private static @Nullable OffsetTimestamp find(
-      PartitionLog log,
-      long timestamp,
-      TimestampSearch search,
-      long visible,
-      Errors unknownEnd,
-      PartitionQuery query)
-      throws IOException {
-    if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
-      if (unknownEnd != Errors.NONE) {
-        query.refuse(unknownEnd);
-      }
-      return new OffsetTimestamp(visible, RecordBatch.NO_TIMESTAMP, query.leaderEpoch());
-    }
-    if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
-        || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
-      long start = log.logStartOffset();
-      return new OffsetTimestamp(
-          start, RecordBatch.NO_TIMESTAMP, log.epochs().epochForOffset(start));
-    }
-    if (timestamp < ListOffsetsRequest.MAX_TIMESTAMP) {
-      // Nothing is tiered.
-      return NOT_FOUND;
-    }
-    if (!log.locate(search)) {
-      return null;
-    }
-    OffsetTimestamp found = search.found();
-    if (found.offset() >= visible) {
-      if (unknownEnd != Errors.NONE) {
-        query.refuse(unknownEnd);
-      }
-      return NOT_FOUND;
-    }
-    return found;
   }
 }

@@ -126,7 +126,7 @@ class RecordRightsTest {
             ApiKeys.PRODUCE,
             new ProduceHandler(topics, authorization, verification, node.workers()))
         .serveWire(ApiKeys.FETCH, new FetchHandler(topics, authorization, sessions, () -> 1 << 20))
-        .serve(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(topics, authorization))
+        .serve(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(topics, authorization, Runnable::run))
         .serve(
             ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(topics, authorization))
         .serve(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(topics, authorization))

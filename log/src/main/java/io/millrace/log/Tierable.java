@@ -1,0 +1,109 @@
+package io.millrace.log;
+
+import io.millrace.log.epoch.EpochFile;
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.log.segment.Segment;
+import io.millrace.log.tier.LogPrefix;
+import io.millrace.log.tier.SealedSegment;
+import io.millrace.log.tier.SegmentExport;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A log as tiered storage sees it. Used under the log's guard.
+///
+/// ```
+///  logStartOffset        localStartOffset      copiedBelow           logEndOffset
+///        |   only remote        |    remote and local   |    only local      |
+/// ```
+///
+/// Leader epochs reach back to the log start. A producer snapshot stands at the local start.
+public final class Tierable {
+
+  private final LogState log;
+  private final PartitionLog owner;
+
+  Tierable(LogState log, PartitionLog owner) {
+    this.log = log;
+    this.owner = owner;
+  }
+
+  /// Tells local retention what remote storage has.
+  ///
+  /// @param copiedBelow segments below may leave the disk
+  /// @param compactedBelow segments below must leave it, since their copies are compacted
+  public void onCopied(long copiedBelow, long compactedBelow) {
+    log.copiedBelow = copiedBelow;
+    log.supersededBelow = compactedBelow;
+  }
+
+  /// The segments with batches that end above `from` and at or below `to`.
+  public List<SealedSegment> sealed(long from, long to) throws IOException {
+    List<SealedSegment> found = new ArrayList<>();
+    for (int i = Math.max(0, log.segments.floor(from)); i + 1 < log.segments.count(); i++) {
+      Segment segment = log.segments.get(i);
+      long end = log.segments.endOffset(i, log.nextOffset);
+      if (end <= to && segment.size() > 0) {
+        found.add(
+            new SealedSegment(
+                segment.baseOffset(), end, segment.size(), segment.retentionTimestamp()));
+      }
+    }
+    return found;
+  }
+
+  /// Bytes of the segments that begin at or above the offset.
+  public long bytesFrom(long offset) {
+    long bytes = 0;
+    for (int i = log.segments.floor(offset - 1) + 1; i < log.segments.count(); i++) {
+      bytes += log.segments.get(i).size();
+    }
+    return bytes;
+  }
+
+  /// Up to where no power failure changes the log: batches are durable, and so are the markers that
+  /// decide their transactions.
+  public long settledBelow() {
+    return Math.min(log.indexedPoint, log.decidedPoint);
+  }
+
+  /// Opens a segment for its copy; null where the segment is gone, or waits for a repair.
+  public @Nullable SegmentExport export(SealedSegment sealed) throws IOException {
+    Segment segment = log.closed ? null : log.segments.at(sealed.baseOffset());
+    if (segment == null
+        || segment.size() != sealed.size()
+        || !segment.corruption().isEmpty()
+        || !log.damage.isEmpty()) {
+      return null;
+    }
+    List<AbortedTransaction> aborted = new ArrayList<>();
+    segment.collectAborted(0, Long.MAX_VALUE, aborted);
+    ProducerRepair producers = new ProducerRepair(log, sealed.endOffset());
+    return new SegmentExport(
+        sealed,
+        log.disk.openForRead(segment.path(LogFiles.LOG)),
+        aborted,
+        log.epochs.below(sealed.endOffset()),
+        producers::snapshot);
+  }
+
+  /// What lies before the first local segment; null where nothing does.
+  public @Nullable LogPrefix prefix() throws IOException {
+    long end = log.localStartOffset();
+    if (end == log.logStartOffset) {
+      return null;
+    }
+    return new LogPrefix(
+        log.logStartOffset,
+        end,
+        EpochFile.content(log.epochs, end),
+        new ProducerRepair(log, end).snapshot());
+  }
+
+  /// Drops all segments and begins again, empty, behind the prefix. Blocks.
+  public void beginBehind(LogPrefix prefix) throws IOException {
+    new LogTruncation(log, owner).behind(prefix);
+  }
+}

@@ -1,0 +1,36 @@
+package io.millrace.replication.remote;
+
+import io.millrace.log.TimestampSearch;
+import io.millrace.log.tier.LogPrefix;
+import io.millrace.log.tier.RemoteRead;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The remote segments of one partition, as one replica sees them. No method waits or calls back
+/// before it returns, so all may be called under the partition's guard.
+public interface RemoteLog extends TimestampSearch.Remote {
+
+  /// [#lastOffset] while the list of segments is not read yet.
+  long UNKNOWN = -2;
+
+  /// The last offset in remote storage, -1 where there is none, or [#UNKNOWN].
+  long lastOffset();
+
+  /// Finds the batches from the one that holds `offset` on, as far as they lie below `endOffset`.
+  ///
+  /// @param minOneBatch whether the first batch is given whole even when larger than `maxBytes`
+  /// @param abortedBelow the reader wants the aborted transactions with markers below this offset
+  RemoteRead read(
+      long offset, long endOffset, int maxBytes, boolean minOneBatch, long abortedBelow);
+
+  /// How long a fetch waits for the store, even where its client has less patience.
+  int fetchWaitMs();
+
+  /// How long a search by time waits for the store, where its client names no time.
+  long searchWaitMs();
+
+  /// Fetches what a follower needs to go on where its leader has local segments.
+  ///
+  /// @param then gets null where that is not to be had now; any thread
+  void fetchPrefix(LeaderTier leader, Consumer<@Nullable LogPrefix> then);
+}

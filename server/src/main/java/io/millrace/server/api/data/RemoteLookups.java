@@ -1,0 +1,47 @@
+package io.millrace.server.api.data;
+
+import io.millrace.runtime.EventLoop;
+import io.millrace.server.request.Responder;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/// Searches by time that wait for remote storage, without a thread (KIP-1075). They look again
+/// after growing pauses: a busy partition would wake a watcher with each append.
+record RemoteLookups(
+    List<OffsetLookup> waiting,
+    EventLoop loop,
+    Executor workers,
+    ApiMessage response,
+    Responder out) {
+
+  private static final long FIRST_PAUSE_MS = 2;
+  private static final long LONGEST_PAUSE_MS = 100;
+
+  /// A client that is gone is not searched for longer.
+  private static final long LONGEST_WAIT_MS = 300_000;
+
+  void begin(long timeoutMs) {
+    pause(FIRST_PAUSE_MS, Math.min(timeoutMs, LONGEST_WAIT_MS));
+  }
+
+  private void pause(long pauseMs, long leftMs) {
+    loop.schedule(
+        Math.min(pauseMs, leftMs) * 1_000_000L,
+        () -> workers.execute(() -> look(pauseMs, leftMs - pauseMs)));
+  }
+
+  private void look(long pausedMs, long leftMs) {
+    try {
+      waiting.removeIf(OffsetLookup::attempt);
+    } catch (RuntimeException e) {
+      out.fail(e);
+      return;
+    }
+    if (waiting.isEmpty() || leftMs <= 0) {
+      out.respond(response);
+    } else {
+      pause(Math.min(2 * pausedMs, LONGEST_PAUSE_MS), leftMs);
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.millrace.server.metrics.source;
+
+import io.millrace.server.metrics.Exposition;
+import io.millrace.server.metrics.MetricSource;
+import io.millrace.tiering.TierStatus;
+import io.millrace.tiering.Tiering;
+import io.millrace.tiering.host.TierTraffic;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Tiered storage, by Kafka's names (KIP-963): the sum of the broker, then each topic.
+public final class TierFigures implements MetricSource {
+
+  private static final String PREFIX = "kafka_server_brokertopicmetrics_";
+
+  private final Tiering tiering;
+  private volatile List<TierStatus> led = List.of();
+
+  private TierFigures(Tiering tiering) {
+    this.tiering = tiering;
+  }
+
+  /// @param tiering null where the broker has no store, and nothing to tell
+  public static MetricSource of(@Nullable Tiering tiering) {
+    return tiering == null ? _ -> {} : new TierFigures(tiering);
+  }
+
+  @Override
+  public void refresh(Runnable then) {
+    tiering.status(now -> {
+      led = now;
+      then.run();
+    });
+  }
+
+  @Override
+  public void write(Exposition out) {
+    calls(out, TierTraffic.Call.COPY, "remotecopy", "Uploads of segments");
+    calls(out, TierTraffic.Call.FETCH, "remotefetch", "Downloads from remote storage");
+    calls(out, TierTraffic.Call.DELETE, "remotedelete", "Deletions of remote segments");
+    calls(
+        out,
+        TierTraffic.Call.BUILD_STATE,
+        "buildremotelogauxstate",
+        "Starts of replicas behind remote segments");
+    meter(
+        out,
+        TierTraffic.Call.COPY,
+        "remotecopybytes",
+        "Bytes of segments that were uploaded.",
+        TierTraffic.Totals::bytes);
+    meter(
+        out,
+        TierTraffic.Call.FETCH,
+        "remotefetchbytes",
+        "Bytes of segments that were downloaded.",
+        TierTraffic.Totals::bytes);
+    gauge(
+        out,
+        PREFIX + "remotelogsizebytes",
+        "Bytes of led partitions in remote storage.",
+        TierStatus::remoteBytes);
+    gauge(
+        out,
+        PREFIX + "remotelogmetadatacount",
+        "Remote segments of led partitions.",
+        TierStatus::remoteSegments);
+    gauge(
+        out,
+        PREFIX + "remotecopylagbytes",
+        "Bytes of sealed segments without a remote copy.",
+        TierStatus::copyLagBytes);
+    gauge(
+        out,
+        PREFIX + "remotecopylagsegments",
+        "Sealed segments without a remote copy.",
+        TierStatus::copyLagSegments);
+    gauge(
+        out,
+        PREFIX + "remotedeletelagbytes",
+        "Bytes of remote segments that wait for their deletion.",
+        TierStatus::deleteLagBytes);
+    gauge(
+        out,
+        PREFIX + "remotedeletelagsegments",
+        "Remote segments that wait for their deletion.",
+        TierStatus::deleteLagSegments);
+    gauge(
+        out,
+        "millrace_tier_failing_partitions",
+        "Led partitions whose last upload or deletion has failed.",
+        status -> status.failing() ? 1 : 0);
+    out.single(
+        "millrace_tier_cache_bytes",
+        Exposition.Kind.GAUGE,
+        "How much of tier.cache.bytes is taken.",
+        tiering.cacheBytes());
+  }
+
+  private void calls(Exposition out, TierTraffic.Call call, String name, String what) {
+    meter(out, call, name + "requests", what + ".", TierTraffic.Totals::requests);
+    meter(out, call, name + "errors", what + " that failed.", TierTraffic.Totals::errors);
+  }
+
+  private void meter(
+      Exposition out,
+      TierTraffic.Call call,
+      String name,
+      String help,
+      ToLongFunction<TierTraffic.Totals> of) {
+    Map<String, Long> byTopic = new TreeMap<>();
+    tiering
+        .traffic()
+        .of(call)
+        .forEach((topic, totals) -> byTopic.put(topic, of.applyAsLong(totals)));
+    samples(out.meter(PREFIX + name, help), byTopic);
+  }
+
+  private void gauge(Exposition out, String name, String help, ToLongFunction<TierStatus> of) {
+    Map<String, Long> byTopic = new TreeMap<>();
+    led.forEach(
+        status -> byTopic.merge(status.partition().topic(), of.applyAsLong(status), Long::sum));
+    samples(out.family(name, Exposition.Kind.GAUGE, help), byTopic);
+  }
+
+  private static void samples(Exposition out, Map<String, Long> byTopic) {
+    out.sample(byTopic.values().stream().mapToLong(Long::longValue).sum());
+    byTopic.forEach((topic, value) -> out.sample(value, "topic", topic));
+  }
+}

@@ -1,0 +1,43 @@
+package io.millrace.tiering;
+
+import io.millrace.log.tier.SealedSegment;
+import io.millrace.tiering.catalog.RemoteSegment;
+import io.millrace.tiering.read.TierView;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import org.apache.kafka.common.TopicPartition;
+
+/// How far tiering has come in a partition that this broker leads.
+///
+/// @param remoteBytes of the segments that serve it
+/// @param copyLagSegments sealed ones without a copy
+/// @param deleteLagSegments discarded ones whose objects are still there
+/// @param failing whether the last attempt to copy, delete or compact has failed
+public record TierStatus(
+    TopicPartition partition,
+    long remoteSegments,
+    long remoteBytes,
+    long copyLagSegments,
+    long copyLagBytes,
+    long deleteLagSegments,
+    long deleteLagBytes,
+    boolean failing) {
+
+  static TierStatus of(TierView view, boolean failing) {
+    List<SealedSegment> uncopied = view.config().tier().copies() ? view.uncopied() : List.of();
+    LongSummaryStatistics discarded =
+        view.segments().all().stream()
+            .filter(RemoteSegment::isDiscarded)
+            .mapToLong(RemoteSegment::size)
+            .summaryStatistics();
+    return new TierStatus(
+        view.partition().topicPartition(),
+        view.chain().links().size(),
+        view.chain().bytes(),
+        uncopied.size(),
+        uncopied.stream().mapToLong(SealedSegment::size).sum(),
+        discarded.getCount(),
+        discarded.getSum(),
+        failing);
+  }
+}

@@ -1,0 +1,217 @@
+package io.millrace.tiering;
+
+import io.millrace.log.tier.LogPrefix;
+import io.millrace.log.tier.RemoteRead;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.remote.LeaderTier;
+import io.millrace.replication.remote.RemoteLog;
+import io.millrace.tiering.catalog.Catalog;
+import io.millrace.tiering.host.TierHost;
+import io.millrace.tiering.host.TierLane;
+import io.millrace.tiering.lead.Leadership;
+import io.millrace.tiering.lead.Reign;
+import io.millrace.tiering.read.Chain;
+import io.millrace.tiering.read.ChainKeeper;
+import io.millrace.tiering.read.ChainReader;
+import io.millrace.tiering.read.RemoteCache;
+import io.millrace.tiering.read.TierView;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One replica of a tiered partition on this broker. [RemoteLog] is called on any thread, all else
+/// on the control lane.
+final class TieredReplica implements RemoteLog {
+
+  private static final Logger LOG = LoggerFactory.getLogger(TieredReplica.class);
+
+  private final TierHost host;
+  private final Catalog catalog;
+  private final RemoteCache cache;
+  private final Partition partition;
+  private final Function<Reign, Leadership> lead;
+  private final ChainKeeper keeper;
+  private final Prefixes prefixes;
+  private final Runnable wake;
+  private @Nullable Leadership leadership;
+
+  /// Whether an empty replica that is elected asks what remote storage has.
+  private boolean checking;
+
+  private int failedPrefixes;
+
+  TieredReplica(
+      TierHost host,
+      Catalog catalog,
+      RemoteCache cache,
+      Partition partition,
+      Function<Reign, Leadership> lead) {
+    this.host = host;
+    this.catalog = catalog;
+    this.cache = cache;
+    this.partition = partition;
+    this.lead = lead;
+    this.keeper = new ChainKeeper(partition, catalog);
+    this.prefixes = new Prefixes(host, catalog, partition.id());
+    this.wake = partition.tier()::wakeReaders;
+  }
+
+  Partition partition() {
+    return partition;
+  }
+
+  /// Follows the replica's role, its settings and the catalog.
+  ///
+  /// @param expire whether retention is due
+  void look(boolean expire) {
+    maybeCheck();
+    maybeLeaveTier();
+    if (leadership != null && !leadership.reign().lasts()) {
+      leadership.close();
+      // The next leader epoch does not wait for a store that hangs. A deletion does.
+      leadership = leadership.isBusy() && !partition.isLeader() ? leadership : null;
+    }
+    if (leadership == null && partition.isLeader()) {
+      leadership = lead.apply(new Reign(host, catalog, partition, partition.leaderEpoch(), keeper));
+    }
+    if (leadership == null) {
+      keeper.refresh();
+      return;
+    }
+    leadership.look();
+    if (expire) {
+      host.control().execute(leadership::expire);
+    }
+  }
+
+  /// Whether nothing of it is on its way to the store.
+  boolean isIdle() {
+    return leadership == null;
+  }
+
+  /// Null where this broker does not lead.
+  @Nullable TierStatus status() {
+    TierView view = partition.isLeader() ? keeper.refresh() : null;
+    return view == null || leadership == null ? null : TierStatus.of(view, leadership.isFailing());
+  }
+
+  /// A topic that is no longer tiered begins with its local segments.
+  private void maybeLeaveTier() {
+    Long start =
+        TierView.ask(
+            partition,
+            log ->
+                log.config().tier().enabled() || log.logStartOffset() == log.localStartOffset()
+                    ? null
+                    : log.localStartOffset());
+    if (start != null) {
+      partition.tier().raiseStart(start);
+    }
+  }
+
+  private void maybeCheck() {
+    int epoch = partition.tier().waitingEpoch();
+    if (epoch < 0 || checking) {
+      return;
+    }
+    checking = true;
+    if (partition.tier().remote() == null) {
+      leadBehind(null, epoch);
+      return;
+    }
+    prefixes.toLead(
+        epoch,
+        () -> leadBehind(null, epoch),
+        host.control()
+            .then(
+                prefix -> leadBehind(prefix, epoch),
+                failure -> {
+                  onNoPrefix(failure);
+                  checkAgain(Math.min(host.settings().lookMs(), 20L * failedPrefixes));
+                }));
+  }
+
+  private void leadBehind(@Nullable LogPrefix prefix, int epoch) {
+    failedPrefixes = 0;
+    if (prefix != null) {
+      LOG.warn(
+          "{} has an empty log, and goes on behind its remote segments at offset {}",
+          partition.topicPartition(),
+          prefix.endOffset());
+    }
+    host.world()
+        .workers()
+        .execute(() -> {
+          partition.tier().leadBehind(prefix, epoch);
+          checkAgain(partition.isLeader() ? 0 : host.settings().firstBackoffMs());
+        });
+  }
+
+  private void checkAgain(long pauseMs) {
+    host.control()
+        .after(
+            pauseMs,
+            () -> {
+              checking = false;
+              look(false);
+            });
+  }
+
+  /// The first attempts may come before the catalog is read.
+  private void onNoPrefix(IOException failure) {
+    if (Integer.bitCount(++failedPrefixes) == 1 && failedPrefixes >= 16) {
+      LOG.warn("{} waits for remote storage: {}", partition.topicPartition(), failure.getMessage());
+    }
+  }
+
+  @Override
+  public void fetchPrefix(LeaderTier leader, Consumer<@Nullable LogPrefix> then) {
+    TierLane lane = host.control();
+    lane.execute(() ->
+        prefixes.toFollow(
+            leader,
+            lane.then(
+                then::accept,
+                failure -> {
+                  onNoPrefix(failure);
+                  then.accept(null);
+                })));
+  }
+
+  @Override
+  public long lastOffset() {
+    Chain chain = keeper.chain();
+    return chain == null ? UNKNOWN : chain.endOffset() - 1;
+  }
+
+  @Override
+  public RemoteRead read(
+      long offset, long endOffset, int maxBytes, boolean minOneBatch, long abortedBelow) {
+    Chain chain = keeper.chain();
+    return chain == null
+        ? RemoteRead.None.LOADING
+        : new ChainReader(chain, cache, wake)
+            .read(offset, endOffset, maxBytes, minOneBatch, abortedBelow);
+  }
+
+  @Override
+  public RemoteRead batchAtOrAfter(long targetMs, long fromOffset, long toOffset) {
+    Chain chain = keeper.chain();
+    return chain == null
+        ? RemoteRead.None.LOADING
+        : new ChainReader(chain, cache, wake).batchAtOrAfter(targetMs, fromOffset, toOffset);
+  }
+
+  @Override
+  public int fetchWaitMs() {
+    return host.settings().fetchWaitMs();
+  }
+
+  @Override
+  public long searchWaitMs() {
+    return host.settings().searchWaitMs();
+  }
+}

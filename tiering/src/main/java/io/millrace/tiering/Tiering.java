@@ -1,0 +1,231 @@
+package io.millrace.tiering;
+
+import io.millrace.log.directory.ClockWatch;
+import io.millrace.metadata.peer.Peers;
+import io.millrace.replication.hosted.TopicTable;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.remote.RemoteLog;
+import io.millrace.tiering.catalog.Catalog;
+import io.millrace.tiering.catalog.PartitionSegments;
+import io.millrace.tiering.host.TierHost;
+import io.millrace.tiering.host.TierTraffic;
+import io.millrace.tiering.host.TieringSettings;
+import io.millrace.tiering.lead.Leadership;
+import io.millrace.tiering.lead.Sweeper;
+import io.millrace.tiering.lead.Turns;
+import io.millrace.tiering.read.RemoteCache;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+
+/// Tiered storage of one broker: follows the metadata, and has each tiered replica looked after.
+public final class Tiering {
+
+  /// The catalog's topic loses its useless beginning in steps of so many records.
+  private static final long TRIM_RECORDS = 10_000;
+
+  private final TierHost host;
+  private final Supplier<TopicTable> hosted;
+  private final Runnable createCatalog;
+  private final Catalog catalog;
+  private final RemoteCache cache;
+  private final Turns tasks;
+  private final Turns compactions;
+  private final Sweeper sweeper;
+  private final ClockWatch clock;
+
+  /// A monitor, asked under partitions' guards.
+  private final Map<Partition, TieredReplica> replicas = new LinkedHashMap<>();
+
+  /// Replicas of deleted topics, until their last upload has ended.
+  private final Set<TieredReplica> deleted = new HashSet<>();
+
+  /// What the broker hosted at the catalog's image.
+  private TopicTable placed = TopicTable.EMPTY;
+
+  private boolean lookDue;
+
+  /// Retention waits until then, after the wall clock has jumped.
+  private long steadyFromNanos;
+
+  /// @param createCatalog asks the controller for [Catalog#TOPIC]; called until the topic is there
+  public Tiering(
+      TierHost host, Peers brokers, Supplier<TopicTable> hosted, Runnable createCatalog) {
+    this.host = host;
+    this.hosted = hosted;
+    this.createCatalog = createCatalog;
+    this.catalog = new Catalog(host, brokers, new CatalogNews());
+    this.cache = new RemoteCache(host);
+    this.tasks = new Turns(host.control(), () -> host.settings().leadersAtOnce());
+    this.compactions = new Turns(host.control(), () -> 1);
+    this.sweeper = new Sweeper(host, catalog, tasks);
+    this.clock = new ClockWatch(host.world().clock(), "retention of remote segments");
+    this.steadyFromNanos = host.nanos();
+  }
+
+  public void start() {
+
+    host.control().execute(this::onTick);
+  }
+
+  /// When the partitions have followed the image. Any thread.
+  public void onImage(MetadataDelta delta, MetadataImage image) {
+    TopicTable table = hosted.get();
+    boolean matters = delta.topicsDelta() != null || delta.configsDelta() != null;
+    host.control()
+        .execute(() -> {
+          catalog.onImage(image);
+          if (delta.topicsDelta() != null) {
+            Set<Uuid> gone = delta.topicsDelta().deletedTopicIds();
+            replicas().stream()
+                .filter(replica -> gone.contains(replica.partition().id().topicId()))
+                .forEach(deleted::add);
+          }
+          placed = table;
+          if (matters) {
+            lookSoon();
+          }
+        });
+  }
+
+  /// Any thread.
+  public RemoteLog remoteLog(Partition partition) {
+    return replicaOf(partition);
+  }
+
+  /// @param then gets the partitions that this broker leads, on another thread
+  public void status(Consumer<List<TierStatus>> then) {
+    host.control()
+        .execute(() ->
+            then.accept(
+                replicas().stream().map(TieredReplica::status).filter(Objects::nonNull).toList()));
+  }
+
+  public TierTraffic traffic() {
+    return host.traffic();
+  }
+
+  /// How much of `tier.cache.bytes` is taken. Any thread.
+  public long cacheBytes() {
+    return cache.bytes();
+  }
+
+  /// Any thread.
+  public void close() {
+    catalog.close();
+    host.close();
+  }
+
+  private TieredReplica replicaOf(Partition partition) {
+    synchronized (replicas) {
+      return replicas.computeIfAbsent(
+          partition,
+          _ ->
+              new TieredReplica(
+                  host,
+                  catalog,
+                  cache,
+                  partition,
+                  reign -> new Leadership(reign, cache, tasks, compactions)));
+    }
+  }
+
+  private List<TieredReplica> replicas() {
+    synchronized (replicas) {
+      return List.copyOf(replicas.values());
+    }
+  }
+
+  private void onTick() {
+    TieringSettings settings = host.settings();
+    host.control().after(settings.lookMs(), this::onTick);
+    if (!clock.isSteady()) {
+      steadyFromNanos = host.nanos() + TimeUnit.MILLISECONDS.toNanos(settings.retentionCheckMs());
+    }
+    catalog.onTick();
+    cache.dropIdle();
+    lookAtAll(host.nanos() >= steadyFromNanos);
+    catalog.firstNeededOffsets().forEach(this::maybeTrim);
+  }
+
+  /// Once for all that happens until the lane comes to it.
+  private void lookSoon() {
+    if (!lookDue) {
+      lookDue = true;
+      host.control()
+          .execute(() -> {
+            lookDue = false;
+            hosted.get().partitions().stream().filter(this::isTiered).forEach(this::replicaOf);
+            lookAtAll(false);
+          });
+    }
+  }
+
+  /// Also a partition whose remote segments are yet to be deleted.
+  private boolean isTiered(Partition partition) {
+    return partition.tier().remote() != null
+        || (catalog.segmentsOf(partition.id()) instanceof PartitionSegments segments
+            && !segments.all().isEmpty());
+  }
+
+  private void lookAtAll(boolean expire) {
+    List<TieredReplica> all = replicas();
+    for (TieredReplica replica : all) {
+      replica.look(expire);
+      maybeRemove(replica);
+    }
+    sweeper.look();
+    if (!all.isEmpty() && catalog.image().topics().getTopic(Catalog.TOPIC) == null) {
+      createCatalog.run();
+    }
+  }
+
+  /// A replica that has left stays until the image has come that tells why.
+  private void maybeRemove(TieredReplica replica) {
+    Partition partition = replica.partition();
+    if (!partition.tier().hasLeft()
+        || !replica.isIdle()
+        || placed.partition(partition.topicPartition()) == partition) {
+      return;
+    }
+    synchronized (replicas) {
+      replicas.remove(partition);
+    }
+    if (deleted.remove(replica)) {
+      sweeper.forget(partition.id());
+    }
+  }
+
+  private void maybeTrim(TopicPartition shard, long firstNeededOffset) {
+    Partition partition = hosted.get().partition(shard);
+    if (partition != null && firstNeededOffset - partition.logStartOffset() >= TRIM_RECORDS) {
+      partition.deleteRecords(firstNeededOffset);
+    }
+  }
+
+  private final class CatalogNews implements Catalog.Listener {
+    @Override
+    public void onChange(TopicIdPartition id) {
+      Partition partition = hosted.get().partition(id.topicPartition());
+      if (partition != null && partition.id().equals(id)) {
+        replicaOf(partition).look(false);
+      }
+    }
+
+    @Override
+    public void onLoaded() {
+      lookSoon();
+    }
+  }
+}

@@ -1,0 +1,178 @@
+package io.millrace.tiering.catalog;
+
+import io.millrace.metadata.peer.BrokerLinks;
+import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.metadata.peer.Peers;
+import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.runtime.EventLoop;
+import io.millrace.tiering.store.Completion;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.image.MetadataImage;
+
+/// The requests that read and write `__remote_log_metadata`. They go to the leader as a client's
+/// would, also where this broker leads. Any thread; answers come on a connection's loop.
+final class CatalogWire {
+
+  static final int TIMEOUT_MS = 5_000;
+
+  /// Another leader's partitions are asked for after this long at the latest.
+  private static final int FETCH_WAIT_MS = 500;
+
+  private static final int FETCH_BYTES = 512 << 10;
+
+  /// From this version on Fetch and Produce name topics by their ids.
+  private static final short BY_ID = 13;
+
+  private final EventLoop loop;
+
+  // Apart, since a write must not wait behind a parked fetch.
+  private final BrokerLinks reads;
+  private final BrokerLinks writes;
+
+  CatalogWire(Peers peers, EventLoop loop, int brokerId, Supplier<MetadataImage> image) {
+    this.loop = loop;
+    this.reads = new BrokerLinks(peers, loop, "tier-reader-" + brokerId, image);
+    this.writes = new BrokerLinks(peers, loop, "tier-writer-" + brokerId, image);
+  }
+
+  void fetch(
+      int broker,
+      Uuid topicId,
+      List<Shard> shards,
+      Completion<List<FetchResponseData.PartitionData>> then) {
+    FetchRequestData.FetchTopic topic = new FetchRequestData.FetchTopic().setTopicId(topicId);
+    for (Shard shard : shards) {
+      topic
+          .partitions()
+          .add(
+              new FetchRequestData.FetchPartition()
+                  .setPartition(shard.index)
+                  .setFetchOffset(shard.position())
+                  .setPartitionMaxBytes(FETCH_BYTES));
+    }
+    FetchRequestData request =
+        new FetchRequestData()
+            .setMaxWaitMs(shards.stream().allMatch(Shard::isLoaded) ? FETCH_WAIT_MS : 0)
+            .setMinBytes(1)
+            .setMaxBytes(FETCH_BYTES)
+            .setSessionEpoch(-1)
+            .setTopics(List.of(topic));
+    send(
+        reads,
+        broker,
+        request,
+        then,
+        response ->
+            then.onDone(
+                ((FetchResponseData) response)
+                    .responses().stream().flatMap(one -> one.partitions().stream()).toList()));
+  }
+
+  /// Appends a batch, once: whoever gets no answer decides anew.
+  ///
+  /// @param then gets the batch's offset
+  void append(int broker, Uuid topicId, int shard, MemoryRecords batch, Completion<Long> then) {
+    ProduceRequestData request =
+        new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
+    request
+        .topicData()
+        .add(
+            new ProduceRequestData.TopicProduceData()
+                .setTopicId(topicId)
+                .setPartitionData(
+                    List.of(
+                        new ProduceRequestData.PartitionProduceData()
+                            .setIndex(shard)
+                            .setRecords(batch))));
+    send(
+        writes,
+        broker,
+        request,
+        then,
+        response -> {
+          var answer =
+              ((ProduceResponseData) response)
+                  .responses()
+                  .iterator()
+                  .next()
+                  .partitionResponses()
+                  .getFirst();
+          finish(shard, answer.errorCode(), answer.baseOffset(), then);
+        });
+  }
+
+  /// @param then gets the shard's log start
+  void startOf(int broker, int shard, Completion<Long> then) {
+    var earliest =
+        new ListOffsetsRequestData.ListOffsetsPartition()
+            .setPartitionIndex(shard)
+            .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP);
+    ListOffsetsRequestData request =
+        new ListOffsetsRequestData()
+            .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
+            .setTopics(
+                List.of(
+                    new ListOffsetsRequestData.ListOffsetsTopic()
+                        .setName(Catalog.TOPIC)
+                        .setPartitions(List.of(earliest))));
+    send(
+        writes,
+        broker,
+        request,
+        then,
+        response -> {
+          var answer =
+              ((ListOffsetsResponseData) response).topics().getFirst().partitions().getFirst();
+          finish(shard, answer.errorCode(), answer.offset(), then);
+        });
+  }
+
+  private static void finish(int shard, short error, long offset, Completion<Long> then) {
+    if (error == Errors.NONE.code()) {
+      then.onDone(offset);
+    } else {
+      then.onFailed(
+          new IOException(Catalog.TOPIC + "-" + shard + " answers " + Errors.forCode(error)));
+    }
+  }
+
+  private void send(
+      BrokerLinks links,
+      int broker,
+      ApiMessage body,
+      Completion<?> then,
+      Consumer<ApiMessage> onAnswer) {
+    ApiKeys api = ApiKeys.forId(body.apiKey());
+    short latest = api.latestVersion(false);
+    PeerRequest request = new PeerRequest(api, (short) Math.min(BY_ID, latest), latest, _ -> body);
+    ResponseHandler handler =
+        ResponseHandler.parsed(
+            api,
+            onAnswer,
+            failure ->
+                then.onFailed(new IOException(Catalog.TOPIC + " is out of reach: " + failure)));
+    loop.execute(() -> links.send(broker, request, TIMEOUT_MS, handler));
+  }
+
+  void close() {
+    loop.execute(() -> {
+      reads.close();
+      writes.close();
+    });
+  }
+}

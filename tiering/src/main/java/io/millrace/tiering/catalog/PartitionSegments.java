@@ -1,0 +1,105 @@
+package io.millrace.tiering.catalog;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.jspecify.annotations.Nullable;
+
+/// The remote segments of one partition, in any state but the last. Only [#replay] changes them.
+public final class PartitionSegments {
+
+  private final TopicIdPartition partition;
+  private final Map<Uuid, RemoteSegment> segments = new LinkedHashMap<>();
+
+  // Offsets of the last two batches about the partition, whether they counted or not.
+  private long lastBatch = -1;
+  private long batchBefore = -1;
+
+  private int leaderEpoch = -1;
+  private long createdBy = Long.MAX_VALUE;
+
+  PartitionSegments(TopicIdPartition partition) {
+    this.partition = partition;
+  }
+
+  public TopicIdPartition partition() {
+    return partition;
+  }
+
+  /// In the order of their first records.
+  public Collection<RemoteSegment> all() {
+    return Collections.unmodifiableCollection(segments.values());
+  }
+
+  public @Nullable RemoteSegment get(Uuid id) {
+    return segments.get(id);
+  }
+
+  public boolean isLive(Uuid id) {
+    RemoteSegment segment = segments.get(id);
+    return segment != null && segment.isLive();
+  }
+
+  /// Differs whenever the segments may differ.
+  public long version() {
+    return lastBatch;
+  }
+
+  /// The highest in which a leader has written.
+  int leaderEpoch() {
+    return leaderEpoch;
+  }
+
+  /// Whether the topic is deleted. An image without the topic may also be older than the topic, and
+  /// a restore writes segments before it creates their topic.
+  public boolean isDeletedIn(MetadataImage image) {
+    return image.offset() >= createdBy && image.topics().getTopic(partition.topicId()) == null;
+  }
+
+  /// Notes that the topic exists, for segments whose records do not tell since when.
+  void onImage(MetadataImage image) {
+    if (image.offset() < createdBy && image.topics().getTopic(partition.topicId()) != null) {
+      createdBy = image.offset();
+    }
+  }
+
+  /// @param batchOffset where the record's batch begins
+  void replay(Change change, SegmentRecords.Writer writer, long batchOffset) {
+    if (batchOffset != lastBatch) {
+      batchBefore = lastBatch;
+      lastBatch = batchOffset;
+    }
+    leaderEpoch = Math.max(leaderEpoch, writer.leaderEpoch());
+    if (writer.readBelow() <= batchBefore) {
+      return;
+    }
+    createdBy = writer.imageOffset();
+    if (change.record() instanceof RemoteLogSegmentMetadataUpdate update) {
+      update(update, change.compacted());
+    } else if (change.record() instanceof RemoteLogSegmentMetadata begun
+        && begun.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED) {
+      RemoteSegment segment = RemoteSegment.of(partition, begun, batchOffset);
+      segments.putIfAbsent(segment.id(), segment);
+    }
+  }
+
+  private void update(RemoteLogSegmentMetadataUpdate update, @Nullable Compacted compacted) {
+    RemoteSegment segment = segments.get(update.remoteLogSegmentId().id());
+    if (segment == null
+        || !RemoteLogSegmentState.isValidTransition(segment.state(), update.state())) {
+      return;
+    }
+    if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
+      segments.remove(segment.id());
+    } else {
+      segments.put(segment.id(), segment.with(update, compacted));
+    }
+  }
+}

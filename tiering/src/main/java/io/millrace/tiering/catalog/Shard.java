@@ -1,0 +1,141 @@
+package io.millrace.tiering.catalog;
+
+import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.SegmentStore.Done;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One partition of `__remote_log_metadata`, as far as this broker has replayed it.
+final class Shard {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
+
+  final int index;
+  private final SegmentRecords format = new SegmentRecords();
+  private final Map<TopicIdPartition, PartitionSegments> partitions = new LinkedHashMap<>();
+  private final List<Wait> waits = new ArrayList<>();
+
+  /// The offset to read next.
+  private long position;
+
+  private boolean loaded;
+
+  /// Somebody who has written at the offset.
+  private record Wait(long offset, long untilNanos, Completion<Done> then) {}
+
+  Shard(int index, long startOffset) {
+    this.index = index;
+    this.position = startOffset;
+  }
+
+  long position() {
+    return position;
+  }
+
+  /// Whether it was read to its end once.
+  boolean isLoaded() {
+    return loaded;
+  }
+
+  Collection<PartitionSegments> partitions() {
+    return partitions.values();
+  }
+
+  PartitionSegments of(TopicIdPartition partition) {
+    PartitionSegments known = partitions.get(partition);
+    return known != null ? known : new PartitionSegments(partition);
+  }
+
+  /// Replays what a fetch from [#position] has brought.
+  ///
+  /// @return the partitions that the records are about
+  Set<TopicIdPartition> replay(MemoryRecords records, long highWatermark) {
+    Set<TopicIdPartition> changed = new LinkedHashSet<>();
+    try {
+      for (RecordBatch batch : records.batches()) {
+        batch.ensureValid();
+        if (batch.baseOffset() > position || batch.lastOffset() < position) {
+          throw new CorruptRecordException(
+              "a batch of offset " + batch.baseOffset() + " lies there");
+        }
+        if (!batch.isControlBatch()) {
+          batch.forEach(record -> replay(record, batch.baseOffset(), changed));
+        }
+        position = batch.nextOffset();
+      }
+    } catch (KafkaException e) {
+      LOG.warn(
+          "{}-{} cannot be read at offset {}: {}", Catalog.TOPIC, index, position, e.getMessage());
+    }
+    loaded |= position >= highWatermark;
+    return changed;
+  }
+
+  private void replay(Record record, long batchOffset, Set<TopicIdPartition> changed) {
+    Change change;
+    SegmentRecords.Writer writer;
+    try {
+      change = format.decode(record);
+      writer = SegmentRecords.writerOf(record);
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "{}-{} has a foreign record at offset {}, which is left out: {}",
+          Catalog.TOPIC,
+          index,
+          record.offset(),
+          e.toString());
+      return;
+    }
+    TopicIdPartition partition = change.record().topicIdPartition();
+    if (!partition.topicId().equals(Uuid.ZERO_UUID)) {
+      partitions
+          .computeIfAbsent(partition, PartitionSegments::new)
+          .replay(change, writer, batchOffset);
+      changed.add(partition);
+    }
+  }
+
+  /// @param then is told by [#endWaits] when the record at the offset is replayed
+  void await(long offset, long untilNanos, Completion<Done> then) {
+    waits.add(new Wait(offset, untilNanos, then));
+  }
+
+  /// Tells those whose records are replayed, or whose time is over.
+  void endWaits(long nowNanos) {
+    for (Wait wait : List.copyOf(waits)) {
+      if (wait.offset < position) {
+        waits.remove(wait);
+        wait.then.onDone(Done.DONE);
+      } else if (nowNanos >= wait.untilNanos) {
+        waits.remove(wait);
+        wait.then.onFailed(new IOException(Catalog.TOPIC + "-" + index + " was not read in time"));
+      }
+    }
+  }
+
+  /// The first offset that a broker needs to learn of all segments that exist.
+  long firstNeededOffset() {
+    long first = position;
+    for (PartitionSegments segments : partitions.values()) {
+      if (!segments.all().isEmpty()) {
+        first = Math.min(first, segments.all().iterator().next().recordOffset());
+      }
+    }
+    return first;
+  }
+}

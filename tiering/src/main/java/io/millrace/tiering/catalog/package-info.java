@@ -1,0 +1,18 @@
+/// Which remote segments the cluster has: `__remote_log_metadata`, read by every broker.
+///
+/// The topic holds Kafka's records, in Kafka's partitions ("shards" here). A broker changes nothing
+/// in memory by itself: it writes a batch, and all brokers replay it.
+///
+/// ```
+///  COPY_SEGMENT_STARTED --> COPY_SEGMENT_FINISHED --> DELETE_SEGMENT_STARTED --> DELETE_SEGMENT_FINISHED
+///           |                                              ^
+///           +----------------------------------------------+
+/// ```
+///
+/// A batch is a compare-and-set. It names the offset up to which its writer had read, and counts
+/// only where no other record of the same partition came between. So a former leader, or a request
+/// that arrives late, does no harm. [io.millrace.tiering.catalog.SegmentRecords] has the format.
+@NullMarked
+package io.millrace.tiering.catalog;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,63 @@
+package io.millrace.tiering.host;
+
+import io.millrace.runtime.World;
+import io.millrace.tiering.store.SegmentStore;
+import java.util.function.Supplier;
+
+/// What the parts of tiered storage share on one broker.
+///
+/// @param control where decisions are made; all state belongs to it unless a class says otherwise
+/// @param files where whole segments are read and written
+/// @param downloads where the cache is filled
+/// @param current the settings, of which some change while the broker runs
+public record TierHost(
+    int brokerId,
+    World world,
+    TierLane control,
+    TierLane files,
+    TierLane downloads,
+    SegmentStore store,
+    Scratch scratch,
+    TierTraffic traffic,
+    Supplier<TieringSettings> current) {
+
+  /// Starts the lanes.
+  public static TierHost of(
+      int brokerId,
+      World world,
+      SegmentStore store,
+      Scratch scratch,
+      Supplier<TieringSettings> settings) {
+    return new TierHost(
+        brokerId,
+        world,
+        new TierLane(world.dedicatedLoop("tier")),
+        new TierLane(world.dedicatedLoop("tier-files")),
+        new TierLane(world.dedicatedLoop("tier-cache")),
+        store,
+        scratch,
+        new TierTraffic(),
+        settings);
+  }
+
+  public TieringSettings settings() {
+    return current.get();
+  }
+
+  public long nowMs() {
+    return world.clock().wallMs();
+  }
+
+  public long nanos() {
+    return world.clock().nanos();
+  }
+
+  /// Ends all work. What is under way is taken up again by the next leader.
+  public void close() {
+    control.close();
+    files.close();
+    downloads.close();
+    store.close();
+    scratch.clear();
+  }
+}

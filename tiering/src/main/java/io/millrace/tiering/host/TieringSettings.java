@@ -1,0 +1,57 @@
+package io.millrace.tiering.host;
+
+import io.millrace.log.compact.CompactorSettings;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.server.config.ServerLogConfigs;
+import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
+
+/// A broker's settings for tiered storage, by Kafka's names where Kafka has one.
+///
+/// @param lookMs how often each partition is looked at
+/// @param retentionCheckMs how long retention waits after the wall clock has jumped
+/// @param leadersAtOnce how many partitions upload or delete at a time
+/// @param cacheIdleMs after how long the cache drops what nobody reads
+/// @param startsAtLastTiered whether a new follower leaves out all that is remote (KIP-1023)
+public record TieringSettings(
+    long lookMs,
+    long retentionCheckMs,
+    long firstBackoffMs,
+    long longestBackoffMs,
+    int leadersAtOnce,
+    long uploadRate,
+    long downloadRate,
+    int fetchWaitMs,
+    long searchWaitMs,
+    int customMetadataBytes,
+    long cacheBytes,
+    long cacheIdleMs,
+    boolean startsAtLastTiered,
+    CompactorSettings compaction) {
+
+  /// A look costs microseconds, so Kafka's default of 30 s would only delay copies.
+  private static final long USUAL_LOOK_MS = 2_000;
+
+  public static TieringSettings of(
+      AbstractConfig config, long cacheBytes, CompactorSettings compaction) {
+    RemoteLogManagerConfig remote = new RemoteLogManagerConfig(config);
+    boolean named =
+        config
+            .originals()
+            .containsKey(RemoteLogManagerConfig.REMOTE_LOG_MANAGER_TASK_INTERVAL_MS_PROP);
+    return new TieringSettings(
+        named ? remote.remoteLogManagerTaskIntervalMs() : USUAL_LOOK_MS,
+        config.getLong(ServerLogConfigs.LOG_CLEANUP_INTERVAL_MS_CONFIG),
+        remote.remoteLogManagerTaskRetryBackoffMs(),
+        remote.remoteLogManagerTaskRetryBackoffMaxMs(),
+        remote.remoteLogManagerCopierThreadPoolSize(),
+        remote.remoteLogManagerCopyMaxBytesPerSecond(),
+        remote.remoteLogManagerFetchMaxBytesPerSecond(),
+        remote.remoteFetchMaxWaitMs(),
+        remote.remoteListOffsetsRequestTimeoutMs(),
+        remote.remoteLogMetadataCustomMetadataMaxBytes(),
+        cacheBytes,
+        remote.remoteLogIndexFileCacheTtlMs(),
+        config.getBoolean("follower.fetch.last.tiered.offset.enable"),
+        compaction);
+  }
+}

@@ -1,0 +1,200 @@
+package io.millrace.tiering.lead;
+
+import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.tier.SegmentExport;
+import io.millrace.tiering.catalog.Change;
+import io.millrace.tiering.catalog.RemoteSegment;
+import io.millrace.tiering.compact.CompactedGroup;
+import io.millrace.tiering.compact.CompactionPlan;
+import io.millrace.tiering.compact.RemoteCompaction;
+import io.millrace.tiering.read.RemoteCache;
+import io.millrace.tiering.read.TierView;
+import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.SegmentStore.Done;
+import java.io.IOException;
+import java.util.List;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Begins passes of compaction over a partition's remote segments, and commits their results. A
+/// pass runs beside the other duties; each of its results waits for its turn among them.
+final class Compactions implements Duty, RemoteCompaction.Owner {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Compactions.class);
+
+  private final Reign reign;
+  private final RemoteCache cache;
+  private final Turns turns;
+  private final Runnable onResult;
+
+  /// From the wish for a pass until the pause after it is over.
+  private boolean busy;
+
+  private @Nullable Result waiting;
+
+  private record Result(CompactedGroup group, Completion<Done> then) {}
+
+  Compactions(Reign reign, RemoteCache cache, Turns turns, Runnable onResult) {
+    this.reign = reign;
+    this.cache = cache;
+    this.turns = turns;
+    this.onResult = onResult;
+  }
+
+  void maybeBegin(TierView view) {
+    if (!busy && plan(view) != null) {
+      busy = true;
+      turns.take(this::begin);
+    }
+  }
+
+  /// A live segment beside the chain could come to serve later, with values whose tombstones are
+  /// gone.
+  private @Nullable CompactionPlan plan(TierView view) {
+    boolean possible =
+        isCompacted(view)
+            && reign.host().settings().compaction().enabled()
+            && view.isWhole()
+            && view.isStartSettled()
+            && view.segments().all().stream().filter(RemoteSegment::isLive).count()
+                == view.chain().links().size();
+    return possible
+        ? CompactionPlan.decide(
+            view.chain(), view.partition().lastStableOffset(), view.config(), reign.host().nowMs())
+        : null;
+  }
+
+  private static boolean isCompacted(TierView view) {
+    return view.config().compact() && view.config().tier().copies();
+  }
+
+  private void begin() {
+    TierView view = reign.view();
+    CompactionPlan plan = view == null ? null : plan(view);
+    RemoteCompaction.LocalEnd local = view == null ? null : localEnd(view);
+    if (view == null || plan == null || local == null) {
+      end();
+      return;
+    }
+    new RemoteCompaction(
+            reign.host(),
+            cache,
+            view.chain(),
+            plan,
+            local,
+            this,
+            reign.host().control().then(_ -> end(), this::onFailed))
+        .begin();
+  }
+
+  private static RemoteCompaction.@Nullable LocalEnd localEnd(TierView view) {
+    long end = view.chain().endOffset();
+    return TierView.ask(
+        view.partition(),
+        log ->
+            new RemoteCompaction.LocalEnd(
+                log.abortedTransactions(end, end), log.compactable().lastBatches()));
+  }
+
+  private void onFailed(IOException failure) {
+    if (reign.lasts()) {
+      LOG.warn(
+          "{} is compacted later: {}", reign.partition().topicPartition(), failure.getMessage());
+    }
+    end();
+  }
+
+  private void end() {
+    turns.giveBack();
+    reign
+        .host()
+        .control()
+        .after(reign.host().settings().compaction().backoffMs(), () -> busy = false);
+  }
+
+  @Override
+  public boolean wantsMore() {
+    return reign.lasts();
+  }
+
+  @Override
+  public void commit(CompactedGroup group, Completion<Done> then) {
+    waiting = new Result(group, then);
+    if (reign.lasts()) {
+      onResult.run();
+    } else {
+      close();
+    }
+  }
+
+  void close() {
+    if (waiting != null) {
+      waiting.then.onFailed(Upload.overtaken());
+      waiting = null;
+    }
+  }
+
+  @Override
+  public @Nullable Task decide(TierView view) {
+    Result result = waiting;
+    return result == null
+        ? null
+        : then -> {
+          waiting = null;
+          store(
+              view,
+              result.group,
+              reign
+                  .host()
+                  .control()
+                  .then(
+                      done -> {
+                        result.then.onDone(done);
+                        then.onDone(done);
+                      },
+                      failure -> {
+                        result.then.onFailed(failure);
+                        then.onFailed(failure);
+                      }));
+        };
+  }
+
+  private void store(TierView view, CompactedGroup group, Completion<Done> then) {
+    RemoteSegment last = group.sources().getLast();
+    if (!isCompacted(view) || !view.segments().isLive(last.id())) {
+      then.onFailed(Upload.overtaken());
+    } else if (group.changed()) {
+      LeaderEpochs epochs = view.log().epochs().below(last.endOffset());
+      reign
+          .host()
+          .store()
+          .readIndex(
+              last.metadata(),
+              IndexType.PRODUCER_SNAPSHOT,
+              reign.then(producers -> upload(group, epochs, producers, then), then));
+    } else if (group.compacted().equals(last.compacted())) {
+      then.onDone(Done.DONE);
+    } else {
+      Change again = Change.of(reign.host(), last, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
+      reign.write(List.of(new Change(again.record(), group.compacted())), then);
+    }
+  }
+
+  private void upload(
+      CompactedGroup group, LeaderEpochs epochs, byte[] producers, Completion<Done> then) {
+    SegmentExport export =
+        new SegmentExport(group.segment(), group.file(), group.aborted(), epochs, () -> producers);
+    reign
+        .host()
+        .files()
+        .submit(
+            () -> Parcel.pack(export, group.segment().baseOffset(), _ -> {}),
+            reign.then(
+                parcel ->
+                    new Upload(reign, parcel, group.sources(), group.compacted(), then).begin(),
+                then));
+  }
+}

@@ -1,0 +1,160 @@
+package io.millrace.tiering.lead;
+
+import io.millrace.tiering.host.TieringSettings;
+import io.millrace.tiering.read.RemoteCache;
+import io.millrace.tiering.read.TierView;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the duties of a partition's leader, one task at a time and each duty in its turn. A duty
+/// that fails pauses alone: a store that refuses deletions still gets uploads.
+public final class Leadership {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
+
+  private final Reign reign;
+  private final Turns turns;
+
+  private final Gaps gaps;
+  private final Compactions compactions;
+  private final ArrayDeque<Slot> slots = new ArrayDeque<>();
+  private boolean busy;
+
+  /// A duty, and how it has fared.
+  private static final class Slot {
+    final String name;
+    final Duty duty;
+    int failures;
+    boolean pausing;
+
+    Slot(String name, Duty duty) {
+      this.name = name;
+      this.duty = duty;
+    }
+  }
+
+  /// @param turns shared by the tasks of all partitions
+  /// @param compacting shared by their compactions
+  public Leadership(Reign reign, RemoteCache cache, Turns turns, Turns compacting) {
+    this.reign = reign;
+    this.turns = turns;
+
+    this.gaps = new Gaps(reign);
+    this.compactions = new Compactions(reign, cache, compacting, this::look);
+    Manifests manifests = new Manifests(reign);
+    Disposal disposal = new Disposal(reign, manifests);
+    slots.add(new Slot("discard remote segments", disposal::decideDiscard));
+    slots.add(new Slot("copy a segment to remote storage", new Copies(reign)));
+    slots.add(new Slot("store a compacted segment", compactions));
+    slots.add(new Slot("write its manifest", manifests));
+    slots.add(new Slot("delete remote segments", disposal::decideDeletion));
+  }
+
+  public Reign reign() {
+    return reign;
+  }
+
+  /// Whether a task is under way, or waits for its turn.
+  public boolean isBusy() {
+    return busy;
+  }
+
+  /// Whether the last attempt of a duty has failed.
+  public boolean isFailing() {
+    return slots.stream().anyMatch(slot -> slot.failures > 0);
+  }
+
+  /// Applies retention. It needs no store, so it does not wait for one that hangs.
+  public void expire() {
+    TierView view = reign.view();
+    if (view != null) {
+      Expiry.apply(view, reign.host().nowMs());
+    }
+  }
+
+  /// Begins what there is to do.
+  public void look() {
+    TierView view = reign.view();
+    if (view == null) {
+      return;
+    }
+    gaps.look(view);
+    compactions.maybeBegin(view);
+    if (!busy && slots.stream().anyMatch(slot -> decide(slot, view) != null)) {
+      busy = true;
+      turns.take(this::beginNext);
+    }
+  }
+
+  /// The leader epoch is over. A task under way comes to its end.
+  public void close() {
+    compactions.close();
+  }
+
+  private static Duty.@Nullable Task decide(Slot slot, TierView view) {
+    if (slot.pausing) {
+      return null;
+    }
+    Duty.Task task = slot.duty.decide(view);
+    if (task == null) {
+      slot.failures = 0;
+    }
+    return task;
+  }
+
+  private void beginNext() {
+    TierView view = reign.view();
+    for (int i = 0; view != null && i < slots.size(); i++) {
+      Slot slot = slots.remove();
+      slots.add(slot);
+      Duty.Task task = decide(slot, view);
+      if (task != null) {
+        task.begin(
+            reign.host().control().then(_ -> onDone(slot), failure -> onFailed(slot, failure)));
+        return;
+      }
+    }
+    endTurn();
+  }
+
+  private void onDone(Slot slot) {
+    slot.failures = 0;
+    endTurn();
+  }
+
+  private void onFailed(Slot slot, IOException failure) {
+    TieringSettings settings = reign.host().settings();
+    long pauseMs =
+        Math.min(
+            settings.longestBackoffMs(), settings.firstBackoffMs() << Math.min(16, slot.failures));
+    // Ever more seldom: thousands of partitions fail with their store.
+    if (Integer.bitCount(++slot.failures) == 1 && reign.lasts()) {
+      LOG.warn(
+          "{} cannot {} (attempt {}): {}",
+          reign.partition().topicPartition(),
+          slot.name,
+          slot.failures,
+          failure.getMessage());
+    }
+    slot.pausing = true;
+    reign
+        .host()
+        .control()
+        .after(
+            pauseMs,
+            () -> {
+              slot.pausing = false;
+              look();
+            });
+    endTurn();
+  }
+
+  private void endTurn() {
+    busy = false;
+    turns.giveBack();
+    look();
+  }
+}

@@ -1,0 +1,91 @@
+package io.millrace.tiering.lead;
+
+import io.millrace.tiering.catalog.RemoteSegment;
+import io.millrace.tiering.read.Chain;
+import io.millrace.tiering.read.TierView;
+import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.PartitionManifest;
+import io.millrace.tiering.store.SegmentStore.Done;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the partition's manifest in the store up with the catalog, for a restore.
+final class Manifests implements Duty {
+
+  private final Reign reign;
+
+  /// What the store has; null where this leader does not know.
+  private @Nullable Content written;
+
+  private record Content(
+      int partitions,
+      int replicas,
+      Map<String, String> settings,
+      long logStartOffset,
+      List<Chain.Link> links) {}
+
+  Manifests(Reign reign) {
+    this.reign = reign;
+  }
+
+  /// Whether the stored manifest is known not to name the segment.
+  boolean lacks(RemoteSegment segment) {
+    return written != null
+        && new Chain(written.links, false)
+            .from(segment.startOffset()).stream()
+                .takeWhile(link -> link.from() < segment.endOffset())
+                .noneMatch(link -> link.segment().id().equals(segment.id()));
+  }
+
+  @Override
+  public @Nullable Task decide(TierView view) {
+    TopicIdPartition id = view.partition().id();
+    MetadataImage image = reign.catalog().image();
+    TopicImage topic = image.topics().getTopic(id.topicId());
+    PartitionRegistration state = topic == null ? null : topic.partitions().get(id.partition());
+    if (topic == null || state == null || !view.isWhole()) {
+      return null;
+    }
+    Content now =
+        new Content(
+            topic.partitions().size(),
+            state.replicas.length - state.removingReplicas.length,
+            image
+                .configs()
+                .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, id.topic())),
+            view.log().logStartOffset(),
+            view.chain().links());
+    return now.equals(written) ? null : then -> write(id, now, then);
+  }
+
+  private void write(TopicIdPartition id, Content content, Completion<Done> then) {
+    PartitionManifest manifest =
+        new PartitionManifest(
+            id,
+            reign.leaderEpoch(),
+            content.partitions,
+            content.replicas,
+            new TreeMap<>(content.settings),
+            content.logStartOffset,
+            content.links.stream().map(link -> link.segment().metadata()).toList());
+    written = null;
+    reign
+        .host()
+        .store()
+        .writeManifest(
+            manifest,
+            reign.then(
+                done -> {
+                  written = content;
+                  then.onDone(done);
+                },
+                then));
+  }
+}

@@ -1,0 +1,112 @@
+package io.millrace.tiering.lead;
+
+import io.millrace.tiering.catalog.Catalog;
+import io.millrace.tiering.catalog.Change;
+import io.millrace.tiering.catalog.PartitionSegments;
+import io.millrace.tiering.host.TierHost;
+import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.SegmentStore.Done;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Removes what deleted topics have left in the store. Such a partition has no leader, so the
+/// leader of its shard does it, and goes on after any crash.
+public final class Sweeper {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Sweeper.class);
+
+  private final TierHost host;
+  private final Catalog catalog;
+  private final Turns turns;
+  private final Set<TopicIdPartition> sweeping = new HashSet<>();
+
+  public Sweeper(TierHost host, Catalog catalog, Turns turns) {
+    this.host = host;
+    this.catalog = catalog;
+    this.turns = turns;
+  }
+
+  public void look() {
+    for (PartitionSegments segments : catalog.keptHere()) {
+      TopicIdPartition partition = segments.partition();
+      if (isLeftOver(segments) && sweeping.add(partition)) {
+        inTurn(partition, then -> sweep(partition, then), () -> sweeping.contains(partition));
+      }
+    }
+  }
+
+  /// Removes the manifest of a deleted partition that had a replica here. The catalog knows nothing
+  /// of a partition without segments.
+  public void forget(TopicIdPartition partition) {
+    inTurn(
+        partition,
+        then -> {
+          if (catalog.image().topics().getTopic(partition.topicId()) == null) {
+            host.store().deletePartition(partition, then);
+          } else {
+            then.onDone(Done.DONE);
+          }
+        },
+        () -> false);
+  }
+
+  /// Runs the task until it has succeeded and there is no more to do.
+  private void inTurn(TopicIdPartition partition, Duty.Task task, BooleanSupplier more) {
+    Runnable again = () -> inTurn(partition, task, more);
+    Completion<Done> end =
+        host.control()
+            .then(
+                _ -> {
+                  turns.giveBack();
+                  if (more.getAsBoolean()) {
+                    again.run();
+                  }
+                },
+                failure -> {
+                  turns.giveBack();
+                  LOG.warn(
+                      "The deleted partition {} stays in remote storage for now: {}",
+                      partition,
+                      failure.getMessage());
+                  host.control().after(host.settings().longestBackoffMs(), again);
+                });
+    turns.take(() -> task.begin(end));
+  }
+
+  private boolean isLeftOver(PartitionSegments segments) {
+    return !segments.all().isEmpty() && segments.isDeletedIn(catalog.image());
+  }
+
+  /// The manifest goes before the segments, so that no restore finds half a topic.
+  private void sweep(TopicIdPartition partition, Completion<Done> then) {
+    PartitionSegments segments = catalog.segmentsOf(partition);
+    if (segments == null || !isLeftOver(segments)) {
+      sweeping.remove(partition);
+      then.onDone(Done.DONE);
+      return;
+    }
+    BiConsumer<List<Change>, Completion<Done>> write =
+        (changes, done) -> catalog.write(partition, -1, changes, done);
+    List<Change> discards =
+        segments.all().stream()
+            .filter(segment -> !segment.isDiscarded())
+            .limit(Catalog.MOST_CHANGES)
+            .map(segment -> Change.of(host, segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED))
+            .toList();
+    if (discards.isEmpty()) {
+      Deletion deletion =
+          new Deletion(host, write, segments.all().stream().limit(Deletion.AT_ONCE).toList(), then);
+      host.store()
+          .deletePartition(partition, host.control().then(_ -> deletion.begin(), then::onFailed));
+    } else {
+      write.accept(discards, then);
+    }
+  }
+}

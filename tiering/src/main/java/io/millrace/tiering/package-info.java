@@ -1,0 +1,27 @@
+/// Tiered storage: older segments of a log lie in an object store, with Kafka's semantics
+/// (KIP-405).
+///
+/// | package | what it is for |
+/// |---|---|
+/// | `store` | where segments lie |
+/// | `host` | settings, threads and counters that all parts share |
+/// | `catalog` | which segments there are: `__remote_log_metadata` |
+/// | `read` | which of them serve a replica, and the cache that they are read through |
+/// | `lead` | what a partition's leader does: copy, expire, compact, delete |
+///
+/// [io.millrace.tiering.Tiering] ties them to a broker's partitions. Decisions are made on the loop
+/// `tier`, and each answer of the store is a message to it. Nothing here waits on a connection's
+/// loop or on the node's workers.
+///
+/// Invariants:
+///
+/// 1. A segment leaves the disk only when the catalog has live segments for all its offsets.
+/// 2. A live segment is discarded only where others serve its offsets, or they lie below the log
+///    start of every replica that may be elected.
+/// 3. The catalog names a segment from before its upload until after its objects are deleted.
+/// 4. A catalog that is not read yet says nothing. Only
+///    [io.millrace.tiering.catalog.Catalog#confirm] shows that a segment is missing.
+@NullMarked
+package io.millrace.tiering;
+
+import org.jspecify.annotations.NullMarked;

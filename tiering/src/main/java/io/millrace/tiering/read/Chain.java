@@ -1,0 +1,144 @@
+package io.millrace.tiering.read;
+
+import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.tiering.catalog.Compacted;
+import io.millrace.tiering.catalog.RemoteSegment;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The live segments that serve one replica, each offset by exactly one. Immutable.
+///
+/// Segments may overlap, since replicas begin their files at different offsets. After an unclean
+/// election some hold records that this replica never had, which their leader epochs tell.
+///
+/// @param links ascending. They have no gap from the replica's local start on
+/// @param gapsAreLost whether readers skip offsets without a segment: the catalog is sure to have
+///   none
+public record Chain(List<Link> links, boolean gapsAreLost) {
+
+  /// The offsets `[from, to)` are read from this segment.
+  public record Link(RemoteSegment segment, long from, long to) {
+
+    /// The entries of the segment's transaction index whose markers lie among these offsets.
+    public Iterable<AbortedTransaction> aborted(ByteBuffer index) {
+      return () ->
+          IntStream.range(0, index.limit() / AbortedTransaction.BYTES)
+              .mapToObj(entry -> AbortedTransaction.read(index, entry * AbortedTransaction.BYTES))
+              .filter(aborted -> aborted.lastOffset() >= from && aborted.lastOffset() < to)
+              .iterator();
+    }
+
+    /// The bytes of these offsets, if all records are alike.
+    public long bytes() {
+      return (long)
+          Math.ceil(
+              (double) segment.size()
+                  * (to - from)
+                  / (segment.endOffset() - segment.startOffset()));
+    }
+  }
+
+  /// A replica's log at one moment.
+  public record Extent(
+      long logStartOffset, long localStartOffset, long logEndOffset, LeaderEpochs epochs) {
+
+    private boolean has(RemoteSegment segment) {
+      return segment.endOffset() <= logEndOffset && segment.belongsTo(epochs);
+    }
+  }
+
+  public static Chain of(Collection<RemoteSegment> segments, Extent log) {
+    List<RemoteSegment> live =
+        segments.stream()
+            .filter(RemoteSegment::isLive)
+            .sorted(Comparator.comparingLong(RemoteSegment::startOffset))
+            .toList();
+    List<Link> links = new ArrayList<>();
+    List<RemoteSegment> begun = new ArrayList<>();
+    long at = log.logStartOffset;
+    int next = 0;
+    while (true) {
+      while (next < live.size() && live.get(next).startOffset() <= at) {
+        begun.add(live.get(next++));
+      }
+      Link link = linkAt(at, begun, log);
+      if (link != null) {
+        links.add(link);
+        at = link.to;
+      } else if (next < live.size() && live.get(next).startOffset() <= log.localStartOffset) {
+        at = live.get(next).startOffset();
+      } else {
+        return new Chain(List.copyOf(links), false);
+      }
+    }
+  }
+
+  /// The replica's own segment that goes furthest. Where the disk has nothing either, another
+  /// segment serves: the replica may lag, or have lost its older epochs.
+  private static @Nullable Link linkAt(long at, List<RemoteSegment> begun, Extent log) {
+    begun.removeIf(segment -> segment.endOffset() <= at);
+    RemoteSegment own =
+        begun.stream()
+            .filter(log::has)
+            .max(Comparator.comparingLong(RemoteSegment::endOffset))
+            .orElse(null);
+    if (own != null) {
+      return new Link(own, at, own.endOffset());
+    }
+    if (begun.isEmpty() || at >= log.localStartOffset) {
+      return null;
+    }
+    RemoteSegment newest =
+        Collections.max(begun, Comparator.comparingInt(RemoteSegment::lastEpoch));
+    return new Link(newest, at, Math.min(newest.endOffset(), log.localStartOffset));
+  }
+
+  /// The first offset behind it; 0 where it is empty.
+  public long endOffset() {
+    return links.isEmpty() ? 0 : links.getLast().to;
+  }
+
+  public long bytes() {
+    return links.stream().mapToLong(Link::bytes).sum();
+  }
+
+  /// How many offsets of `[from, to)` have no segment.
+  public long missing(long from, long to) {
+    return to
+        - from
+        - links.stream()
+            .mapToLong(link -> Math.max(0, Math.min(to, link.to) - Math.max(from, link.from)))
+            .sum();
+  }
+
+  /// Up to where compaction has come; 0 where it never ran.
+  public long compactedBelow() {
+    for (Link link : links.reversed()) {
+      if (link.segment.compacted() instanceof Compacted compacted) {
+        return Math.min(link.to, compacted.belowOffset());
+      }
+    }
+    return 0;
+  }
+
+  /// The links that end above the offset.
+  public List<Link> from(long offset) {
+    int low = 0;
+    for (int high = links.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (links.get(middle).to <= offset) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return links.subList(low, links.size());
+  }
+}

@@ -1,0 +1,86 @@
+package io.millrace.tiering.read;
+
+import io.millrace.log.format.BatchHeader;
+import io.millrace.log.format.BatchScanner;
+import io.millrace.log.segment.DamagedBatchException;
+import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.FileSlice;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Whole batches of a remote segment in a file of the cache, with a sparse index in memory.
+///
+/// @param blocks of batches, in order
+/// @param transactional whether any batch belongs to a transaction
+record Piece(DiskFile file, int size, List<Block> blocks, boolean transactional) {
+
+  /// A lookup reads the headers of so many bytes.
+  private static final int BLOCK_BYTES = 32 << 10;
+
+  private static final int HEADERS_BYTES = 4 << 10;
+
+  /// @param endOffset the first offset behind its batches
+  /// @param timestampMs the largest of its batches
+  record Block(int position, long endOffset, long timestampMs) {}
+
+  /// Where a batch lies.
+  record Found(int position, int size, long endOffset) {}
+
+  /// Indexes what was downloaded. Checksums are compared, since a plugin need not have any. Blocks.
+  static Piece scan(DiskFile file, int size) throws IOException {
+    List<Block> blocks = new ArrayList<>();
+    BatchScanner batches = new BatchScanner(file, 0, size, 1 << 17, true);
+    boolean transactional = false;
+    int position = 0;
+    long timestampMs = -1;
+    while (batches.next()) {
+      transactional |=
+          batches.magic() >= 2 && BatchHeader.isTransactional(batches.header(), batches.at());
+      timestampMs = Math.max(timestampMs, batches.maxTimestamp());
+      int end = (int) batches.position() + batches.size();
+      if (end - position >= BLOCK_BYTES || end == size) {
+        blocks.add(new Block(position, batches.lastOffset() + 1, timestampMs));
+        position = end;
+        timestampMs = -1;
+      }
+    }
+    if (batches.stop() != BatchScanner.Stop.END) {
+      throw new DamagedBatchException(file.path(), batches.position());
+    }
+    return new Piece(file, size, List.copyOf(blocks), transactional);
+  }
+
+  /// The first offset behind its batches.
+  long endOffset() {
+    return blocks.getLast().endOffset;
+  }
+
+  /// The first batch that reaches the offset and the time; null where there is none.
+  @Nullable Found find(long offset, long timestampMs) throws IOException {
+    for (int i = 0; i < blocks.size(); i++) {
+      Block block = blocks.get(i);
+      if (block.endOffset <= offset || block.timestampMs < timestampMs) {
+        continue;
+      }
+      int end = i + 1 < blocks.size() ? blocks.get(i + 1).position : size;
+      BatchScanner batches = new BatchScanner(file, block.position, end, HEADERS_BYTES, false);
+      while (batches.next()) {
+        if (batches.lastOffset() >= offset && batches.maxTimestamp() >= timestampMs) {
+          return new Found((int) batches.position(), batches.size(), batches.lastOffset() + 1);
+        }
+      }
+      if (batches.stop() != BatchScanner.Stop.END) {
+        throw new DamagedBatchException(file.path(), batches.position());
+      }
+    }
+    return null;
+  }
+
+  /// With a reference of its own to the file.
+  FileSlice slice(int position, int length) {
+    file.retain();
+    return new FileSlice(file, position, length);
+  }
+}

@@ -1,0 +1,160 @@
+package io.millrace.tiering.read;
+
+import io.millrace.runtime.DiskFile;
+import io.millrace.tiering.catalog.RemoteSegment;
+import io.millrace.tiering.host.TierHost;
+import io.millrace.tiering.host.TierLane;
+import io.millrace.tiering.host.TierTraffic;
+import io.millrace.tiering.store.Completion;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+
+/// What a broker has fetched of remote segments: pieces on disk, indexes in memory. Any thread.
+public final class RemoteCache {
+
+  private static final long INDEX_BYTES = 32 << 20;
+  private static final long LAYOUT_BYTES = 8 << 20;
+
+  /// What an entry of a shelf takes in memory.
+  private static final int ENTRY_BYTES = 300;
+
+  /// Each piece is an open file, so small ones count as larger than they are.
+  private static final int MOST_PIECES = 2_048;
+
+  private final TierHost host;
+  private final Shelf<Layout> layouts;
+  private final Shelf<byte[]> indexes;
+  private final Shelf<Piece> pieces;
+  private final long leastPieceBytes;
+
+  public RemoteCache(TierHost host) {
+    this.host = host;
+    this.leastPieceBytes = host.settings().cacheBytes() / MOST_PIECES;
+    this.layouts = new Shelf<>(host, LAYOUT_BYTES, layout -> ENTRY_BYTES + 12L * layout.pieces());
+    this.indexes = new Shelf<>(host, INDEX_BYTES, index -> ENTRY_BYTES + index.length);
+    this.pieces = new Shelf<>(host, host.settings().cacheBytes(), new PieceFiles());
+  }
+
+  private final class PieceFiles implements Shelf.Kind<Piece> {
+    @Override
+    public long bytesOf(Piece piece) {
+      return Math.max(leastPieceBytes, piece.size());
+    }
+
+    @Override
+    public void lend(Piece piece) {
+      piece.file().retain();
+    }
+
+    @Override
+    public void drop(Piece piece) {
+      host.scratch().drop(piece.file());
+    }
+  }
+
+  /// How much of `tier.cache.bytes` is taken.
+  public long bytes() {
+    return pieces.bytes();
+  }
+
+  /// Drops what nobody has read for long.
+  public void dropIdle() {
+    long idleMs = host.settings().cacheIdleMs();
+    if (idleMs >= 0) {
+      List.of(layouts, indexes, pieces)
+          .forEach(shelf -> shelf.dropIdle(TimeUnit.MILLISECONDS.toNanos(idleMs)));
+    }
+  }
+
+  Layout layout(RemoteSegment segment, Runnable wake) throws NotCached {
+    if (segment.size() <= Layout.PIECE_BYTES) {
+      return new Layout(segment, new byte[0]);
+    }
+    Consumer<Completion<Layout>> load =
+        then ->
+            readIndex(
+                segment,
+                IndexType.OFFSET,
+                host.downloads()
+                    .then(index -> then.onDone(new Layout(segment, index)), then::onFailed));
+    return layouts.get(new Shelf.Order<>(segment, 0, 0, load), wake);
+  }
+
+  ByteBuffer index(RemoteSegment segment, IndexType type, Runnable wake) throws NotCached {
+    return ByteBuffer.wrap(
+        indexes.get(
+            new Shelf.Order<>(segment, type.ordinal(), 0, then -> readIndex(segment, type, then)),
+            wake));
+  }
+
+  /// The caller gives a reference to its file back.
+  Piece piece(RemoteSegment segment, Layout layout, int number, Runnable wake) throws NotCached {
+    Piece piece = pieces.get(order(segment, layout, number), wake);
+    layout.onEnd(number, piece.endOffset());
+    return piece;
+  }
+
+  void prefetch(RemoteSegment segment, Layout layout, int number) {
+    pieces.prefetch(order(segment, layout, number));
+  }
+
+  /// A reader has come to the piece's end.
+  void finish(RemoteSegment segment, Layout layout, int number) {
+    pieces.finish(order(segment, layout, number));
+  }
+
+  /// A file of the cache cannot be read. Its disk may have failed, so all pieces are fetched again.
+  void onDiskFailure() {
+    pieces.dropIdle(0);
+  }
+
+  private Shelf.Order<Piece> order(RemoteSegment segment, Layout layout, int number) {
+    int length = layout.length(number);
+    return new Shelf.Order<>(
+        segment,
+        number,
+        Math.max(leastPieceBytes, length),
+        then -> download(segment, layout.position(number), length, then));
+  }
+
+  private void readIndex(RemoteSegment segment, IndexType type, Completion<byte[]> then) {
+    host.store().readIndex(segment.metadata(), type, counted(segment, 0, then));
+  }
+
+  private void download(RemoteSegment segment, int position, int length, Completion<Piece> then) {
+    DiskFile file;
+    try {
+      file = host.scratch().create();
+    } catch (IOException e) {
+      then.onFailed(e);
+      return;
+    }
+    TierLane lane = host.downloads();
+    Completion<Piece> outcome =
+        counted(
+            segment,
+            length,
+            lane.then(
+                then::onDone,
+                failure -> {
+                  host.scratch().drop(file);
+                  then.onFailed(failure);
+                }));
+    host.store()
+        .download(
+            segment.metadata(),
+            position,
+            length,
+            file,
+            lane.then(
+                _ -> lane.submit(() -> Piece.scan(file, length), outcome), outcome::onFailed));
+  }
+
+  private <T> Completion<T> counted(RemoteSegment segment, int bytes, Completion<T> then) {
+    return host.traffic().counted(TierTraffic.Call.FETCH, segment.partition().topic(), bytes, then);
+  }
+}
