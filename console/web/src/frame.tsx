@@ -136,7 +136,7 @@ function Foot() {
         </span>
       )}
       {who?.user && <span>Signed in as {plain(who.user)}</span>}
-      {who?.signIn === 'password' && (
+      {(who?.signIn === 'password' || who?.signIn === 'openid') && (
         <button class="text" onClick={leave}>
           Sign out
         </button>

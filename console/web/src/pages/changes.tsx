@@ -10,7 +10,7 @@ const PAGE = 200;
 export function Changes() {
   const { query } = usePlace();
   const before = query.get('before');
-  const answer = usePolled<{ rows: Change[]; of?: 'cluster' | 'node' }>(to('changes', { q: query.get('q'), before }), 5000);
+  const answer = usePolled<{ rows: Change[] }>(to('changes', { q: query.get('q'), before }), 5000);
   return (
     <>
       <h1>Changes</h1>
@@ -27,9 +27,8 @@ export function Changes() {
         {before && <a href={withQuery({ before: null })}>To the newest</a>}
       </div>
       <Answer of={answer}>
-        {({ rows, of }) => (
+        {({ rows }) => (
           <>
-            {of === 'node' && <p class="soft">Those that went through this node. With audit.log.topic set, all nodes tell theirs.</p>}
             <ChangeRows changes={rows} />
             {rows.length >= PAGE && (
               <p>

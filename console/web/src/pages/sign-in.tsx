@@ -1,12 +1,37 @@
 /** The node wants to know who asks. */
 import { useState } from 'preact/hooks';
+import { goToProvider, openIdError } from '../openid';
 import { Say } from '../parts/marks';
 import { post, setToken } from '../server/call';
 import { loadSession, signIn } from '../session';
 import { useStore } from '../store';
 
 export function SignIn() {
-  return useStore(signIn) === 'token' ? <WithToken /> : <WithPassword />;
+  const way = useStore(signIn);
+  const [byPassword, setByPassword] = useState(false);
+  if (way === 'token') return <WithToken />;
+  return way === 'openid' && !byPassword ? <WithProvider onPassword={() => setByPassword(true)} /> : <WithPassword />;
+}
+
+function WithProvider({ onPassword }: { onPassword: () => void }) {
+  const error = useStore(openIdError);
+  return (
+    <div class="sign-in">
+      <h1>Sign in</h1>
+      <p>Your identity provider says who you are. Then you come back to this page.</p>
+      {error && (
+        <p role="alert">
+          <Say level="bad">{error}</Say>
+        </p>
+      )}
+      <p class="buttons">
+        <button onClick={onPassword}>Use a password</button>
+        <button class="go" onClick={goToProvider} autofocus>
+          Sign in with OpenID
+        </button>
+      </p>
+    </div>
+  );
 }
 
 function WithToken() {

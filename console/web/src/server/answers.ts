@@ -7,7 +7,7 @@ export interface Session {
   node: number | string;
   version: string;
   user?: string;
-  signIn: 'none' | 'token' | 'password';
+  signIn: 'none' | 'token' | 'password' | 'openid';
   readOnly: boolean;
   now: number;
 }

@@ -1,7 +1,6 @@
 package io.millrace.console;
 
 import io.millrace.console.access.AuditNotes;
-import io.millrace.console.access.ClusterClients;
 import io.millrace.console.access.NodeClients;
 import io.millrace.console.access.NodeRights;
 import io.millrace.console.call.Routes;
@@ -18,22 +17,31 @@ import io.millrace.console.http.HttpServer;
 import io.millrace.console.keys.HotKeysCall;
 import io.millrace.console.records.RecordCalls;
 import io.millrace.console.records.RecordSettings;
+import io.millrace.console.report.Reports;
 import io.millrace.console.rights.AccessCall;
 import io.millrace.console.signin.Door;
 import io.millrace.console.signin.OpenDoor;
+import io.millrace.console.signin.OpenIdDoor;
+import io.millrace.console.signin.OpenIdSettings;
 import io.millrace.console.signin.PasswordDoor;
 import io.millrace.console.signin.TokenDoor;
 import io.millrace.server.NodeView;
 import io.millrace.server.config.ConsoleSettings;
 import io.millrace.server.config.MetricsAddress;
 import io.millrace.server.request.Request.ListenerRole;
+import io.millrace.server.security.NodeCredentials;
 import io.millrace.server.security.SignInObserver;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -102,7 +110,8 @@ public final class WebConsole implements AutoCloseable {
       return new TokenDoor(token.token(), token.user(), settings.readOnly(), rights);
     }
     boolean local = LOOPBACK.contains(address.host());
-    if (local && node.rights().plugin().isEmpty() && isOpen(node)) {
+    Optional<OpenIdSettings> openId = openId(node);
+    if (local && openId.isEmpty() && node.rights().plugin().isEmpty() && isOpen(node)) {
       return new OpenDoor(settings.readOnly(), rights);
     }
     if (!local && node.certificates().isEmpty()) {
@@ -110,11 +119,36 @@ public final class WebConsole implements AutoCloseable {
           "passwords would go over the network in clear text. Give a listener for clients TLS, or"
               + " serve the console on 127.0.0.1");
     }
-    return new PasswordDoor(
-        () -> node.image().scram(),
-        settings.readOnly(),
-        rights,
-        node.audit().map(SignInObserver.class::cast).orElse(SignInObserver.NONE));
+    SignInObserver observer =
+        node.audit().map(SignInObserver.class::cast).orElse(SignInObserver.NONE);
+    PasswordDoor passwords =
+        new PasswordDoor(() -> node.image().scram(), settings.readOnly(), rights, observer);
+    return openId.isPresent() ? new OpenIdDoor(openId.get(), passwords, observer) : passwords;
+  }
+
+  private static Optional<OpenIdSettings> openId(NodeView node) throws IOException {
+    try {
+      return OpenIdSettings.of(node.config().values().originals(), userClaim(node));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /// The claim that names users at the first listener with OAUTHBEARER: their ACLs have these
+  /// names.
+  private static String userClaim(NodeView node) {
+    String key = SaslConfigs.SASL_OAUTHBEARER_SUB_CLAIM_NAME;
+    for (var listener : node.config().listeners().withRole(ListenerRole.BROKER)) {
+      Map<String, Object> values =
+          node.config().values().valuesWithPrefixOverride(listener.name().configPrefix());
+      if (NodeCredentials.isNeeded(listener.protocol())
+          && values.get(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG)
+              instanceof List<?> enabled
+          && enabled.contains("OAUTHBEARER")) {
+        return String.valueOf(values.getOrDefault("oauthbearer." + key, values.get(key)));
+      }
+    }
+    return node.config().values().getString(key);
   }
 
   /// Whether clients need no password either.
@@ -134,13 +168,10 @@ public final class WebConsole implements AutoCloseable {
 
   /// All calls, one line for each kind.
   static Routes routes(
-      NodeView node,
-      ClusterClients clients,
-      RecordSettings records,
-      String version,
-      String signIn) {
+      NodeView node, NodeClients clients, RecordSettings records, String version, String signIn) {
     Routes routes = new Routes().get("session", new SessionCall(node, version, signIn));
-    GroupWatch watch = new GroupWatch(node, clients);
+    Reports reports = new Reports(clients);
+    GroupWatch watch = new GroupWatch(node, clients, reports);
     GroupCalls groups = new GroupCalls(watch);
     groups.addTo(routes);
     routes
@@ -149,9 +180,9 @@ public final class WebConsole implements AutoCloseable {
     Plans.addTo(routes);
     TopicPlanners.addTo(routes, node);
     routes.plan("reset-group", new ResetPlanner(node, clients, watch));
-    ChangeLog changes = new ChangeLog(node, clients);
+    ChangeLog changes = new ChangeLog(node, clients, reports);
     routes.get("changes", changes::answer);
-    ClusterCalls.addTo(routes, node, clients, groups, changes::today);
+    ClusterCalls.addTo(routes, node, clients, reports, groups, changes::today);
     new RecordCalls(
             clients,
             records,

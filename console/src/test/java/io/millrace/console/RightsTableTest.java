@@ -9,6 +9,7 @@ import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.records.HandWrittenCall;
 import io.millrace.console.records.RecordSettings;
+import io.millrace.console.report.Reporter;
 import io.millrace.server.FormatOptions;
 import io.millrace.server.Node;
 import io.millrace.server.config.NodeConfig;
@@ -133,7 +134,7 @@ class RightsTableTest {
                 "audit.log.file", audit.toString()));
     FormatOptions format =
         new FormatOptions(new Uuid(17, 1).toString(), null, false, Map.of(), null);
-    try (Node node = Node.start(config, format)) {
+    try (Node node = Node.start(config, format, List.of(new Reporter()))) {
       assertThat(node.awaitReady()).isTrue();
       try (NodeClients clients = new NodeClients(node.view())) {
         fill(clients);

@@ -15,6 +15,11 @@ public interface Addition extends ImageListener {
   /// Adds APIs to the broker's listeners. Not called on a node that is only a controller.
   default void addTo(ApiTable.Builder apis) {}
 
+  /// The broker's APIs, with handlers of this addition in front of some.
+  default ApiTable around(ApiTable apis) {
+    return apis;
+  }
+
   /// Figures beside those of the node.
   default List<MetricSource> metrics() {
     return List.of();

@@ -199,6 +199,9 @@ final class NodeApis {
             .around(
                 Set.of(ApiKeys.DESCRIBE_CONFIGS),
                 settings -> new TrafficHandler(settings, hot, cluster, authorization));
+    for (Addition addition : additions) {
+      built = addition.around(built);
+    }
     table.set(built);
     return built;
   }

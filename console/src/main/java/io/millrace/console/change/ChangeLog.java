@@ -5,6 +5,7 @@ import io.millrace.console.call.Call;
 import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.figures.Kept;
+import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
 import io.millrace.server.config.AuditSettings;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// The call `changes`: who has changed what. From the audit topic, which has the changes of all
-/// nodes; without one from this node's audit file.
+/// nodes; without one from the brokers' audit files.
 public final class ChangeLog {
 
   private static final int PAGE = 200;
@@ -27,19 +28,16 @@ public final class ChangeLog {
   private final AuditSettings settings;
   private final Kept<List<Change>> all;
 
-  public ChangeLog(NodeView node, ClusterClients clients) {
+  public ChangeLog(NodeView node, ClusterClients clients, Reports reports) {
     settings = AuditSettings.of(node.config().values().originals());
-    AuditFileEnd file = new AuditFileEnd(settings.file());
+    AuditFileEnds files = new AuditFileEnds(reports);
     AuditTopicEnd topic = new AuditTopicEnd(clients, settings.topic());
-    all = new Kept<>(2_000, () -> newestFirst(ofAllNodes() ? topic.read() : file.read()));
+    all =
+        new Kept<>(
+            2_000, () -> newestFirst(settings.topic().isEmpty() ? files.read() : topic.read()));
   }
 
-  /// @param of `cluster` or `node`: whose changes these are
-  record Changes(String of, List<Change> rows) {}
-
-  private boolean ofAllNodes() {
-    return !settings.topic().isEmpty();
-  }
+  record Changes(List<Change> rows) {}
 
   private static List<Change> newestFirst(List<Change> changes) {
     return changes.reversed().stream()
@@ -62,9 +60,7 @@ public final class ChangeLog {
     call.visitor().require(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     if (!settings.wanted()) {
       throw new CallFailure(
-          404,
-          "There is no audit log: audit.log.topic in the nodes' configuration begins one for all of"
-              + " them, audit.log.file one for each");
+          404, "There is no audit log: set audit.log.file or audit.log.topic on all nodes");
     }
     String asked = call.parameter("q");
     String words = asked == null ? "" : asked.toLowerCase(Locale.ROOT);
@@ -73,7 +69,6 @@ public final class ChangeLog {
         before != null && before.matches("\\d{1,18}") ? Long.parseLong(before) : Long.MAX_VALUE;
     call.answer(
         new Changes(
-            ofAllNodes() ? "cluster" : "node",
             all.get().stream()
                 .filter(it -> it.at() < until)
                 .filter(it -> (it.who() + " " + it.what()).toLowerCase(Locale.ROOT).contains(words))

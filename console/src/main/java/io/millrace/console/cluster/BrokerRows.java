@@ -4,7 +4,7 @@ import io.millrace.console.call.Call;
 import io.millrace.console.call.Routes;
 import io.millrace.console.cluster.BrokerRow.Disk;
 import io.millrace.console.figures.Cluster;
-import io.millrace.console.figures.Traffic;
+import io.millrace.console.figures.Rates;
 import io.millrace.console.health.QuorumView;
 import io.millrace.server.NodeView;
 import java.io.IOException;
@@ -26,13 +26,11 @@ final class BrokerRows {
 
   private final NodeView node;
   private final Cluster cluster;
-  private final Traffic traffic;
   private final DiskPace pace = new DiskPace();
 
-  BrokerRows(NodeView node, Cluster cluster, Traffic traffic) {
+  BrokerRows(NodeView node, Cluster cluster) {
     this.node = node;
     this.cluster = cluster;
-    this.traffic = traffic;
   }
 
   void addTo(Routes routes) {
@@ -46,6 +44,7 @@ final class BrokerRows {
   record Brokers(List<BrokerRow> rows, @Nullable Quorum quorum) {}
 
   private void answer(Call call) throws IOException, InterruptedException {
+    cluster.prefetch();
     Sight sight = Sight.of(call.visitor(), node);
     QuorumView view = sight.cluster() ? cluster.quorum().orElse(null) : null;
     call.answer(
@@ -78,6 +77,7 @@ final class BrokerRows {
     for (BrokerRegistration broker : new TreeMap<>(node.image().cluster().brokers()).values()) {
       Tally tally = tallies.getOrDefault(broker.id(), new Tally());
       Map<String, LogDirDescription> dirs = disks.get(broker.id());
+      Rates rates = wide ? cluster.traffic().ofBroker(broker.id()) : null;
       boolean self = broker.id() == node.config().nodeId();
       rows.add(
           new BrokerRow(
@@ -90,15 +90,10 @@ final class BrokerRows {
               tally.replicas,
               tally.notInSync,
               dirs == null || !wide ? null : disks(broker.id(), dirs),
-              wide ? in(broker.id(), self) : null,
-              self && wide ? Double.valueOf(traffic.out()) : null));
+              rates == null ? null : rates.in(),
+              rates == null ? null : rates.out()));
     }
     return rows;
-  }
-
-  /// Of other brokers by their disks, of which they are asked anyway.
-  private @Nullable Double in(int broker, boolean self) throws InterruptedException {
-    return self ? Double.valueOf(traffic.in()) : cluster.growth().of(broker);
   }
 
   private static void count(PartitionRegistration partition, Map<Integer, Tally> tallies) {

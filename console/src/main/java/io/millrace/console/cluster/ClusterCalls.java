@@ -3,8 +3,9 @@ package io.millrace.console.cluster;
 import io.millrace.console.access.ClusterClients;
 import io.millrace.console.call.Routes;
 import io.millrace.console.figures.Cluster;
-import io.millrace.console.figures.Traffic;
+import io.millrace.console.figures.PartitionWatch;
 import io.millrace.console.group.GroupCalls;
+import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
 
 /// All calls about the cluster.
@@ -13,14 +14,18 @@ public final class ClusterCalls {
   private ClusterCalls() {}
 
   public static void addTo(
-      Routes routes, NodeView node, ClusterClients clients, GroupCalls groups, Today today) {
-    Cluster cluster = new Cluster(node, clients);
-    Traffic traffic = new Traffic(node);
-    BrokerRows brokers = new BrokerRows(node, cluster, traffic);
+      Routes routes,
+      NodeView node,
+      ClusterClients clients,
+      Reports reports,
+      GroupCalls groups,
+      Today today) {
+    Cluster cluster = new Cluster(node, clients, reports);
+    BrokerRows brokers = new BrokerRows(node, cluster);
     brokers.addTo(routes);
-    new TopicCalls(node, cluster, traffic, groups).addTo(routes);
+    new TopicCalls(node, cluster, new PartitionWatch(reports), groups).addTo(routes);
     routes
-        .get("overview", new Overview(node, cluster, traffic, brokers, groups, today))
+        .get("overview", new Overview(node, cluster, brokers, groups, today))
         .get("topic/settings", new SettingsCall(node, clients))
         .get("find", new FindCall(node, groups));
   }

@@ -25,21 +25,14 @@ final class Overview implements CallHandler {
 
   private final NodeView node;
   private final Cluster cluster;
-  private final Traffic traffic;
   private final BrokerRows brokers;
   private final GroupCalls groups;
   private final Today today;
 
-  Overview(
-      NodeView node,
-      Cluster cluster,
-      Traffic traffic,
-      BrokerRows brokers,
-      GroupCalls groups,
-      Today today) {
+  Overview(NodeView node, Cluster cluster, BrokerRows brokers, GroupCalls groups, Today today) {
+
     this.node = node;
     this.cluster = cluster;
-    this.traffic = traffic;
     this.brokers = brokers;
     this.groups = groups;
     this.today = today;
@@ -61,8 +54,9 @@ final class Overview implements CallHandler {
   @Override
   public void handle(Call call) throws IOException, InterruptedException {
     Sight sight = Sight.of(call.visitor(), node);
-    Diagnosis diagnosis =
-        sight.everything() ? cluster.diagnosis() : cluster.diagnosis(sight::topic);
+    cluster.prefetch();
+    groups.prefetch();
+    Diagnosis diagnosis = cluster.diagnosis(sight::topic);
     List<Trouble> troubles = new ArrayList<>();
     for (Problem problem : diagnosis.problems()) {
       if (sight.cluster() || !problem.isOfMachines()) {
@@ -76,7 +70,7 @@ final class Overview implements CallHandler {
         new All(
             verdict(diagnosis, troubles.size()),
             troubles.stream().limit(MOST_TROUBLES).toList(),
-            sight.cluster() ? traffic.flow() : Traffic.unknown(),
+            sight.cluster() ? cluster.traffic().flow() : Traffic.unknown(),
             brokers.rows(sight),
             slow.stream().limit(SLOWEST).toList(),
             sight.cluster() ? today.changes(call.visitor()) : List.of()));

@@ -6,12 +6,12 @@ import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.figures.Cluster;
 import io.millrace.console.figures.Flow;
-import io.millrace.console.figures.Growth;
+import io.millrace.console.figures.PartitionWatch;
+import io.millrace.console.figures.Rates;
+import io.millrace.console.figures.TopicSizes;
 import io.millrace.console.figures.Traffic;
 import io.millrace.console.group.GroupCalls;
 import io.millrace.console.group.GroupRow;
-import io.millrace.replication.hosted.HostedTopic;
-import io.millrace.replication.state.PartitionStatus;
 import io.millrace.server.NodeView;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.ResourceType;
@@ -37,13 +36,13 @@ final class TopicCalls {
 
   private final NodeView node;
   private final Cluster cluster;
-  private final Traffic traffic;
+  private final PartitionWatch watch;
   private final GroupCalls groups;
 
-  TopicCalls(NodeView node, Cluster cluster, Traffic traffic, GroupCalls groups) {
+  TopicCalls(NodeView node, Cluster cluster, PartitionWatch watch, GroupCalls groups) {
     this.node = node;
     this.cluster = cluster;
-    this.traffic = traffic;
+    this.watch = watch;
     this.groups = groups;
   }
 
@@ -78,13 +77,14 @@ final class TopicCalls {
       List<GroupRow> groups) {}
 
   private void list(Call call) throws CallFailure, IOException, InterruptedException {
+    cluster.prefetch();
     Sight sight = Sight.of(call.visitor(), node);
     String asked = call.parameter("q");
     String words = asked == null ? "" : asked.toLowerCase(Locale.ROOT);
     String only = String.valueOf(call.parameter("only"));
     Map<String, GroupRow> slowest = slowest(groups.visible(call.visitor()));
-    Map<String, Long> elsewhere = sizes(cluster.disks());
-    Growth growth = cluster.growth();
+    TopicSizes sizes = cluster.sizes();
+    Traffic traffic = cluster.traffic();
     int total = 0;
     List<TopicRow> matching = new ArrayList<>();
     for (TopicImage topic : node.image().topics().topicsByName().values()) {
@@ -95,7 +95,7 @@ final class TopicCalls {
       if (!topic.name().toLowerCase(Locale.ROOT).contains(words)) {
         continue;
       }
-      TopicRow row = row(topic, slowest.get(topic.name()), elsewhere, growth);
+      TopicRow row = row(topic, slowest.get(topic.name()), sizes, traffic);
       if ((!only.equals("trouble") || row.isInTrouble())
           && (!only.equals("internal") || row.internal())) {
         matching.add(row);
@@ -140,24 +140,9 @@ final class TopicCalls {
     return found;
   }
 
-  /// Of the largest replica of each partition: the others copy it still.
-  private static Map<String, Long> sizes(Map<Integer, Map<String, LogDirDescription>> disks) {
-    Map<org.apache.kafka.common.TopicPartition, Long> partitions = new HashMap<>();
-    for (Map<String, LogDirDescription> dirs : disks.values()) {
-      for (LogDirDescription dir : dirs.values()) {
-        dir.replicaInfos()
-            .forEach(
-                (partition, replica) -> partitions.merge(partition, replica.size(), Math::max));
-      }
-    }
-    Map<String, Long> sizes = new HashMap<>();
-    partitions.forEach((partition, size) -> sizes.merge(partition.topic(), size, Long::sum));
-    return sizes;
-  }
-
-  private TopicRow row(
-      TopicImage topic, @Nullable GroupRow slowest, Map<String, Long> sizes, Growth growth) {
-    Traffic.Rates rates = traffic.of(topic.name());
+  private static TopicRow row(
+      TopicImage topic, @Nullable GroupRow slowest, TopicSizes sizes, Traffic traffic) {
+    Rates rates = traffic.ofTopic(topic.name());
     int notInSync = 0;
     for (PartitionRegistration partition : topic.partitions().values()) {
       notInSync += partition.isr.length < partition.replicas.length ? 1 : 0;
@@ -168,10 +153,10 @@ final class TopicCalls {
         topic.partitions().size(),
         replicas(topic),
         rates == null ? null : rates.records(),
-        rates == null ? growth.of(topic.name()) : rates.in(),
+        rates == null ? null : rates.in(),
         rates == null ? null : rates.out(),
-        sizes.getOrDefault(topic.name(), rates == null ? null : rates.bytes()),
-        rates == null ? null : rates.perDay(),
+        sizes.bytes(topic.name()),
+        sizes.bytesPerDay(topic.name()),
         slowest,
         notInSync);
   }
@@ -195,16 +180,15 @@ final class TopicCalls {
   private void one(Call call) throws CallFailure, IOException, InterruptedException {
     TopicImage topic = find(node, call.visitor(), call.parameter("name"));
     String name = topic.name();
-    TopicRow row = row(topic, null, sizes(cluster.disks()), cluster.growth());
-    Map<Integer, PartitionStatus> here = new HashMap<>();
-    HostedTopic hosted = node.hosted().topic(name);
-    if (hosted != null) {
-      Traffic.replicas(hosted).forEach(it -> here.put(it.partition().partition(), it));
-    }
+    cluster.prefetch();
+    groups.prefetch();
+    Map<Integer, PartitionWatch.Seen> seen = watch.of(name);
+    Traffic traffic = cluster.traffic();
+    TopicRow row = row(topic, null, cluster.sizes(), traffic);
     List<Partition> partitions = new ArrayList<>();
     new TreeMap<>(topic.partitions())
-        .forEach((index, partition) ->
-            partitions.add(partition(name, index, partition, here.get(index))));
+        .forEach(
+            (index, partition) -> partitions.add(partition(index, partition, seen.get(index))));
     call.answer(
         new One(
             name,
@@ -221,16 +205,16 @@ final class TopicCalls {
                 .toList()));
   }
 
-  private Partition partition(
-      String topic, int index, PartitionRegistration partition, @Nullable PartitionStatus status) {
+  private static Partition partition(
+      int index, PartitionRegistration partition, PartitionWatch.@Nullable Seen seen) {
     return new Partition(
         index,
         partition.leader < 0 ? null : partition.leader,
         Arrays.stream(partition.replicas).boxed().toList(),
         Arrays.stream(partition.isr).boxed().toList(),
-        status == null ? null : String.valueOf(status.logStartOffset()),
-        status == null ? null : String.valueOf(status.logEndOffset()),
-        status == null ? null : status.bytes(),
-        traffic.in(topic, index));
+        seen == null ? null : String.valueOf(seen.log().start()),
+        seen == null ? null : String.valueOf(seen.log().end()),
+        seen == null ? null : seen.log().bytes(),
+        seen == null ? null : seen.in());
   }
 }

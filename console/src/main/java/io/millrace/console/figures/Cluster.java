@@ -5,6 +5,8 @@ import io.millrace.console.health.Diagnosis;
 import io.millrace.console.health.HotHealth;
 import io.millrace.console.health.Problem;
 import io.millrace.console.health.QuorumView;
+import io.millrace.console.report.Reports;
+import io.millrace.console.report.TrafficReport;
 import io.millrace.server.NodeView;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,7 +24,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.image.MetadataImage;
 
-/// Brokers, disks and quorum, and what is wrong with them. Any thread that may block.
+/// Brokers, disks, traffic and quorum, and what is wrong with them. Any thread that may block.
 public final class Cluster {
 
   private static final int TIMEOUT_MS = 4_000;
@@ -36,16 +38,35 @@ public final class Cluster {
       new Kept<>(20_000, () -> HotHealth.problemsWithoutKeys(admin()));
   private final Kept<Diagnosis> whole = new Kept<>(2_000, () -> diagnose(_ -> true));
 
-  private volatile Growth growth = Growth.UNKNOWN;
-  private Map<Integer, Map<String, LogDirDescription>> disksBefore = Map.of();
-  private long disksNanos;
+  private final Kept<Traffic> traffic;
+  private volatile TopicSizes sizes = TopicSizes.UNKNOWN;
 
   /// When each problem was seen first; those that are gone are forgotten.
   private final Map<List<Object>, Long> since = new HashMap<>();
 
-  public Cluster(NodeView node, ClusterClients clients) {
+  public Cluster(NodeView node, ClusterClients clients, Reports reports) {
     this.node = node;
     this.clients = clients;
+    Traffic all = new Traffic();
+    this.traffic =
+        new Kept<>(
+            2_000,
+            () -> {
+              Map<Integer, TrafficReport> told = reports.traffic();
+              all.onReports(
+                  System.currentTimeMillis(), told, node.image().topics().topicsByName().keySet());
+              return all;
+            });
+  }
+
+  /// Begins to ask for disks and traffic, which most pages need.
+  public void prefetch() {
+    disks.prefetch();
+    traffic.prefetch();
+  }
+
+  public Traffic traffic() throws InterruptedException {
+    return traffic.get();
   }
 
   private Admin admin() {
@@ -62,22 +83,20 @@ public final class Cluster {
     return disks.get();
   }
 
-  /// What came to the disks between the last two looks at them.
-  public Growth growth() throws InterruptedException {
+  public TopicSizes sizes() throws InterruptedException {
     disks.get();
-    return growth;
+    return sizes;
   }
 
-  /// What is wrong, by all topics.
-  public Diagnosis diagnosis() throws InterruptedException {
+  /// What is wrong, by the topics that somebody may see.
+  public Diagnosis diagnosis(Predicate<String> seen) throws InterruptedException {
+    quorum.prefetch();
+    hot.prefetch();
     Diagnosis found = whole.get();
     note(found);
-    return found;
-  }
-
-  /// The same by the topics that somebody may see.
-  public Diagnosis diagnosis(Predicate<String> seen) throws InterruptedException {
-    return diagnose(seen);
+    return node.image().topics().topicsByName().keySet().stream().allMatch(seen)
+        ? found
+        : diagnose(seen);
   }
 
   private Diagnosis diagnose(Predicate<String> seen) throws InterruptedException {
@@ -166,10 +185,7 @@ public final class Cluster {
         // A broker that does not answer is missing: that is what the diagnosis goes by.
       }
     }
-    long nowNanos = System.nanoTime();
-    growth = Growth.between(disksBefore, found, (nowNanos - disksNanos) / 1e9);
-    disksBefore = found;
-    disksNanos = nowNanos;
+    sizes = sizes.next(System.currentTimeMillis(), found);
     return found;
   }
 }

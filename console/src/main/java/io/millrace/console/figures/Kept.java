@@ -21,6 +21,9 @@ public final class Kept<T> {
   /// What takes longer is asked for more rarely, so that browsers take a tenth of a core at most.
   private static final int PAUSE = 10;
 
+  /// A source that takes longer mostly waits for a broker in trouble. Figures must stay new then.
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(8);
+
   /// Browsers ask every two seconds. What is older by so much was left alone for a while.
   private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -49,9 +52,7 @@ public final class Kept<T> {
       return found.value;
     }
     if (found != null && System.nanoTime() - found.nanos < freshNanos(found) + STALE_NANOS) {
-      if (!finding.isLocked()) {
-        Thread.ofVirtual().name("console-figures").start(this::renew);
-      }
+      prefetch();
       return found.value;
     }
     finding.lockInterruptibly();
@@ -59,6 +60,15 @@ public final class Kept<T> {
       return find();
     } finally {
       finding.unlock();
+    }
+  }
+
+  /// Has an old value found anew, and does not wait. A call that needs several has them found side
+  /// by side.
+  public void prefetch() {
+    Found<T> found = last;
+    if ((found == null || !isFresh(found)) && !finding.isLocked()) {
+      Thread.ofVirtual().name("console-figures").start(this::renew);
     }
   }
 
@@ -92,7 +102,7 @@ public final class Kept<T> {
   }
 
   private long freshNanos(Found<T> found) {
-    return Math.max(freshNanos, PAUSE * found.tookNanos);
+    return Math.max(freshNanos, Math.min(LONGEST_PAUSE_NANOS, PAUSE * found.tookNanos));
   }
 
   /// After a change: the next who wants it finds it anew.

@@ -1,117 +1,107 @@
 package io.millrace.console.figures;
 
-import io.millrace.replication.hosted.HostedTopic;
-import io.millrace.replication.partition.Partition;
-import io.millrace.replication.state.PartitionStatus;
-import io.millrace.server.NodeView;
-import java.util.ArrayList;
+import io.millrace.console.report.TrafficReport;
+import io.millrace.console.report.TrafficReport.Counts;
+import io.millrace.console.report.TrafficReport.Sample;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The traffic of all topics that have replicas on this broker, by one pass over them every two
-/// seconds at most. A monitor.
+/// The traffic of the cluster, from one round of the brokers' reports to the next. Each broker's
+/// own clock times its rates, so a late answer makes no peak. A monitor.
 public final class Traffic {
 
-  private static final long EVERY_MS = 2_000;
-
-  /// @param records a second; null before the second look
-  /// @param in bytes a second
-  /// @param out bytes a second that clients read here
-  /// @param bytes of one replica of each partition
-  /// @param perDay by how many bytes that grows in a day; null while too little is known
-  public record Rates(
-      @Nullable Double records,
-      @Nullable Double in,
-      @Nullable Double out,
-      long bytes,
-      @Nullable Long perDay) {}
-
-  private final NodeView node;
-  private final Map<String, TopicTraffic> topics = new HashMap<>();
-  private final History all = new History();
-  private long lookedMs;
-  private double inRate;
-  private double outRate;
-
-  public Traffic(NodeView node) {
-    this.node = node;
+  private static final class Broker {
+    final History history = new History();
+    @Nullable TrafficReport last;
+    long drawnUntilMs;
   }
 
-  private void look() {
-    long nowMs = System.currentTimeMillis();
-    if (nowMs - lookedMs < EVERY_MS && nowMs >= lookedMs) {
-      return;
-    }
-    Map<String, TopicTraffic> before = new HashMap<>(topics);
-    topics.clear();
-    inRate = 0;
-    outRate = 0;
-    for (HostedTopic topic : node.hosted().topics()) {
-      List<PartitionStatus> replicas = replicas(topic);
-      TopicTraffic traffic = before.getOrDefault(topic.name(), new TopicTraffic());
-      traffic.look(nowMs, replicas);
-      topics.put(topic.name(), traffic);
-      inRate += traffic.inRate();
-      outRate += traffic.outRate();
-    }
-    if (lookedMs > 0) {
-      all.add(lookedMs, nowMs, inRate, outRate);
-    }
+  private final Map<Integer, Broker> brokers = new HashMap<>();
+  private final Map<Integer, Rates> ofBrokers = new HashMap<>();
+  private final Map<String, Rates> ofTopics = new HashMap<>();
+  private final Map<String, History> histories = new HashMap<>();
+  private long lookedMs;
+
+  /// @param reports of the brokers that have answered
+  /// @param topics all that there are
+  synchronized void onReports(long nowMs, Map<Integer, TrafficReport> reports, Set<String> topics) {
+    ofBrokers.clear();
+    ofTopics.clear();
+    reports.forEach((id, report) -> onReport(nowMs, id, report));
+    ofTopics.forEach((topic, rates) ->
+        histories
+            .computeIfAbsent(topic, _ -> new History())
+            .add(lookedMs, nowMs, rates.in(), rates.out()));
+    histories.keySet().retainAll(topics);
     lookedMs = nowMs;
   }
 
-  /// The replicas of a topic on this broker.
-  public static List<PartitionStatus> replicas(HostedTopic topic) {
-    List<PartitionStatus> replicas = new ArrayList<>();
-    for (int i = 0; i < topic.bound(); i++) {
-      Partition partition = topic.partition(i);
-      if (partition != null) {
-        replicas.add(partition.status());
+  private void onReport(long nowMs, int id, TrafficReport report) {
+    Broker broker = brokers.computeIfAbsent(id, _ -> new Broker());
+    TrafficReport before = broker.last;
+    broker.last = report;
+    long uptimeMs = report.samples().getLast().uptimeMs();
+    Sample from = report.samples().getFirst();
+    if (before != null && before.startedMs() == report.startedMs()) {
+      from = before.samples().getLast();
+      addTopics(before, report, Math.max(1, uptimeMs - from.uptimeMs()));
+    }
+    long startMs = nowMs - uptimeMs;
+    for (Sample to : report.samples()) {
+      if (to.uptimeMs() > from.uptimeMs()) {
+        Rates rates = Rates.between(from.counts(), to.counts(), to.uptimeMs() - from.uptimeMs());
+        broker.history.add(
+            Math.max(broker.drawnUntilMs, startMs + from.uptimeMs()),
+            startMs + to.uptimeMs(),
+            rates.in(),
+            rates.out());
+        ofBrokers.put(id, rates);
+        from = to;
       }
     }
-    return replicas;
+    broker.drawnUntilMs = nowMs;
   }
 
-  /// Null for a topic without a replica here.
-  public synchronized @Nullable Rates of(String topic) {
-    look();
-    TopicTraffic traffic = topics.get(topic);
-    return traffic == null ? null : traffic.rates();
+  /// A topic that comes back to a broker brings its old counts. So it counts from its second
+  /// report.
+  private void addTopics(TrafficReport before, TrafficReport now, long ms) {
+    now.topics()
+        .forEach((topic, counts) -> {
+          Counts earlier = before.topics().get(topic);
+          if (earlier != null) {
+            ofTopics.merge(topic, Rates.between(earlier, counts, ms), Rates::plus);
+          }
+        });
   }
 
-  /// Bytes a second that come into a partition; null where that is not known.
-  public synchronized @Nullable Double in(String topic, int partition) {
-    look();
-    TopicTraffic traffic = topics.get(topic);
-    return traffic == null ? null : traffic.inRate(partition);
+  /// Null before the second report of it.
+  public synchronized @Nullable Rates ofTopic(String topic) {
+    return ofTopics.get(topic);
   }
 
-  public synchronized @Nullable Flow flow(String topic) {
-    look();
-    TopicTraffic traffic = topics.get(topic);
-    return traffic == null ? null : traffic.history.flow(lookedMs, "bytes");
+  /// Null for a broker that has not answered.
+  public synchronized @Nullable Rates ofBroker(int id) {
+    return ofBrokers.get(id);
+  }
+
+  /// Of a topic, since somebody has looked first.
+  public synchronized Flow flow(String topic) {
+    History history = histories.get(topic);
+    return history == null ? unknown() : history.flow(lookedMs, "bytes");
+  }
+
+  /// Of all brokers together.
+  public synchronized Flow flow() {
+    return brokers.values().stream()
+        .map(broker -> broker.history.flow(lookedMs, "bytes"))
+        .reduce(Flow::plus)
+        .orElseGet(Traffic::unknown);
   }
 
   /// An hour of which nothing is told.
   public static Flow unknown() {
     return new History().flow(System.currentTimeMillis(), "bytes");
-  }
-
-  /// Of all topics together.
-  public synchronized Flow flow() {
-    look();
-    return all.flow(lookedMs, "bytes");
-  }
-
-  public synchronized double in() {
-    look();
-    return inRate;
-  }
-
-  public synchronized double out() {
-    look();
-    return outRate;
   }
 }

@@ -44,6 +44,11 @@ public final class GroupCalls {
       List<GroupView.Member> members,
       List<GroupView.Place> partitions) {}
 
+  /// Begins to ask for the groups, and does not wait.
+  public void prefetch() {
+    watch.prefetch();
+  }
+
   /// Those that the visitor may describe, the slowest first.
   public List<GroupRow> visible(Visitor visitor) throws InterruptedException {
     List<GroupRow> rows = new ArrayList<>();

@@ -5,7 +5,8 @@ import io.millrace.console.figures.History;
 import io.millrace.console.figures.Kept;
 import io.millrace.console.group.Arrivals.Waiting;
 import io.millrace.console.group.Ends.Extent;
-import io.millrace.replication.session.FetchSessions;
+import io.millrace.console.report.ReaderPlace;
+import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /// How far all groups are, shared by all browsers. What is seen of them between two looks tells who
@@ -27,7 +28,7 @@ public final class GroupWatch {
   /// So many records are dated at a time, those of the largest lags first.
   private static final int DATED = 500;
 
-  private final NodeView node;
+  private final Reports reports;
   private final GroupQuestions questions;
   private final Ends ends;
   private final Arrivals arrivals = new Arrivals();
@@ -37,8 +38,8 @@ public final class GroupWatch {
   private final Map<String, History> histories = new HashMap<>();
   private long lookedMs;
 
-  public GroupWatch(NodeView node, ClusterClients clients) {
-    this.node = node;
+  public GroupWatch(NodeView node, ClusterClients clients, Reports reports) {
+    this.reports = reports;
     this.questions = new GroupQuestions(clients);
     this.ends = new Ends(node, clients);
   }
@@ -46,6 +47,10 @@ public final class GroupWatch {
   /// All groups, by name.
   Map<String, GroupView> views() throws InterruptedException {
     return views.get();
+  }
+
+  void prefetch() {
+    views.prefetch();
   }
 
   /// After a change.
@@ -60,7 +65,7 @@ public final class GroupWatch {
     groups.forEach(group -> partitions.addAll(group.committed().keySet()));
     Map<TopicPartition, Extent> extents = ends.extents(partitions);
     Map<Waiting, Long> times = arrivals.of(waiting(groups, extents), ends.times());
-    Map<TopicPartition, List<FetchSessions.Place>> readers = readers();
+    Map<TopicPartition, List<ReaderPlace>> readers = readers(times);
     long nowMs = System.currentTimeMillis();
     Map<String, GroupView> found = new TreeMap<>();
     for (GroupFacts group : groups) {
@@ -118,18 +123,20 @@ public final class GroupWatch {
         .toList();
   }
 
-  /// Where consumers are, by partition.
-  private Map<TopicPartition, List<FetchSessions.Place>> readers() {
-    Map<TopicPartition, List<FetchSessions.Place>> readers = new HashMap<>();
-    for (FetchSessions.Place place : node.readers()) {
-      TopicImage topic = node.image().topics().getTopic(place.topicId());
-      String name = place.topic() != null ? place.topic() : topic == null ? null : topic.name();
-      if (name != null) {
-        readers
-            .computeIfAbsent(new TopicPartition(name, place.partition()), _ -> new ArrayList<>())
-            .add(place);
-      }
-    }
-    return readers;
+  /// Where consumers are, in the topics whose records have waited so long that a reason is due.
+  private Map<TopicPartition, List<ReaderPlace>> readers(Map<Waiting, Long> times)
+      throws InterruptedException {
+    long oldMs = System.currentTimeMillis() - Reasons.OLD_MS;
+    List<String> topics =
+        times.entrySet().stream()
+            .filter(it -> it.getValue() <= oldMs)
+            .map(it -> it.getKey().partition().topic())
+            .distinct()
+            .toList();
+    return topics.isEmpty()
+        ? Map.of()
+        : reports.readers(topics).values().stream()
+            .flatMap(List::stream)
+            .collect(Collectors.groupingBy(ReaderPlace::partition));
   }
 }

@@ -3,7 +3,7 @@ package io.millrace.console.group;
 import io.millrace.console.figures.Flow;
 import io.millrace.console.group.Arrivals.Waiting;
 import io.millrace.console.group.Ends.Extent;
-import io.millrace.replication.session.FetchSessions;
+import io.millrace.console.report.ReaderPlace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ record Judgement(
     Progress seen,
     Map<TopicPartition, Extent> extents,
     Map<Waiting, Long> times,
-    Map<TopicPartition, List<FetchSessions.Place>> readers,
+    Map<TopicPartition, List<ReaderPlace>> readers,
     Ends ends) {
 
   GroupView view(long behind, Flow flow) throws InterruptedException {
@@ -93,8 +93,8 @@ record Judgement(
     long stands = seen.commit(partition).stoodMs(nowMs);
     boolean stuck = stands >= Reasons.STANDS_MS && waits != null && waits >= Reasons.OLD_MS;
     // With several readers nobody can tell which of them belongs to this group.
-    List<FetchSessions.Place> places = readers.getOrDefault(partition, List.of());
-    FetchSessions.Place reader = places.size() == 1 ? places.getFirst() : null;
+    List<ReaderPlace> places = readers.getOrDefault(partition, List.of());
+    ReaderPlace reader = places.size() == 1 ? places.getFirst() : null;
     return Reasons.of(
         new Reasons.Signs(
             partition,

@@ -5,6 +5,7 @@ import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.signin.Door;
+import io.millrace.console.signin.OpenIdDoor;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.IOException;
 import java.util.Map;
@@ -93,10 +94,35 @@ final class Dispatch {
     }
   }
 
-  private Answer signIn(JsonNode body, Reception.Admitted request) throws CallFailure {
+  private Answer signIn(JsonNode body, Reception.Admitted request)
+      throws CallFailure, InterruptedException {
+    if (body.has("openid") && door instanceof OpenIdDoor openId) {
+      return signInAt(openId, body.path("openid"), request);
+    }
     String user = body.path("user").asText();
     String proof = door.signIn(user, body.path("password").asText(), request.address());
     return cookie(Json.answer(200, Map.of("user", user)), proof);
+  }
+
+  /// The first step has no code yet. [Guard] has seen to it that the origin is this node.
+  private static Answer signInAt(OpenIdDoor door, JsonNode step, Reception.Admitted request)
+      throws CallFailure, InterruptedException {
+    String origin = request.head().header(HttpHeaderNames.ORIGIN);
+    if (origin == null) {
+      throw CallFailure.badRequest("The header Origin is missing");
+    }
+    if (!step.has("code")) {
+      OpenIdDoor.Detour detour = door.begin(origin);
+      return cookie(Json.answer(200, Map.of("url", detour.url())), detour.cookie());
+    }
+    return cookie(
+        Json.answer(200, Map.of()),
+        door.finish(
+            origin,
+            step.path("code").asText(),
+            step.path("state").asText(),
+            request.head().header(HttpHeaderNames.COOKIE),
+            request.address()));
   }
 
   private static Answer cookie(Answer answer, @Nullable String cookie) {

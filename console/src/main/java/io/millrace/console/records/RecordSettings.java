@@ -1,5 +1,7 @@
 package io.millrace.console.records;
 
+import static io.millrace.server.config.ConsoleSettings.text;
+
 import io.millrace.console.records.mask.Masks;
 import io.millrace.console.records.schema.RegistrySettings;
 import io.millrace.server.config.ConsoleSettings;
@@ -34,10 +36,5 @@ public record RecordSettings(
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(ConsoleSettings.MASKS + ": " + e.getMessage(), e);
     }
-  }
-
-  private static String text(Map<String, ?> properties, String key) {
-    Object value = properties.get(key);
-    return value == null ? "" : value.toString().strip();
   }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// Lets visitors in. Any thread.
 public interface Door {
 
-  /// How one signs in here, as the pages name it: `none`, `token` or `password`.
+  /// How one signs in here, as the pages name it: `none`, `token`, `password` or `openid`.
   String way();
 
   /// Who makes a call; null where the visitor has to sign in first. Does not block.

@@ -1,4 +1,4 @@
-/// Who a browser is: a token in `millrace dev`, users with passwords elsewhere.
+/// Who a browser is: a token in `millrace dev`, passwords or OpenID Connect elsewhere.
 @NullMarked
 package io.millrace.console.signin;
 

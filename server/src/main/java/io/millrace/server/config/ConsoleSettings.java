@@ -31,6 +31,11 @@ public record ConsoleSettings(
   public static final String REGISTRY = "console.schema.registry.url";
   public static final String REGISTRY_USER = "console.schema.registry.basic.auth.user.info";
   public static final String REGISTRY_TOKEN = "console.schema.registry.bearer.auth.token";
+  public static final String OPENID_ISSUER = "console.openid.issuer";
+  public static final String OPENID_CLIENT = "console.openid.client.id";
+  public static final String OPENID_SECRET = "console.openid.client.secret";
+  public static final String OPENID_SCOPES = "console.openid.scopes";
+  public static final String OPENID_CLAIM = "console.openid.user.claim";
 
   private static final Set<String> KEYS =
       Set.of(
@@ -42,7 +47,12 @@ public record ConsoleSettings(
           READ_RATE,
           REGISTRY,
           REGISTRY_USER,
-          REGISTRY_TOKEN);
+          REGISTRY_TOKEN,
+          OPENID_ISSUER,
+          OPENID_CLIENT,
+          OPENID_SECRET,
+          OPENID_SCOPES,
+          OPENID_CLAIM);
 
   public static Set<String> keys() {
     return KEYS;
@@ -71,7 +81,8 @@ public record ConsoleSettings(
         Optional.of(text(properties, CLUSTER_NAME)).filter(name -> !name.isEmpty()));
   }
 
-  private static String text(Map<String, ?> properties, String key) {
+  /// A property's value; empty where it is not set.
+  public static String text(Map<String, ?> properties, String key) {
     Object value = properties.get(key);
     return value == null ? "" : value.toString().strip();
   }

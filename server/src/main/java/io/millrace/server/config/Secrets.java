@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 public final class Secrets {
   private static final Pattern SECRET =
       Pattern.compile(
-          ".*(passwor|passwd|pasword|secret|jaas|credential|keystore\\.key|private\\.?key|api\\.?key|headers).*",
+          ".*(passwor|passwd|pasword|secret|jaas|credential|keystore\\.key|private\\.?key|api\\.?key|headers"
+              + "|auth\\.token|user\\.info).*",
           Pattern.CASE_INSENSITIVE);
 
   private static final Pattern PLACE =

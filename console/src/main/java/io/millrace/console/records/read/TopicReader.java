@@ -1,5 +1,6 @@
 package io.millrace.console.records.read;
 
+import io.millrace.console.access.BrokerClient;
 import io.millrace.console.access.ClusterClients;
 import io.millrace.console.call.CallFailure;
 import java.io.IOException;
@@ -32,6 +33,7 @@ public final class TopicReader implements AutoCloseable {
   /// @param until the first one that is not read
   public record Range(int partition, long from, long until) {}
 
+  private static final int FETCH_TIMEOUT_MS = 10_000;
   private static final int MOST_FRUITLESS = 20;
   private static final int PAUSE_MS = 100;
   private static final int ANSWER_BYTES = 4 << 20;
@@ -39,7 +41,7 @@ public final class TopicReader implements AutoCloseable {
 
   private final ClusterClients clients;
   private final ReadPace pace;
-  private final FetchClient client;
+  private final BrokerClient client;
   private TopicLayout layout;
   private long unreadable;
 
@@ -47,7 +49,7 @@ public final class TopicReader implements AutoCloseable {
     this.clients = clients;
     this.pace = pace;
     this.layout = layout;
-    this.client = new FetchClient(clients.connection());
+    this.client = new BrokerClient(clients.connection(), FETCH_TIMEOUT_MS);
   }
 
   /// @throws CallFailure where there is no such topic
@@ -143,7 +145,7 @@ public final class TopicReader implements AutoCloseable {
                 .setMaxBytes(ANSWER_BYTES / byLeader.size())));
     List<Chunk> chunks = new ArrayList<>();
     long bytes = 0;
-    for (FetchResponse answer : client.fetch(requests).values()) {
+    for (FetchResponse answer : client.ask(requests, FetchResponse.class).values()) {
       for (var topic : answer.data().responses()) {
         for (FetchResponseData.PartitionData partition : topic.partitions()) {
           Chunk chunk = chunk(partition);

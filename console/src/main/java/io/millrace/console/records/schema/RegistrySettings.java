@@ -1,5 +1,7 @@
 package io.millrace.console.records.schema;
 
+import static io.millrace.server.config.ConsoleSettings.text;
+
 import io.millrace.server.config.ConsoleSettings;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -34,11 +36,6 @@ public record RegistrySettings(URI url, @Nullable String authorization) {
     String authorization =
         !basic.isEmpty() ? "Basic " + encoded : bearer.isEmpty() ? null : "Bearer " + bearer;
     return new RegistrySettings(URI.create(url.endsWith("/") ? url : url + "/"), authorization);
-  }
-
-  private static String text(Map<String, ?> properties, String key) {
-    Object value = properties.get(key);
-    return value == null ? "" : value.toString().strip();
   }
 
   /// Without the password.

@@ -1,4 +1,4 @@
-package io.millrace.console.records.read;
+package io.millrace.console.access;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,25 +18,27 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.requests.FetchRequest;
-import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a Fetch to several brokers at once and waits for their answers. For one thread.
-final class FetchClient implements AutoCloseable {
+/// Sends requests to several brokers at once and waits for their answers. One thread at a time.
+public final class BrokerClient implements AutoCloseable {
 
-  private static final int TIMEOUT_MS = 10_000;
+  private static final int CONNECT_POLL_MS = 20;
   private static final String CLIENT_ID = "millrace-console";
 
   private final Metrics metrics = new Metrics();
   private final ManualMetadataUpdater nodes = new ManualMetadataUpdater();
   private final NetworkClient client;
+  private final int timeoutMs;
 
   /// @param connection Kafka's settings of a client
-  FetchClient(Map<String, Object> connection) {
+  public BrokerClient(Map<String, Object> connection, int timeoutMs) {
+    this.timeoutMs = timeoutMs;
     Map<String, Object> settings = new HashMap<>(connection);
     settings.put(CommonClientConfigs.CLIENT_ID_CONFIG, CLIENT_ID);
     settings.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
@@ -52,7 +54,7 @@ final class FetchClient implements AutoCloseable {
             new ApiVersions(),
             Time.SYSTEM,
             1,
-            TIMEOUT_MS,
+            timeoutMs,
             null,
             nodes,
             new DefaultHostResolver(),
@@ -62,13 +64,14 @@ final class FetchClient implements AutoCloseable {
 
   /// @return answers of the brokers that gave one in time
   /// @throws IOException where the cluster does not let this client in
-  Map<Node, FetchResponse> fetch(Map<Node, FetchRequest.Builder> requests)
+  public <R extends AbstractResponse> Map<Node, R> ask(
+      Map<Node, ? extends AbstractRequest.Builder<?>> requests, Class<R> type)
       throws IOException, InterruptedException {
     nodes.setNodes(new ArrayList<>(requests.keySet()));
-    Map<Node, FetchResponse> answers = new HashMap<>();
+    Map<Node, R> answers = new HashMap<>();
     Set<Node> toAsk = new HashSet<>(requests.keySet());
     Map<String, Node> asked = new HashMap<>();
-    long deadlineMs = System.currentTimeMillis() + TIMEOUT_MS;
+    long deadlineMs = System.currentTimeMillis() + timeoutMs;
     while (!toAsk.isEmpty() || !asked.isEmpty()) {
       long nowMs = System.currentTimeMillis();
       if (Thread.interrupted()) {
@@ -79,7 +82,7 @@ final class FetchClient implements AutoCloseable {
       }
       for (Node node : List.copyOf(toAsk)) {
         if (client.ready(node, nowMs)) {
-          FetchRequest.Builder request = requests.get(node);
+          AbstractRequest.Builder<?> request = requests.get(node);
           client.send(client.newClientRequest(node.idString(), request, nowMs, true), nowMs);
           toAsk.remove(node);
           asked.put(node.idString(), node);
@@ -88,12 +91,15 @@ final class FetchClient implements AutoCloseable {
           toAsk.remove(node);
         }
       }
+      if (toAsk.isEmpty() && asked.isEmpty()) {
+        break;
+      }
       // A connection that has to be tried again makes no event.
-      long waitMs = toAsk.isEmpty() ? deadlineMs - nowMs : 20;
+      long waitMs = toAsk.isEmpty() ? deadlineMs - nowMs : CONNECT_POLL_MS;
       for (ClientResponse response : client.poll(waitMs, nowMs)) {
         Node node = asked.remove(response.destination());
-        if (node != null && response.responseBody() instanceof FetchResponse answer) {
-          answers.put(node, answer);
+        if (node != null && response.hasResponse()) {
+          answers.put(node, type.cast(response.responseBody()));
         }
       }
     }

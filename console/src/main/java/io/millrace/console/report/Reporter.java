@@ -1,0 +1,162 @@
+package io.millrace.console.report;
+
+import io.millrace.console.report.TrafficReport.Counts;
+import io.millrace.console.report.TrafficReport.Sample;
+import io.millrace.replication.traffic.TrafficBook;
+import io.millrace.server.Addition;
+import io.millrace.server.NodeView;
+import io.millrace.server.config.AuditSettings;
+import io.millrace.server.limits.AnswerMeter;
+import io.millrace.server.request.ApiHandler;
+import io.millrace.server.request.Request;
+import io.millrace.server.request.Responder;
+import io.millrace.server.request.connection.ApiTable;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.jspecify.annotations.Nullable;
+
+/// A broker's answers to consoles. Unasked, it only notes the broker's traffic once a minute.
+public final class Reporter implements Addition {
+
+  private static final int MINUTES_KEPT = 61;
+  private static final int MOST_WAITING = 32;
+
+  private final long startedMs = System.currentTimeMillis();
+  private final long startedNanos = System.nanoTime();
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("reports").daemon().factory());
+  private final Semaphore waiting = new Semaphore(MOST_WAITING);
+  private volatile @Nullable NodeView begun;
+
+  /// The oldest first. Belongs to the thread.
+  private final Deque<Sample> minutes = new ArrayDeque<>();
+
+  @Override
+  public ApiTable around(ApiTable apis) {
+    return apis.around(Set.of(ApiKeys.DESCRIBE_CONFIGS), Handler::new);
+  }
+
+  @Override
+  public void begin(NodeView node) {
+    var _ = thread.scheduleWithFixedDelay(() -> noteMinute(node), 0, 1, TimeUnit.MINUTES);
+    begun = node;
+  }
+
+  @Override
+  public void end() {
+    thread.shutdownNow();
+  }
+
+  private void noteMinute(NodeView node) {
+    minutes.addLast(sample(node.traffic()));
+    if (minutes.size() > MINUTES_KEPT) {
+      minutes.removeFirst();
+    }
+  }
+
+  private Sample sample(TrafficBook.Reading reading) {
+    return new Sample(
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos), Counts.of(reading.all()));
+  }
+
+  private TrafficReport traffic(TrafficBook.Reading reading) {
+    List<Sample> samples = new ArrayList<>(minutes);
+    samples.add(sample(reading));
+    Map<String, Counts> topics = new HashMap<>();
+    reading.byTopic().forEach((topic, totals) -> topics.put(topic, Counts.of(totals)));
+    return new TrafficReport(startedMs, samples, topics);
+  }
+
+  private List<String> lines(NodeView node, Report report, List<String> arguments) {
+    return switch (report) {
+      case TRAFFIC -> traffic(node.traffic()).lines();
+      case PARTITIONS ->
+          LedPartition.of(node.hosted().topic(only(arguments, ".+", "a topic"))).stream()
+              .map(LedPartition::line)
+              .toList();
+      case READERS ->
+          ReaderPlace.of(node, new HashSet<>(arguments)).stream().map(ReaderPlace::line).toList();
+      case CHANGES ->
+          AuditTail.read(
+                  AuditSettings.of(node.config().values().originals()).file(),
+                  Long.parseLong(only(arguments, "\\d{1,18}", "a position")))
+              .lines();
+    };
+  }
+
+  private static String only(List<String> arguments, String pattern, String what) {
+    if (arguments.size() != 1 || !arguments.getFirst().matches(pattern)) {
+      throw new InvalidRequestException("This report takes one key: " + what + ".");
+    }
+    return arguments.getFirst();
+  }
+
+  /// Passes on every request that asks for no report.
+  private final class Handler implements ApiHandler<ApiMessage> {
+
+    private final ApiHandler<ApiMessage> settings;
+
+    Handler(ApiHandler<ApiMessage> settings) {
+      this.settings = settings;
+    }
+
+    @Override
+    public AbstractRequest decode(ApiKeys api, short version, ByteBuffer body) {
+      return settings.decode(api, version, body);
+    }
+
+    @Override
+    public @Nullable Executor largeRequests() {
+      return settings.largeRequests();
+    }
+
+    @Override
+    public void handle(Request request, ApiMessage body, Responder out) {
+      DescribeConfigsRequestData asked = (DescribeConfigsRequestData) body;
+      Report report = Report.askedBy(asked);
+      NodeView node = begun;
+      if (report == null || node == null) {
+        settings.handle(request, body, out);
+      } else if (!node.rights().allowsOnCluster(request.caller(), AclOperation.CLUSTER_ACTION)) {
+        out.fail(Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
+      } else if (!waiting.tryAcquire()) {
+        out.fail(Errors.REQUEST_TIMED_OUT.exception("Too many reports are asked for at a time."));
+      } else {
+        AnswerMeter meter = new AnswerMeter(request.version());
+        thread.execute(() -> {
+          waiting.release();
+          try {
+            DescribeConfigsResult result =
+                report.result(lines(node, report, Report.arguments(asked)));
+            meter.add(result);
+            out.respond(new DescribeConfigsResponseData().setResults(List.of(result)));
+          } catch (RuntimeException e) {
+            out.fail(e);
+          }
+        });
+      }
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.millrace.console.report;
+
+import io.millrace.console.access.NodeClients;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks all running brokers for their reports. Results are by the broker's id. A broker that does
+/// not answer, or is too old to know reports, is missing. Any thread that may block.
+public final class Reports {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Reports.class);
+
+  private final NodeClients clients;
+
+  public Reports(NodeClients clients) {
+    this.clients = clients;
+  }
+
+  public Map<Integer, TrafficReport> traffic() throws InterruptedException {
+    return ask(Report.TRAFFIC, _ -> List.of(), TrafficReport::parse);
+  }
+
+  public Map<Integer, List<LedPartition>> partitions(String topic) throws InterruptedException {
+    return ask(
+        Report.PARTITIONS,
+        _ -> List.of(topic),
+        lines -> lines.stream().map(LedPartition::parse).toList());
+  }
+
+  public Map<Integer, List<ReaderPlace>> readers(List<String> topics) throws InterruptedException {
+    return ask(
+        Report.READERS, _ -> topics, lines -> lines.stream().map(ReaderPlace::parse).toList());
+  }
+
+  /// @param positions up to which each broker's file is known
+  public Map<Integer, AuditTail> changes(Map<Integer, Long> positions) throws InterruptedException {
+    return ask(
+        Report.CHANGES,
+        broker -> List.of(String.valueOf(positions.getOrDefault(broker, 0L))),
+        AuditTail::parse);
+  }
+
+  private <T> Map<Integer, T> ask(
+      Report report, IntFunction<List<String>> arguments, Function<List<String>, T> parser)
+      throws InterruptedException {
+    Map<Integer, T> found = new TreeMap<>();
+    try {
+      Map<Integer, DescribeConfigsResponse> answers =
+          clients.askBrokers(
+              broker -> new DescribeConfigsRequest.Builder(report.request(arguments.apply(broker))),
+              DescribeConfigsResponse.class);
+      answers.forEach((broker, answer) -> {
+        for (var result : answer.data().results()) {
+          if (result.errorCode() == Errors.NONE.code()) {
+            found.put(broker, parser.apply(Report.lines(result)));
+          } else {
+            LOG.debug("broker {} gives no report {}: {}", broker, report, result.errorMessage());
+          }
+        }
+      });
+    } catch (IOException e) {
+      LOG.warn("The console gets no reports: {}", e.getMessage());
+    }
+    return found;
+  }
+}
