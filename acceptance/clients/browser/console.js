@@ -16,17 +16,4 @@ const checks = {
   'contrasts hold in the dark': () => hasContrastInTheDark(user),
 };
 
-for (const [name, check] of Object.entries(checks)) {
-  if (!name.includes(part)) continue;
-  let failure;
-  try {
-    await check();
-    if (user.harm.length) failure = user.harm.join('\n');
-  } catch (error) {
-    const seen = await user.text().catch(() => '');
-    failure = `${error.stack}\n${user.page.url()} shows: ${seen.slice(0, 1500)}\n${user.harm.join('\n')}`;
-  }
-  user.harm = [];
-  console.log(JSON.stringify({ name, failure }));
-}
-await user.leaves();
+await user.goesThrough(Object.entries(checks).filter(([name]) => name.includes(part)));

@@ -99,6 +99,23 @@ export class User {
     assert.deepEqual(serious, [], `axe-core on ${this.page.url()}`);
   }
 
+  /** Prints one line of JSON for each pair of a name and a check, and leaves. */
+  async goesThrough(checks) {
+    for (const [name, check] of checks) {
+      let failure;
+      try {
+        await check();
+        if (this.harm.length) failure = this.harm.join('\n');
+      } catch (error) {
+        const seen = await this.text().catch(() => '');
+        failure = `${error.stack}\n${this.page.url()} shows: ${seen.slice(0, 1500)}\n${this.harm.join('\n')}`;
+      }
+      this.harm = [];
+      console.log(JSON.stringify({ name, failure }));
+    }
+    await this.leaves();
+  }
+
   async leaves() {
     await this.browser.close();
   }

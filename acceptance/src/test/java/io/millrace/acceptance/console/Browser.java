@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Chromium, led by the program `clients/browser/console.js`.
+/// Chromium, led by a program in `clients/browser`.
 final class Browser {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -22,10 +22,10 @@ final class Browser {
   /// @param failure null where all held
   record Check(String name, @Nullable String failure) {}
 
-  /// Goes through all checks, in their order.
+  /// Goes through all checks of a program, in their order.
   ///
-  /// @param hostile the id of a group, as a client may choose it
-  static List<Check> check(String console, String hostile) {
+  /// @param command the program, then its arguments
+  static List<Check> check(String... command) {
     Path home = Suite.basedir().resolve("clients/browser");
     if (!Files.exists(home.resolve("node_modules/playwright-core/package.json"))) {
       throw new AssertionError("npm packages are missing: run 'npm ci' in " + home);
@@ -34,7 +34,7 @@ final class Browser {
       throw new AssertionError("/usr/bin/chromium is missing: install the package 'chromium'");
     }
     Program.Ended ended =
-        Program.ofSystem("node", "nodejs", "console.js", console, hostile)
+        Program.ofSystem("node", "nodejs", command)
             .in(home)
             .within(Duration.ofMinutes(10))
             .run()

@@ -95,7 +95,7 @@ class ConsoleTest {
   @TestFactory
   List<DynamicTest> answersWhatPeopleComeFor() {
     List<DynamicTest> tests = new ArrayList<>();
-    for (Browser.Check check : Browser.check("http://127.0.0.1:" + PORT, HOSTILE)) {
+    for (Browser.Check check : Browser.check("console.js", "http://127.0.0.1:" + PORT, HOSTILE)) {
       tests.add(dynamicTest(check.name(), () -> assertThat(check.failure()).isNull()));
     }
     assertThat(tests).hasSizeGreaterThan(10);

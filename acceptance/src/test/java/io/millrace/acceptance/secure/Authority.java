@@ -11,14 +11,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /// An authority of the test's own, whose certificates `openssl` makes.
-final class Authority {
+public final class Authority {
 
   private static final String NEW_KEY =
       "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 ";
 
   private final Path directory;
 
-  Authority(Path directory) {
+  public Authority(Path directory) {
     this.directory = directory;
     openssl(
         NEW_KEY
@@ -27,7 +27,7 @@ final class Authority {
   }
 
   /// Whom everybody trusts.
-  Path ca() {
+  public Path ca() {
     return directory.resolve("ca.pem");
   }
 
@@ -37,7 +37,7 @@ final class Authority {
   }
 
   /// Puts a new key with a new certificate into a node's or a client's store.
-  Path renew(String name) {
+  public Path renew(String name) {
     Path key = directory.resolve(name + ".key");
     Path certificate = directory.resolve(name + ".crt");
     openssl(

@@ -1,0 +1,190 @@
+package io.millrace.acceptance.programs;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/// Measures the console of a running cluster with 10,000 topics and 1,000 groups. No build runs it;
+/// `docs/console.md` has the commands.
+///
+/// | arguments | does |
+/// |---|---|
+/// | `fill BOOTSTRAP` | creates topics, records and groups |
+/// | `measure BOOTSTRAP CONSOLE ROUNDS` | times calls, and a producer with and without them |
+public final class ConsoleAtScale {
+
+  private static final int TOPICS = 10_000;
+  private static final int GROUPS = 1_000;
+  private static final int BATCH = 500;
+  private static final long PHASE_NANOS = TimeUnit.SECONDS.toNanos(6);
+  private static final long RECORD_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  /// Each page asks every two seconds, so this is the load of ten open pages.
+  private static final long CALL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private static final List<String> CALLS =
+      List.of(
+          "overview",
+          "topics?by=size",
+          "topic?name=topic-00001",
+          "topic/settings?name=topic-00001",
+          "topic/keys?name=topic-00001",
+          "groups",
+          "group?id=group-0001",
+          "brokers",
+          "changes",
+          "find?q=77");
+
+  private final HttpClient browser =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final Map<String, List<Long>> times = new TreeMap<>();
+
+  private ConsoleAtScale() {}
+
+  public static void main(String[] arguments) throws Exception {
+    Map<String, Object> cluster = Map.of("bootstrap.servers", arguments[1], "linger.ms", 0);
+    try (var producer =
+        new KafkaProducer<>(cluster, new StringSerializer(), new StringSerializer())) {
+      if (arguments[0].equals("fill")) {
+        try (Admin admin = Admin.create(cluster)) {
+          fill(admin, producer);
+        }
+      } else {
+        new ConsoleAtScale().measure(producer, arguments[2], Integer.parseInt(arguments[3]));
+      }
+    }
+  }
+
+  private static String topic(int number) {
+    return "topic-%05d".formatted(number);
+  }
+
+  /// Each group has a topic of its own, and is one record behind.
+  private static void fill(Admin admin, Producer<String, String> producer) throws Exception {
+    for (int from = 0; from < TOPICS; from += BATCH) {
+      admin
+          .createTopics(
+              IntStream.range(from, from + BATCH)
+                  .mapToObj(i -> new NewTopic(topic(i), 1, (short) 1))
+                  .toList())
+          .all()
+          .get();
+    }
+    admin.createTopics(List.of(new NewTopic("load", 3, (short) 3))).all().get();
+    try (var threads = Executors.newFixedThreadPool(50)) {
+      List<Callable<Void>> groups =
+          IntStream.range(0, GROUPS)
+              .<Callable<Void>>mapToObj(i ->
+                  () -> {
+                    producer.send(new ProducerRecord<>(topic(i), "key-" + i, "{}")).get();
+                    return admin
+                        .alterConsumerGroupOffsets(
+                            "group-%04d".formatted(i),
+                            Map.of(new TopicPartition(topic(i), 0), new OffsetAndMetadata(0)))
+                        .all()
+                        .get();
+                  })
+              .toList();
+      for (var group : threads.invokeAll(groups)) {
+        group.get();
+      }
+    }
+  }
+
+  /// Phases with and without calls take turns, so that both feel the same machine. The first round
+  /// warms up.
+  private void measure(Producer<String, String> producer, String console, int rounds)
+      throws Exception {
+    try (var thread = Executors.newSingleThreadExecutor()) {
+      for (int round = 0; round <= rounds; round++) {
+        var browsing = thread.submit(() -> browse(console));
+        produce(producer, "producer, console in use");
+        browsing.get();
+        produce(producer, "producer, nobody looks");
+        if (round == 0) {
+          times.clear();
+        }
+      }
+    }
+    times.forEach((what, nanos) -> {
+      Collections.sort(nanos);
+      System.out.printf(
+          Locale.ROOT,
+          "%-34s %6d times, ms: p50 %6.1f  p95 %6.1f  p99 %6.1f%n",
+          what,
+          nanos.size(),
+          ms(nanos, 0.5),
+          ms(nanos, 0.95),
+          ms(nanos, 0.99));
+    });
+  }
+
+  /// A record's time counts from when it was due, so a stall hides nothing.
+  private void produce(Producer<String, String> producer, String phase) throws Exception {
+    List<Future<?>> sent = new ArrayList<>();
+    long began = System.nanoTime();
+    for (int i = 0; i < PHASE_NANOS / RECORD_NANOS; i++) {
+      long due = awaitNanos(began + i * RECORD_NANOS);
+      sent.add(
+          producer.send(
+              new ProducerRecord<>("load", i % 3, "key", "x".repeat(100)),
+              (_, _) -> note(phase, due)));
+    }
+    for (Future<?> each : sent) {
+      each.get();
+    }
+  }
+
+  private void browse(String console) {
+    long began = System.nanoTime();
+    for (int i = 0; i < PHASE_NANOS / CALL_NANOS; i++) {
+      String call = CALLS.get(i % CALLS.size());
+      long due = awaitNanos(began + i * CALL_NANOS);
+      HttpRequest request =
+          HttpRequest.newBuilder(URI.create(console + "/api/" + call))
+              .header("X-Millrace", "1")
+              .build();
+      int status = browser.sendAsync(request, BodyHandlers.discarding()).join().statusCode();
+      if (status != 200) {
+        throw new IllegalStateException(call + " is answered with " + status);
+      }
+      note("call " + call, due);
+    }
+  }
+
+  private static long awaitNanos(long due) {
+    while (due - System.nanoTime() > 0) {
+      LockSupport.parkNanos(due - System.nanoTime());
+    }
+    return due;
+  }
+
+  private synchronized void note(String what, long beganNanos) {
+    times.computeIfAbsent(what, _ -> new ArrayList<>()).add(System.nanoTime() - beganNanos);
+  }
+
+  private static double ms(List<Long> sorted, double share) {
+    return sorted.get((int) Math.ceil(share * sorted.size()) - 1) / 1e6;
+  }
+}
