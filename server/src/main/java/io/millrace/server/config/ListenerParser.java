@@ -173,7 +173,7 @@ final class ListenerParser {
             LISTENERS,
             name.value(),
             "this node could not sign in to others: " + e.getMessage(),
-            "docs/secure.md has an example: Secure a running cluster");
+            "docs/secure-running-cluster.md has an example");
       }
     }
   }
