@@ -35,7 +35,7 @@ public final class TierSettings extends AbstractConfig {
     define(CACHE_BYTES, Type.LONG, 1L << 30, Range.atLeast(64L << 20));
     define(KEY_FILE, Type.STRING, "", null);
     define(TIMEOUT_MS, Type.INT, 30_000, Range.between(100, 3_600_000));
-    define(UPLOAD_PROOF, Type.STRING, "all", ValidString.in("all", "ends"));
+    define(UPLOAD_PROOF, Type.STRING, "auto", ValidString.in("auto", "all", "ends"));
     define(
         S3_ENDPOINT,
         Type.STRING,
@@ -57,6 +57,13 @@ public final class TierSettings extends AbstractConfig {
     Object value = get(key);
     return Optional.of(value instanceof Password secret ? secret.value() : value.toString())
         .filter(it -> !it.isEmpty());
+  }
+
+  /// Whether an upload reads all of its bytes back, or only the last ones. Plugins keep what is
+  /// read in caches of their own, so they are spared unless the user asks.
+  public boolean provesAll() {
+    String proof = getString(UPLOAD_PROOF);
+    return proof.equals("auto") ? text(STORE).isPresent() : proof.equals("all");
   }
 
   private static void define(

@@ -1,5 +1,6 @@
 package io.millrace.tiering.store.objects;
 
+import io.millrace.tiering.store.transfer.Transfer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -39,12 +40,6 @@ final class Blocks {
   private static final int LAST = 1;
   private static final int KEY_AT = 4;
   private static final int SALT_AT = 8;
-
-  /// Fills or drains a buffer of the content that begins at `position`.
-  @FunctionalInterface
-  interface Transfer {
-    void at(ByteBuffer content, long position) throws IOException;
-  }
 
   private final String object;
   private final byte[] name;

@@ -35,14 +35,13 @@ public final class ObjectSegmentStore implements SegmentStore {
   private final AtomicLong lastManifestMs = new AtomicLong();
 
   public ObjectSegmentStore(ObjectStore store, KeyRing keys, TierSettings settings, World world) {
-    this.objects =
-        new SealedObjects(
-            store,
-            keys,
-            world.entropy(),
-            settings.getString(TierSettings.UPLOAD_PROOF).equals("all"));
+    this.objects = new SealedObjects(store, keys, world.entropy(), settings.provesAll());
     this.lanes = Lanes.of(world, settings);
     this.clock = world.clock();
+  }
+
+  public Inventory inventory() {
+    return new Inventory(objects, lanes.downloads());
   }
 
   @Override

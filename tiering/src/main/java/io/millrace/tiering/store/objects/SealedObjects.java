@@ -5,6 +5,7 @@ import io.millrace.runtime.ObjectStore;
 import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.transfer.Call;
 import io.millrace.tiering.store.transfer.Lane;
+import io.millrace.tiering.store.transfer.Transfer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +25,7 @@ record SealedObjects(ObjectStore store, KeyRing keys, Entropy entropy, boolean p
   }
 
   /// Stores an object and reads it back.
-  Call<Done> write(Lane lane, String key, int bytes, Blocks.Transfer source) {
+  Call<Done> write(Lane lane, String key, int bytes, Transfer source) {
     long salt = entropy.uuid().getLeastSignificantBits();
     Call<Done> proof = range(key, provesAll ? 0 : Math.max(0, bytes - 1), bytes, (_, _) -> {});
     return lane.queued(
@@ -39,7 +40,7 @@ record SealedObjects(ObjectStore store, KeyRing keys, Entropy entropy, boolean p
   }
 
   /// Gives `target` the content from position `from` up to `to`.
-  Call<Done> read(Lane lane, String key, int from, int to, Blocks.Transfer target) {
+  Call<Done> read(Lane lane, String key, int from, int to, Transfer target) {
     return lane.queued(key, to - from, range(key, from, to, target));
   }
 
@@ -66,7 +67,7 @@ record SealedObjects(ObjectStore store, KeyRing keys, Entropy entropy, boolean p
     return lane.queued(key, 0, then -> store.delete(key, then));
   }
 
-  private Call<Done> range(String key, int from, int to, Blocks.Transfer target) {
+  private Call<Done> range(String key, int from, int to, Transfer target) {
     int first = from / Blocks.CONTENT_BYTES;
     int end = Blocks.count(to);
     ObjectStore.RangeReader<Done> reader =

@@ -1,5 +1,6 @@
 package io.millrace.tiering.store.objects;
 
+import io.millrace.tiering.store.transfer.Transfer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -10,11 +11,11 @@ final class SealingStream extends InputStream {
   private final Blocks blocks;
   private final int contentBytes;
   private final long salt;
-  private final Blocks.Transfer source;
+  private final Transfer source;
   private ByteBuffer block = ByteBuffer.allocate(0);
   private int next;
 
-  SealingStream(Blocks blocks, int contentBytes, long salt, Blocks.Transfer source) {
+  SealingStream(Blocks blocks, int contentBytes, long salt, Transfer source) {
     this.blocks = blocks;
     this.contentBytes = contentBytes;
     this.salt = salt;

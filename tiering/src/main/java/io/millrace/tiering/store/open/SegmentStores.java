@@ -9,6 +9,8 @@ import io.millrace.tiering.store.TierSettings;
 import io.millrace.tiering.store.objects.KeyRing;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import io.millrace.tiering.store.real.FolderStore;
+import io.millrace.tiering.store.real.PluginStore;
+import io.millrace.tiering.store.real.S3Store;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,7 +28,9 @@ public final class SegmentStores {
   public static SegmentStore open(
       Map<String, String> nodeSettings, World world, Path scratchDirectory) {
     TierSettings settings = new TierSettings(nodeSettings);
-    return ofObjects(settings, world);
+    return settings.text(TierSettings.STORE).isPresent() || world.objectStore().isPresent()
+        ? ofObjects(settings, world)
+        : new PluginStore(nodeSettings, world, scratchDirectory);
   }
 
   /// The store that `tier.store` names, unless the world brings its own.
@@ -43,7 +47,7 @@ public final class SegmentStores {
   private static ObjectStore named(TierSettings settings, World world) {
     return switch (StoreAddress.parse(settings.getString(TierSettings.STORE))) {
       case StoreAddress.Folder folder -> new FolderStore(folder.path(), world.disk());
-      case StoreAddress.Bucket _ -> throw new ConfigException("S3 is not there yet");
+      case StoreAddress.Bucket bucket -> new S3Store(bucket, settings);
     };
   }
 
