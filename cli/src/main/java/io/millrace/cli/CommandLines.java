@@ -19,6 +19,7 @@ import io.millrace.cli.quota.QuotaCommands;
 import io.millrace.cli.records.ConsumeCommand;
 import io.millrace.cli.records.ProduceCommand;
 import io.millrace.cli.sim.Sim;
+import io.millrace.cli.tier.TierCommands;
 import io.millrace.cli.txn.TxnCommands;
 import io.millrace.cli.user.UserCommands;
 import java.io.PrintWriter;
@@ -53,6 +54,7 @@ final class CommandLines {
           "broker",
           "quorum",
           "txn",
+          "tier",
           "profile",
           "completion",
           "demo",
@@ -116,6 +118,7 @@ final class CommandLines {
       case "partition" -> OperateCommands.partition(console);
       case "broker" -> OperateCommands.broker(console);
       case "quorum" -> OperateCommands.quorum(console);
+      case "tier" -> TierCommands.commandLine(console);
       case "txn" -> TxnCommands.commandLine(console);
       case "profile" -> ProfileCommands.commandLine(console);
       case "completion" -> new CompletionCommand(console, () -> commandLine(console, ""));

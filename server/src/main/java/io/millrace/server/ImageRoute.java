@@ -62,6 +62,9 @@ final class ImageRoute {
     // Read what they do from it; nobody waits for them.
     additions.forEach(quorum::addListener);
     if (broker != null) {
+      // No producer gets an id of a lost cluster once a restored topic serves.
+      quorum.addListener((_, image, _) ->
+          quorum.producerIds().onNextBlockAt(image.producerIds().nextProducerId()));
       // Leads and follows as the image says, before a client can see it. An image older than this
       // process's registration may name the broker as leader in an epoch of its former life, whose
       // last records were lost with the power. A coordinator that wrote there would put other

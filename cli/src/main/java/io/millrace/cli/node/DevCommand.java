@@ -1,9 +1,13 @@
 package io.millrace.cli.node;
 
+import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Logging;
 import io.millrace.cli.input.NodeProperties;
+import io.millrace.cli.input.TextInput;
 import io.millrace.console.WebConsole;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,6 +64,12 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
       })
   boolean secure;
 
+  @Option(
+      names = "--tier",
+      description =
+          "With tiered storage in the folder DIR-tier, and commands that show it at work.")
+  boolean tier;
+
   public DevCommand(Console console) {
     this.console = console;
   }
@@ -88,6 +98,7 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
     Map<String, String> properties =
         NodeProperties.local(1, port, port + CONTROLLER_PORT_OFFSET, data);
     serveWeb(properties);
+    useTier(properties, data);
     SecureDev.requireNone(data);
     WebConsole.Token token = WebConsole.Token.of(KafkaPrincipal.ANONYMOUS);
     return NodeProcess.run(
@@ -102,6 +113,7 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
     SecureDev node = new SecureDev(home, port);
     Map<String, String> properties = node.prepare();
     serveWeb(properties);
+    useTier(properties, home);
     WebConsole.Token token = WebConsole.Token.of(SecureDev.PRINCIPAL);
     return NodeProcess.run(
         console,
@@ -126,6 +138,36 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
     NodeProperties.override(properties, assignments);
   }
 
+  /// Once the folder has been used, topics may depend on it: it stays in use without `--tier`.
+  private void useTier(Map<String, String> properties, Path data) {
+    Path folder = Path.of(data + "-tier");
+    if (tier) {
+      try {
+        Files.createDirectories(folder);
+      } catch (IOException e) {
+        throw CommandFailure.failed(
+            "cannot create " + folder + ": " + TextInput.reason(e),
+            "name another place with --dir");
+      }
+    }
+    if (Files.isDirectory(folder)) {
+      properties.putIfAbsent("tier.store", "file:" + folder);
+      properties.putIfAbsent("remote.log.manager.task.interval.ms", "1000");
+      properties.putIfAbsent("log.retention.check.interval.ms", "1000");
+      properties.putIfAbsent("rlmm.config.remote.log.metadata.topic.num.partitions", "1");
+    }
+  }
+
+  private void showTier(Map<String, String> properties) {
+    console.line("Remote storage: " + properties.get("tier.store"));
+    console.line(
+        "Try:  ./millrace topic create history -c remote.storage.enable=true -c segment.bytes=1048576 -c local.retention.bytes=1"
+            + at());
+    console.line("      seq 500000 | ./millrace produce history" + at());
+    console.line("      ./millrace tier status" + at());
+    console.line("      ./millrace consume history --from-beginning -n 3" + at());
+  }
+
   private void ready(Map<String, String> properties, String how, WebConsole.Token token) {
     console.line(
         String.format(
@@ -140,8 +182,12 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
       console.line("Console: http://" + pages + "/#token=" + token.token());
     }
     console.line("Metrics: http://" + properties.get("metrics.listener") + "/metrics");
-    console.line("Try:  echo 'hello' | ./millrace produce greetings" + at());
-    console.line("      ./millrace consume greetings --from-beginning" + at());
+    if (tier) {
+      showTier(properties);
+    } else {
+      console.line("Try:  echo 'hello' | ./millrace produce greetings" + at());
+      console.line("      ./millrace consume greetings --from-beginning" + at());
+    }
     console.flush();
   }
 

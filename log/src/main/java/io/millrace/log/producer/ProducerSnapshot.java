@@ -67,6 +67,14 @@ public final class ProducerSnapshot {
     return Math.max(0, producer.batches() - 1);
   }
 
+  /// The highest producer id in a snapshot; 0 where it has none or is damaged.
+  public static long highestId(byte[] content) {
+    List<ProducerState> producers = read(content);
+    return producers == null
+        ? 0
+        : producers.stream().mapToLong(it -> it.producerId).reduce(0, Math::max);
+  }
+
   /// @return null when the content is damaged
   static @Nullable List<ProducerState> read(byte[] content) {
     ByteBuffer bytes = ByteBuffer.wrap(content);

@@ -15,6 +15,10 @@ import org.slf4j.LoggerFactory;
 /// block is asked for before the current one ends. Ids of a block that a restart left unused are
 /// never given again.
 ///
+/// Ids come in eras of 2^40. A restore moves the controller into an era that the lost cluster never
+/// reached, and brokers drop their blocks of earlier eras. Else a restored partition could take a
+/// new producer's batch for the repetition of an old one.
+///
 /// A monitor: every loop takes ids from it.
 public final class ProducerIds {
 
@@ -23,6 +27,7 @@ public final class ProducerIds {
   /// The next block is fetched when no more than this many ids are left.
   private static final int PREFETCH_AT = 100;
 
+  private static final long ERA = 1L << 40;
   private static final long RETRY_NANOS = 50_000_000;
 
   private final EventLoop loop;
@@ -34,6 +39,7 @@ public final class ProducerIds {
   private long nextBlock;
   private long endOfNextBlock;
   private boolean fetching;
+  private long eraStart;
 
   /// @param loop where answers of the controller are taken in
   public ProducerIds(
@@ -42,6 +48,23 @@ public final class ProducerIds {
     this.controller = controller;
     this.brokerId = brokerId;
     this.brokerEpoch = brokerEpoch;
+  }
+
+  /// The first id of the era after that of `id`.
+  public static long nextEra(long id) {
+    return id - id % ERA + ERA;
+  }
+
+  /// Follows the metadata: the controller's next block begins at `id`.
+  public synchronized void onNextBlockAt(long id) {
+    eraStart = id - id % ERA;
+    if (nextId < eraStart) {
+      nextId = endOfBlock;
+    }
+    if (nextBlock < eraStart) {
+      nextBlock = 0;
+      endOfNextBlock = 0;
+    }
   }
 
   /// Fetches the first block, so that the first producer need not wait for it.
@@ -97,7 +120,9 @@ public final class ProducerIds {
 
   private synchronized void take(long start, int length) {
     fetching = false;
-    if (nextId == endOfBlock) {
+    if (start < eraStart) {
+      maybeFetch();
+    } else if (nextId == endOfBlock) {
       nextId = start;
       endOfBlock = start + length;
     } else {

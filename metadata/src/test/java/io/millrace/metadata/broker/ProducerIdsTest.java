@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.runtime.virtual.VirtualWorld;
+import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
 import org.junit.jupiter.api.Test;
 
 class ProducerIdsTest {
@@ -58,5 +59,25 @@ class ProducerIdsTest {
     brokerEpoch = 3;
     world.runFor(100 * MS);
     assertThat(ids.next()).isZero();
+  }
+
+  @Test
+  void dropsItsBlockWhenARestoreBeginsAnotherEra() {
+    ids.prefetch();
+    world.runFor(10 * MS);
+    ids.onNextBlockAt(5_000);
+    assertThat(ids.next()).isZero();
+
+    long era = ProducerIds.nextEra(17);
+    controller.onAllocation =
+        _ ->
+            new ControllerReply.Answered(
+                new AllocateProducerIdsResponseData()
+                    .setProducerIdStart(era)
+                    .setProducerIdLen(1_000));
+    ids.onNextBlockAt(era);
+    assertThat(ids.next()).isEqualTo(-1);
+    world.runFor(10 * MS);
+    assertThat(ids.next()).isEqualTo(era);
   }
 }

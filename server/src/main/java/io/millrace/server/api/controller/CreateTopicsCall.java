@@ -1,5 +1,7 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.metadata.broker.ProducerIds;
+import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.server.request.Request;
 import io.millrace.server.security.Authorization;
 import io.millrace.server.security.Authorization.Refusal;
@@ -17,6 +19,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.controller.Controller;
+import org.apache.kafka.controller.ControllerRequestContext;
+import org.apache.kafka.controller.QuorumController;
+import org.apache.kafka.controller.RestoredTopics;
 
 /// CreateTopics: drops names that come twice, that may not be created, and the metadata log's own.
 final class CreateTopicsCall implements ControllerCall<CreateTopicsRequestData> {
@@ -63,9 +68,12 @@ final class CreateTopicsCall implements ControllerCall<CreateTopicsRequestData> 
     CreateTopicsRequestData effective = body.duplicate();
     effective.topics().removeIf(topic -> !allowed.contains(topic.name()));
     PartitionQuota quota = contexts.quota(request);
-    return controller
-        .createTopics(
-            contexts.of(request, body.timeoutMs(), quota), effective, describable, forwarded)
+    return create(
+            request,
+            contexts.of(request, body.timeoutMs(), quota),
+            effective,
+            describable,
+            forwarded)
         .thenApply(response -> {
           twice.forEach(
               name -> refuse(response, name, Errors.INVALID_REQUEST, "Duplicate topic name."));
@@ -85,6 +93,32 @@ final class CreateTopicsCall implements ControllerCall<CreateTopicsRequestData> 
                       response, name, Errors.TOPIC_AUTHORIZATION_FAILED, "Authorization failed."));
           return response.setThrottleTimeMs(quota.throttleMs());
         });
+  }
+
+  /// A topic with a [TopicOrigin] comes alone. It moves the producer ids of the whole cluster.
+  private CompletionStage<CreateTopicsResponseData> create(
+      Request request,
+      ControllerRequestContext context,
+      CreateTopicsRequestData body,
+      Set<String> describable,
+      boolean forwarded) {
+    if (body.topics().size() == 1 && controller instanceof QuorumController quorum) {
+      var settings = body.topics().iterator().next().configs();
+      var setting = settings.find(TopicOrigin.KEY);
+      if (setting != null) {
+        authorization.requireOnCluster(request.caller(), AclOperation.ALTER);
+        TopicOrigin origin = TopicOrigin.parse(String.valueOf(setting.value()));
+        settings.remove(setting);
+        return RestoredTopics.create(
+            quorum,
+            context,
+            body,
+            origin.topicId(),
+            origin.leaderEpoch(),
+            ProducerIds.nextEra(origin.highestProducerId()));
+      }
+    }
+    return controller.createTopics(context, body, describable, forwarded);
   }
 
   /// Kafka's controller has the same bound, but adds the partitions up in 32 bits: two topics of

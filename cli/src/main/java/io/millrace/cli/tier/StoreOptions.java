@@ -1,0 +1,66 @@
+package io.millrace.cli.tier;
+
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.input.NodeProperties;
+import io.millrace.tiering.store.StoreAddress;
+import io.millrace.tiering.store.TierSettings;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Which store a command reads, and which of its topics.
+final class StoreOptions {
+  @Parameters(paramLabel = "TOPIC", description = "Names or ids (default: all in the store).")
+  List<String> topics = List.of();
+
+  @Option(names = "--store", paramLabel = "URL", description = StoreAddress.FORMS + ".")
+  @Nullable String url;
+
+  @Option(
+      names = {"-c", "--config"},
+      paramLabel = "FILE",
+      description = "A broker's server.properties, for its tier.* settings.")
+  @Nullable Path config;
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "A tier.* setting; wins over the file. Repeatable.")
+  List<String> assignments = new ArrayList<>();
+
+  /// @throws CommandFailure if they name no store
+  TierSettings settings() {
+    Map<String, String> properties = new LinkedHashMap<>();
+    NodeProperties.override(properties, assignments);
+    for (String key : properties.keySet()) {
+      if (!TierSettings.DEFINITIONS.names().contains(key)) {
+        throw CommandFailure.usage(
+            key + " is no setting of a store",
+            "known are " + String.join(", ", TierSettings.DEFINITIONS.names()));
+      }
+    }
+    if (config != null) {
+      NodeProperties.read(config).forEach(properties::putIfAbsent);
+    }
+    if (url != null) {
+      properties.put(TierSettings.STORE, url);
+    }
+    if (properties.getOrDefault(TierSettings.STORE, "").isBlank()) {
+      throw CommandFailure.usage(
+          "no store is named",
+          "give --store, or -c with a file that sets tier.store; a plugin's objects cannot be read here");
+    }
+    try {
+      return new TierSettings(properties);
+    } catch (ConfigException e) {
+      throw CommandFailure.usage(
+          String.valueOf(e.getMessage()), "docs/tier-stores.md lists the settings");
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package io.millrace.cli.tier;
+
+import io.millrace.cli.command.CommandGroup;
+import io.millrace.cli.command.Console;
+import picocli.CommandLine;
+
+/// `millrace tier`.
+public final class TierCommands {
+  private TierCommands() {}
+
+  public static CommandLine commandLine(Console console) {
+    return CommandGroup.of("tier", "Show, verify and restore what lies in remote storage.")
+        .addSubcommand(new TierStatus(console))
+        .addSubcommand(new TierVerify(console))
+        .addSubcommand(new TierRestore(console));
+  }
+}

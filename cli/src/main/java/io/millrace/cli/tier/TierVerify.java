@@ -1,0 +1,77 @@
+package io.millrace.cli.tier;
+
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.JsonOption;
+import io.millrace.cli.command.Logging;
+import io.millrace.cli.command.Progress;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.apache.kafka.common.TopicIdPartition;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `millrace tier verify`.
+@Command(
+    name = "verify",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Read the segments in a store and check their checksums.",
+      "Needs no cluster and changes nothing. Exits with 1 if anything is missing or damaged."
+    })
+final class TierVerify implements Callable<Integer> {
+  private final Console console;
+  private volatile String progress = "listing the store";
+
+  @Mixin StoreOptions source = new StoreOptions();
+  @Mixin JsonOption json = new JsonOption();
+
+  @Option(names = "--quick", description = "Compare only the names and sizes of objects.")
+  boolean quick;
+
+  TierVerify(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    Logging.forCommand(console.err());
+    boolean sound = true;
+    try (OpenStore store = new OpenStore(source.settings());
+        var _ = Progress.show(console, () -> progress)) {
+      for (TopicIdPartition partition : store.partitions(source.topics)) {
+        progress = "reading " + partition.topicPartition();
+        try {
+          Verification found = Verification.of(store, partition, !quick);
+          print(found);
+          sound &= found.problems().isEmpty();
+        } catch (CommandFailure failure) {
+          console.failure(failure);
+          sound = false;
+        }
+      }
+    }
+    return sound ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private void print(Verification found) {
+    StoredPartition stored = StoredPartition.of(found.manifest());
+    if (json.wanted()) {
+      Map<String, Object> line = stored.toJson();
+      line.put("unlisted_objects", found.unlisted());
+      line.put("problems", found.problems());
+      console.json(line);
+    } else {
+      console.line(
+          stored
+              + (found.problems().isEmpty() ? "  ok" : "  DAMAGED")
+              + (found.unlisted() == 0
+                  ? ""
+                  : "  (objects outside the manifest: " + found.unlisted() + ")"));
+      found.problems().forEach(problem -> console.line("  " + problem));
+    }
+    console.flush();
+  }
+}
