@@ -129,6 +129,14 @@ public final class ClusterRun {
     }
 
     @Override
+    public long clockLagNanos(String host) {
+      return cluster.nodes().stream()
+          .filter(node -> node.name().equals(host))
+          .mapToLong(node -> world.nanos() - node.machine().clock().nanos())
+          .sum();
+    }
+
+    @Override
     public boolean isCalm() {
       return chaos && cluster.hasQuickDisks() && scenario.possibleFaults().isEmpty();
     }
@@ -198,7 +206,7 @@ public final class ClusterRun {
         FaultSchedule.draw(world.seed(), from, to, scenario.nodes(), scenario.possibleFaults());
     scheduledFaults = faults.size();
     mayBeCorrupt = faults.stream().anyMatch(fault -> fault.kind() == FaultKind.BIT_FLIP);
-    injector.schedule(faults);
+    injector.schedule(faults, to);
     chaos = true;
     agenda.runUntil(to);
     chaos = false;

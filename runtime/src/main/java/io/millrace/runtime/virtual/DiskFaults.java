@@ -30,6 +30,7 @@ public final class DiskFaults {
   private long openFileLimit = Long.MAX_VALUE;
   private long syncNanos = 300_000;
   private double slowness = 1;
+  private long slowUntilNanos;
   private long crashAfter = Long.MAX_VALUE;
   private Crash crash = Crash.POWER;
 
@@ -86,7 +87,14 @@ public final class DiskFaults {
 
   /// Everything takes that many times as long.
   public DiskFaults slow(double factor) {
+    return slow(factor, Long.MAX_VALUE);
+  }
+
+  /// The same until a virtual time. A step runs ahead of the world while it waits for its disk, so
+  /// it would not notice an event that ends the slowness.
+  public DiskFaults slow(double factor, long untilNanos) {
     slowness = factor;
+    slowUntilNanos = untilNanos;
     return this;
   }
 
@@ -148,15 +156,17 @@ public final class DiskFaults {
     }
   }
 
-  /// What the operation takes.
-  long nanos(Operation kind) {
+  /// What the operation takes when it begins now.
+  long nanos(Operation kind, long nowNanos) {
     long typical =
         switch (kind) {
           case READ, WRITE -> 2_000;
           case ENTRY -> 5_000;
           case SYNC -> syncNanos;
         };
-    return (long) (slowness * latencies.nextLong(typical / 2, typical * 2 + 1));
+    long usual = latencies.nextLong(typical / 2, typical * 2 + 1);
+    long delay = (long) (slowness * usual) - usual;
+    return usual + Math.min(delay, Math.max(0, slowUntilNanos - nowNanos));
   }
 
   /// The bit to flip in a read of `bytes` bytes, or -1.

@@ -88,6 +88,11 @@ final class Scheduler {
     events.add(new Event(this, at, sequence++, owner, what, action));
   }
 
+  /// Makes an event that does not wait for the blocking calls of the running one.
+  void beside(VirtualNode owner, String what, Runnable action) {
+    events.add(new Event(this, eventNanos, sequence++, owner, what, action));
+  }
+
   /// Runs the next event; false when there is none.
   boolean step() {
     Event event = events.poll();

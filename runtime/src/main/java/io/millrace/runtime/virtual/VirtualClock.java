@@ -8,6 +8,7 @@ final class VirtualClock implements Clock {
 
   private static final long NANOS_PER_MS = 1_000_000;
   private static final long MILLION = 1_000_000;
+  private static final long MOST_LATE_NANOS = 10 * NANOS_PER_MS;
 
   private final Scheduler scheduler;
   private final long originNanos;
@@ -49,9 +50,14 @@ final class VirtualClock implements Clock {
     driftPpm = ppm;
   }
 
-  /// What passes in the world while that passes by these clocks.
-  long worldNanos(long nanos) {
-    return driftPpm == 0 ? nanos : (long) (nanos / (1 + (double) driftPpm / MILLION));
+  /// How long to wait, in the world's time, before looking whether so much has passed here. A drift
+  /// may end meanwhile, so it lengthens one wait by little.
+  long waitNanos(long nanos) {
+    if (driftPpm == 0) {
+      return nanos;
+    }
+    long drifted = (long) Math.ceil(nanos / (1 + (double) driftPpm / MILLION));
+    return Math.min(drifted, nanos + MOST_LATE_NANOS);
   }
 
   void jump(long ms) {

@@ -236,7 +236,7 @@ public final class VirtualDisk implements Disk {
       crasher.crash(faults.takeCrash() == Crash.POWER);
       throw new NodeCrashed(name);
     }
-    scheduler.elapse(faults.nanos(kind));
+    scheduler.elapse(faults.nanos(kind, scheduler.now()));
     faults.check(kind, path);
   }
 

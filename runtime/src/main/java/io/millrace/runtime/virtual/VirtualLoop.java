@@ -68,17 +68,27 @@ final class VirtualLoop implements EventLoop {
 
   @Override
   public Timer schedule(long delayNanos, Runnable step) {
-    Deadline deadline = new Deadline(step);
+    Deadline deadline = new Deadline(step, node.clock().nanos() + Math.max(0, delayNanos));
+    await(deadline);
+    return deadline;
+  }
+
+  /// Timers go by the machine's clock, whose drift may change while they wait.
+  private void await(Deadline deadline) {
+    VirtualClock clock = node.machine().clock();
     deadline.event =
         scheduler.at(
-            scheduler.now() + node.machine().clock().worldNanos(Math.max(0, delayNanos)),
+            scheduler.now() + clock.waitNanos(deadline.clockNanos - clock.nanos()),
             node,
             "timer",
             () -> {
-              due.add(deadline);
-              wake();
+              if (clock.nanos() < deadline.clockNanos) {
+                await(deadline);
+              } else {
+                due.add(deadline);
+                wake();
+              }
             });
-    return deadline;
   }
 
   private void wake() {
@@ -108,11 +118,13 @@ final class VirtualLoop implements EventLoop {
 
   private static final class Deadline implements Timer {
     private final Runnable step;
+    private final long clockNanos;
     private Scheduler.@Nullable Event event;
     private boolean cancelled;
 
-    Deadline(Runnable step) {
+    Deadline(Runnable step, long clockNanos) {
       this.step = step;
+      this.clockNanos = clockNanos;
     }
 
     @Override

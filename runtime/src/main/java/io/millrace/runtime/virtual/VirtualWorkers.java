@@ -4,8 +4,11 @@ import io.millrace.runtime.Workers;
 import java.util.ArrayDeque;
 import java.util.random.RandomGenerator;
 
-/// Runs each job by itself, at a random moment soon. While a job waits for a device the others of
-/// its node wait for it: they might need a lock that it holds, and all run on one thread.
+/// Runs each job by itself, at a random moment soon.
+///
+/// While a job lets the world go on, the other jobs of its node are held. They might need its lock,
+/// and all run on one thread. They do not wait for the rest of its time, as if they had workers of
+/// their own.
 final class VirtualWorkers implements Workers {
 
   private static final int DELAY_NANOS = 200_000;
@@ -43,7 +46,7 @@ final class VirtualWorkers implements Workers {
     }
     while (!held.isEmpty()) {
       Runnable next = held.remove();
-      scheduler.at(scheduler.now(), node, "job", () -> begin(next));
+      scheduler.beside(node, "job", () -> begin(next));
     }
   }
 }

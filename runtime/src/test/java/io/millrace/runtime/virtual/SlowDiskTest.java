@@ -28,6 +28,36 @@ class SlowDiskTest {
   }
 
   @Test
+  void aDiskIsQuickAgainInTheMiddleOfAJob() {
+    CompletableFuture<Long> end = new CompletableFuture<>();
+    node.disk().faults().syncNanos(8 * MS).slow(200, 500 * MS);
+    node.workers()
+        .execute(() -> {
+          for (int i = 0; i < 10; i++) {
+            sync();
+          }
+          end.complete(world.nanos());
+        });
+    assertThat(world.await(end, 100 * MS)).isBetween(500 * MS, 700 * MS);
+  }
+
+  @Test
+  void aHeldJobDoesNotWaitForAllSyncsOfAnother() {
+    CompletableFuture<Void> other = new CompletableFuture<>();
+    node.disk().faults().syncNanos(8 * MS);
+    node.workers()
+        .execute(() -> {
+          node.workers().execute(() -> other.complete(null));
+          world.letGo(true);
+          for (int i = 0; i < 100; i++) {
+            sync();
+          }
+        });
+    world.runFor(100 * MS);
+    assertThat(other).isDone();
+  }
+
+  @Test
   void aSlowJobHoldsBackNoMessagesOfOthers() {
     Mailbox mailbox = new Mailbox(node.loops().getFirst(), () -> {});
     CompletableFuture<Void> ofJob = new CompletableFuture<>();

@@ -1,6 +1,7 @@
 package io.millrace.simulation.audit;
 
 import java.util.ArrayDeque;
+import java.util.OptionalLong;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
@@ -33,6 +34,11 @@ public final class EveryRequestAnswered {
     ///
     /// @param sinceNanos virtual time
     boolean isSound(String host, long sinceNanos);
+
+    /// How far the node's clock is behind the world's. Only changes of it have a meaning.
+    default long clockLagNanos(String host) {
+      return 0;
+    }
 
     /// Whether nothing happens to any node or link, as far as the run knows.
     default boolean isCalm() {
@@ -123,6 +129,9 @@ public final class EveryRequestAnswered {
     private long lastAnswerNanos;
     private boolean mayBeClosed;
 
+    /// The lag of the node's clock at its last answer, if that had a throttle time.
+    private OptionalLong throttledAtLagNanos = OptionalLong.empty();
+
     private Conversation(String client, String host, IntSupplier interruptions) {
       this.client = client;
       this.host = host;
@@ -134,6 +143,7 @@ public final class EveryRequestAnswered {
     public void called() {
       calledNanos = nanos.getAsLong();
       mayBeClosed = false;
+      throttledAtLagNanos = OptionalLong.empty();
     }
 
     /// What is never answered (acks=0) was sent: a node that refuses it can only hang up.
@@ -147,31 +157,47 @@ public final class EveryRequestAnswered {
     }
 
     /// The first of those that were open has its answer.
-    public void answered() {
+    ///
+    /// @return for how many nanoseconds it was that request's turn
+    public long answered() {
       Asked asked = open.remove();
-      long waited = nanos.getAsLong() - Math.max(asked.sentNanos, lastAnswerNanos);
+      long waited = waitedNanos(asked);
       lastAnswerNanos = nanos.getAsLong();
+      throttledAtLagNanos = OptionalLong.empty();
       if (asked.api == ApiKeys.PRODUCE && isAnsweredAlone(asked) && reach.isCalm()) {
         AnsweredSoon.produced(host, client, waited);
       }
+      return waited;
+    }
+
+    /// A node counts a throttle time by its own clock, which may be slow.
+    private long waitedNanos(Asked asked) {
+      long turnNanos = lastAnswerNanos;
+      if (throttledAtLagNanos.isPresent()) {
+        turnNanos += Math.max(0, reach.clockLagNanos(host) - throttledAtLagNanos.getAsLong());
+      }
+      return nanos.getAsLong() - Math.max(asked.sentNanos, turnNanos);
     }
 
     /// The node has told the client to send nothing before, and reads nothing until then.
     public void throttled(long untilNanos) {
       lastAnswerNanos = Math.max(lastAnswerNanos, untilNanos);
+      throttledAtLagNanos = OptionalLong.of(reach.clockLagNanos(host));
     }
 
     /// The client waits no longer, and ends the connection.
     public void givenUp() {
       Asked first = open.peek();
       if (first != null) {
-        long waited = nanos.getAsLong() - Math.max(first.sentNanos, lastAnswerNanos);
+        long waited = waitedNanos(first);
         long allowed = allowedNanos(first);
         if (allowed != Long.MAX_VALUE && waited >= allowed + SLACK_NANOS) {
           judge(first, first.sentNanos, "has not answered for " + waited / NANOS_PER_MS + " ms");
         }
       }
       open.clear();
+      // What the client sends before it is told of the end goes nowhere.
+      mayBeClosed = true;
     }
 
     /// The connection has ended. Where the client has not ended it, its node has, unless anything

@@ -50,13 +50,12 @@ public final class WireClient implements ConnectionHandler {
   private @Nullable Connection connection;
   private boolean connecting;
   private int correlation;
-  private long lastAnswerNanos;
+
   private long waitedNanos;
 
   private record Pending(
       RequestHeader header,
       ApiMessage request,
-      long sentNanos,
       long timeoutNanos,
       Consumer<@Nullable ApiMessage> onAnswer) {}
 
@@ -96,7 +95,7 @@ public final class WireClient implements ConnectionHandler {
       ApiKeys api, ApiMessage request, long timeoutNanos, Consumer<@Nullable ApiMessage> onAnswer) {
     RequestHeader header =
         new RequestHeader(api, ClientSoftware.in(world).version(api), clientId, ++correlation);
-    Pending sent = new Pending(header, request, world.clock().nanos(), timeoutNanos, onAnswer);
+    Pending sent = new Pending(header, request, timeoutNanos, onAnswer);
     pending.add(sent);
     if (quietNanos() > 0) {
       held.add(sent);
@@ -158,7 +157,6 @@ public final class WireClient implements ConnectionHandler {
   private void heed(NobodyStarves judge, int throttleMs) {
     judge.told(clientId, throttleMs);
     quietUntilNanos = world.clock().nanos() + throttleMs * 1_000_000L;
-    lastAnswerNanos = quietUntilNanos;
     conversation.throttled(judge.after(throttleMs));
     loop.schedule(throttleMs * 1_000_000L, this::goOn);
   }
@@ -203,7 +201,6 @@ public final class WireClient implements ConnectionHandler {
     return new Pending(
         new RequestHeader(api, api.latestVersion(false), clientId, ++correlation),
         request,
-        world.clock().nanos(),
         0,
         answer -> SignIn.check(clientId, answer));
   }
@@ -237,10 +234,7 @@ public final class WireClient implements ConnectionHandler {
       if (request == null) {
         throw new AssertionError("an answer that nobody asked for");
       }
-      long now = world.clock().nanos();
-      waitedNanos = now - Math.max(request.sentNanos(), lastAnswerNanos);
-      lastAnswerNanos = now;
-      conversation.answered();
+      waitedNanos = conversation.answered();
       // Checks the correlation id: exactly one answer a request, in order.
       AbstractResponse response =
           AbstractResponse.parseResponse(ByteBuffer.wrap(frame), request.header());

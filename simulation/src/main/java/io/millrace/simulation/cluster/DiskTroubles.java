@@ -45,9 +45,9 @@ final class DiskTroubles {
     return mayStop.contains(node);
   }
 
-  void slow(SimulatedNode node, Fault fault) {
-    DiskFaults disk = node.machine().disk().faults().slow(10 + fault.detail() % 200);
-    agenda.after(fault.lastsNanos(), () -> disk.slow(1));
+  /// @param untilNanos virtual time
+  void slow(SimulatedNode node, Fault fault, long untilNanos) {
+    node.machine().disk().faults().slow(10 + fault.detail() % 200, untilNanos);
   }
 
   void fail(SimulatedNode node, Fault fault) {

@@ -67,6 +67,7 @@ public final class FaultInjector {
   /// 0 while nobody is.
   private int voterOut;
 
+  private long healNanos;
   private boolean healing;
 
   /// @param clients the machine that operators work at
@@ -130,7 +131,9 @@ public final class FaultInjector {
         && network.nothingLateSince(host, sinceNanos);
   }
 
-  public void schedule(List<Fault> faults) {
+  /// @param healNanos the virtual time at which [#heal] will be called
+  public void schedule(List<Fault> faults, long healNanos) {
+    this.healNanos = healNanos;
     for (Fault fault : faults) {
       if (!scenario.without().contains(fault.number())) {
         agenda.at(fault.atNanos(), () -> inject(fault, ATTEMPTS));
@@ -184,7 +187,8 @@ public final class FaultInjector {
       case DELAY -> network.delay(fault);
       case BANDWIDTH -> network.throttle(fault);
       case RESET -> network.reset(fault);
-      case SLOW_DISK -> disks.slow(node, fault);
+      case SLOW_DISK ->
+          disks.slow(node, fault, Math.min(world.nanos() + fault.lastsNanos(), healNanos));
       case DISK_ERROR -> disks.fail(node, fault);
       case READ_ERROR -> disks.failReads(node, fault);
       case DISK_FULL -> disks.fill(node, fault);

@@ -1,5 +1,7 @@
 package io.millrace.simulation.audit;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -14,9 +16,22 @@ class EveryRequestAnsweredTest {
   private static final long MS = 1_000_000L;
 
   private long nowNanos;
+  private long lagNanos;
   private long disturbedNanos = -1;
   private final EveryRequestAnswered judge =
-      new EveryRequestAnswered(() -> nowNanos, (_, sinceNanos) -> disturbedNanos < sinceNanos);
+      new EveryRequestAnswered(
+          () -> nowNanos,
+          new EveryRequestAnswered.Reach() {
+            @Override
+            public boolean isSound(String host, long sinceNanos) {
+              return disturbedNanos < sinceNanos;
+            }
+
+            @Override
+            public long clockLagNanos(String host) {
+              return lagNanos;
+            }
+          });
   private int freezes;
   private final EveryRequestAnswered.Conversation conversation =
       judge.with("reader", "n1", () -> freezes);
@@ -89,6 +104,27 @@ class EveryRequestAnsweredTest {
     assertThatThrownBy(conversation::closed)
         .isInstanceOf(InvariantBroken.class)
         .hasMessageContaining("has closed the connection instead of answering");
+  }
+
+  @Test
+  void aClientThatHangsUpDoesNotBlameTheNode() {
+    conversation.givenUp();
+    conversation.sent(ApiKeys.METADATA, new MetadataRequestData());
+    assertThatCode(conversation::closed).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aThrottleTimeIsCountedByTheClockOfTheNode() {
+    conversation.throttled(15_000 * MS);
+    nowNanos += 15_000 * MS;
+    lagNanos += 200 * MS;
+    conversation.sent(ApiKeys.METADATA, new MetadataRequestData());
+    nowNanos += 230 * MS;
+    assertThat(conversation.answered()).isEqualTo(30 * MS);
+
+    conversation.sent(ApiKeys.METADATA, new MetadataRequestData());
+    nowNanos += 230 * MS;
+    assertThat(conversation.answered()).isEqualTo(230 * MS);
   }
 
   @Test
