@@ -106,8 +106,13 @@ public final class ClusterClient {
 
   /// Asks some node; the next one at each call, as one may be down.
   public void toAny(ApiKeys api, ApiMessage request, Consumer<@Nullable ApiMessage> onAnswer) {
+    any().send(api, request, onAnswer);
+  }
+
+  /// The connection to one of the brokers that it began with, each in turn.
+  public WireClient any() {
     bootstrapTurn = (bootstrapTurn + 1) % bootstrap.size();
-    bootstrap.get(bootstrapTurn).send(api, request, onAnswer);
+    return bootstrap.get(bootstrapTurn);
   }
 
   /// The connection to a broker that metadata or a coordinator lookup has named.

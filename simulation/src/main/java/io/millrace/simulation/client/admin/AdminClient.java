@@ -72,7 +72,7 @@ public final class AdminClient extends Administrator {
       ApiKeys api,
       ApiMessage request,
       BiConsumer<@Nullable Errors, @Nullable ApiMessage> onAnswer) {
-    ask(cluster, api, request, AdminRequests::error, AdminClient::isOrdinary, onAnswer);
+    ask(cluster.any(), api, request, AdminRequests::error, AdminClient::isOrdinary, onAnswer);
   }
 
   /// Whether an administrator may hear this in a cluster where brokers come and go.

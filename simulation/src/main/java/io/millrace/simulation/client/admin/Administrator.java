@@ -6,6 +6,7 @@ import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.SimulatedClient;
+import io.millrace.simulation.client.WireClient;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -72,20 +73,20 @@ abstract class Administrator implements SimulatedClient {
     }
   }
 
-  /// Asks some broker that `by` knows to change something, and goes on after the answer.
+  /// Asks a broker to change something, and goes on after the answer.
   ///
   /// @param errorOf what came of it, by the answer
   /// @param isOrdinary which errors are no reason for alarm, besides those that pass
   /// @param onAnswer gets the error and the answer; null for both where there was none
   final void ask(
-      ClusterClient by,
+      WireClient broker,
       ApiKeys api,
       ApiMessage request,
       Function<ApiMessage, Errors> errorOf,
       Predicate<Errors> isOrdinary,
       BiConsumer<@Nullable Errors, @Nullable ApiMessage> onAnswer) {
     requests++;
-    by.toAny(
+    broker.send(
         api,
         request,
         answer -> {
@@ -95,7 +96,7 @@ abstract class Administrator implements SimulatedClient {
               && error != Errors.NONE
               && !isOrdinary.test(error)
               && !(error.exception() instanceof RetriableException)) {
-            throw EveryRequestAnswered.refused(by.name(), last + " " + answer);
+            throw EveryRequestAnswered.refused(name, last + " " + answer);
           }
           onAnswer.accept(error, answer);
           later();

@@ -56,7 +56,7 @@ public final class QuotaClient extends Administrator {
       judge.asked(client, RATES[which]);
     }
     ask(
-        cluster,
+        cluster.any(),
         ApiKeys.ALTER_CLIENT_QUOTAS,
         new AlterClientQuotasRequestData()
             .setEntries(List.of(entry(client, which < RATES.length ? RATES[which] : 0))),

@@ -76,7 +76,7 @@ public final class SettingsClient extends Administrator {
   private void change(ClusterClient broker, String scope, String name, String value) {
     ledger.setting(scope, name, value);
     ask(
-        broker,
+        broker.any(),
         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
         request(scope, name, value),
         AdminRequests::error,

@@ -1,9 +1,5 @@
 package io.millrace.simulation.client.group;
 
-import io.millrace.simulation.audit.EveryRequestAnswered;
-import io.millrace.simulation.audit.GroupLedger;
-import io.millrace.simulation.client.ClusterClient;
-import io.millrace.simulation.client.CoordinatorLink;
 import io.millrace.simulation.client.Requests;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,100 +26,41 @@ import org.jspecify.annotations.Nullable;
 /// A member by the classic protocol, with eager rebalancing: out → joining → syncing → looking up
 /// offsets → stable, and back to joining whenever the group rebalances. The group's leader gives
 /// the partitions out in turn.
-final class ClassicMember implements GroupMember {
+final class ClassicMember extends GroupMember {
 
   private static final int SESSION_MS = 3_000;
-  private static final int REBALANCE_MS = 3_000;
   private static final long JOIN_NANOS = 8_000_000_000L;
-  private static final long REQUEST_NANOS = 3_000_000_000L;
-  private static final long BEAT_NANOS = 400_000_000L;
   private static final String STRATEGY = "in-turn";
   private static final Membership NOBODY = new Membership("", -1);
 
-  private final ClusterClient cluster;
-  private final CoordinatorLink coordinator;
-  private final MemberWork work;
-  private final GroupLedger ledger;
-  private final String group;
-  private final String topic;
   private Membership member = NOBODY;
-  private boolean in;
   private boolean stable;
 
-  /// Counts joins and departures: what was asked before is of no interest after.
-  private int round;
-
-  ClassicMember(
-      ClusterClient cluster,
-      CoordinatorLink coordinator,
-      String group,
-      String topic,
-      MemberWork work,
-      GroupLedger ledger) {
-    this.cluster = cluster;
-    this.group = group;
-    this.topic = topic;
-    this.work = work;
-    this.ledger = ledger;
-    this.coordinator = coordinator;
+  ClassicMember(Parts parts) {
+    super(parts);
   }
 
   @Override
-  public void join() {
-    in = true;
+  void joinAnew() {
     member = NOBODY;
-    work.start();
     rejoin();
   }
 
   @Override
-  public void leave() {
-    Membership leaving = member;
-    work.commit(
-        leaving,
-        _ ->
-            ask(
-                ApiKeys.LEAVE_GROUP,
-                new LeaveGroupRequestData()
-                    .setGroupId(group)
-                    .setMembers(
-                        List.of(
-                            new LeaveGroupRequestData.MemberIdentity()
-                                .setMemberId(leaving.id())))));
-    vanish();
-  }
-
-  private void ask(ApiKeys api, ApiMessage request) {
-    coordinator.send(api, request, REQUEST_NANOS, _ -> {});
+  Membership membership() {
+    return member;
   }
 
   @Override
-  public void vanish() {
-    round++;
-    in = false;
-    stable = false;
-    work.giveUpAll();
-    work.stop();
+  ApiMessage goodbye() {
+    return new LeaveGroupRequestData()
+        .setGroupId(group)
+        .setMembers(List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId(member.id())));
   }
 
   @Override
-  public boolean isIn() {
-    return in;
-  }
-
-  @Override
-  public List<TopicPartition> held() {
-    return work.held();
-  }
-
-  @Override
-  public boolean isCaughtUp() {
-    return stable && work.isCaughtUp();
-  }
-
-  @Override
-  public long requests() {
-    return coordinator.requests() + work.requests();
+  boolean isStable() {
+    return stable;
   }
 
   @Override
@@ -131,7 +68,7 @@ final class ClassicMember implements GroupMember {
     return String.format(
         "%s %s as '%s' in generation %d, reads %s, last answer %s",
         cluster.name(),
-        !in ? "out" : stable ? "stable" : "rebalancing",
+        !isIn() ? "out" : stable ? "stable" : "rebalancing",
         member.id(),
         member.generation(),
         work,
@@ -141,11 +78,9 @@ final class ClassicMember implements GroupMember {
   // Joining.
 
   private void rejoin() {
-    round++;
     stable = false;
-    work.giveUpAll();
+    endRound();
     cluster.refresh(List.of(topic), _ -> {});
-    int asked = round;
     JoinGroupRequestData.JoinGroupRequestProtocolCollection protocols =
         new JoinGroupRequestData.JoinGroupRequestProtocolCollection();
     protocols.add(
@@ -163,15 +98,7 @@ final class ClassicMember implements GroupMember {
             .setMemberId(member.id())
             .setProtocolType(ConsumerProtocol.PROTOCOL_TYPE)
             .setProtocols(protocols);
-    coordinator.send(
-        ApiKeys.JOIN_GROUP,
-        request,
-        JOIN_NANOS,
-        answer -> {
-          if (asked == round) {
-            onJoined(answer);
-          }
-        });
+    coordinator.send(ApiKeys.JOIN_GROUP, request, JOIN_NANOS, inRound(this::onJoined));
   }
 
   private void onJoined(@Nullable ApiMessage answer) {
@@ -194,7 +121,6 @@ final class ClassicMember implements GroupMember {
   }
 
   private void sync(JoinGroupResponseData joined) {
-    int asked = round;
     SyncGroupRequestData request =
         new SyncGroupRequestData()
             .setGroupId(group)
@@ -203,15 +129,7 @@ final class ClassicMember implements GroupMember {
             .setProtocolType(joined.protocolType())
             .setProtocolName(joined.protocolName())
             .setAssignments(joined.leader().equals(joined.memberId()) ? assign(joined) : List.of());
-    coordinator.send(
-        ApiKeys.SYNC_GROUP,
-        request,
-        JOIN_NANOS,
-        answer -> {
-          if (asked == round) {
-            onSynced(answer);
-          }
-        });
+    coordinator.send(ApiKeys.SYNC_GROUP, request, JOIN_NANOS, inRound(this::onSynced));
   }
 
   private List<SyncGroupRequestData.SyncGroupRequestAssignment> assign(
@@ -248,29 +166,21 @@ final class ClassicMember implements GroupMember {
     share.addAll(
         ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(synced.assignment())).partitions());
     share.forEach(partition -> ledger.owned(member.id(), member.generation(), partition));
-    beat(round);
-    take(share);
+    beat();
+    takeShare(share);
   }
 
-  private void take(TreeSet<TopicPartition> share) {
-    int asked = round;
-    work.take(
+  private void takeShare(TreeSet<TopicPartition> share) {
+    take(
         share,
-        member,
         error -> {
-          if (asked != round) {
-            work.giveUpAll();
-          } else if (error == Errors.NONE) {
+          if (error == Errors.NONE) {
             stable = true;
-            commit(asked);
+            commit();
           } else if (error == Errors.NETWORK_EXCEPTION
               || error == Errors.UNSTABLE_OFFSET_COMMIT
               || coordinator.isGone(error)) {
-            cluster.later(() -> {
-              if (asked == round) {
-                take(share);
-              }
-            });
+            retry(() -> takeShare(share));
           } else {
             recover("OffsetFetch", error);
           }
@@ -279,99 +189,59 @@ final class ClassicMember implements GroupMember {
 
   // Being a member.
 
-  private void beat(int ofRound) {
-    if (ofRound != round) {
-      return;
-    }
+  private void beat() {
     HeartbeatRequestData request =
         new HeartbeatRequestData()
             .setGroupId(group)
             .setMemberId(member.id())
             .setGenerationId(member.generation());
-    coordinator.send(
-        ApiKeys.HEARTBEAT,
-        request,
-        REQUEST_NANOS,
-        answer -> {
-          if (ofRound != round) {
-            return;
-          }
-          Errors error =
-              answer instanceof HeartbeatResponseData data
-                  ? Errors.forCode(data.errorCode())
-                  : Errors.NETWORK_EXCEPTION;
-          switch (error) {
-            case NONE, NETWORK_EXCEPTION -> {}
-            case REBALANCE_IN_PROGRESS -> {
-              // Eager: what was read is committed, then everything is given up.
-              work.commit(
-                  member,
-                  _ -> {
-                    if (ofRound == round) {
-                      rejoin();
-                    }
-                  });
-              return;
-            }
-            default -> {
-              if (!coordinator.isGone(error)) {
-                recover("Heartbeat", error);
-                return;
-              }
-            }
-          }
-          cluster.loop().schedule(BEAT_NANOS, () -> beat(ofRound));
-        });
+    coordinator.send(ApiKeys.HEARTBEAT, request, REQUEST_NANOS, inRound(this::onBeat));
   }
 
-  private void commit(int ofRound) {
-    if (ofRound != round) {
-      return;
+  private void onBeat(@Nullable ApiMessage answer) {
+    Errors error =
+        answer instanceof HeartbeatResponseData data
+            ? Errors.forCode(data.errorCode())
+            : Errors.NETWORK_EXCEPTION;
+    if (error == Errors.REBALANCE_IN_PROGRESS) {
+      // Eager: what was read is committed, then everything is given up.
+      work.commit(member, inRound(_ -> rejoin()));
+    } else if (error == Errors.NONE
+        || error == Errors.NETWORK_EXCEPTION
+        || coordinator.isGone(error)) {
+      afterInterval(this::beat);
+    } else {
+      recover("Heartbeat", error);
     }
-    work.commit(
-        member,
-        error -> {
-          if (ofRound != round) {
-            return;
-          }
-          if (error == Errors.NONE
-              || error == Errors.NETWORK_EXCEPTION
-              || error == Errors.REBALANCE_IN_PROGRESS
-              || coordinator.isGone(error)) {
-            cluster.loop().schedule(BEAT_NANOS, () -> commit(ofRound));
-          } else {
-            recover("OffsetCommit", error);
-          }
-        });
+  }
+
+  private void commit() {
+    work.commit(member, inRound(this::onCommitted));
+  }
+
+  private void onCommitted(Errors error) {
+    if (error == Errors.NONE
+        || error == Errors.NETWORK_EXCEPTION
+        || error == Errors.REBALANCE_IN_PROGRESS
+        || coordinator.isGone(error)) {
+      afterInterval(this::commit);
+    } else {
+      recover("OffsetCommit", error);
+    }
   }
 
   private void recover(String what, Errors error) {
     switch (error) {
-      case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, FENCED_INSTANCE_ID -> {
-        if (error == Errors.UNKNOWN_MEMBER_ID) {
-          member = NOBODY;
-        }
-        rejoinLater();
-      }
-      case REBALANCE_IN_PROGRESS -> rejoinLater();
-      default -> {
-        if (!coordinator.isGone(error)) {
-          throw EveryRequestAnswered.refused(cluster.name(), what + " " + error);
-        }
-        rejoinLater();
-      }
+      case UNKNOWN_MEMBER_ID -> member = NOBODY;
+      case ILLEGAL_GENERATION, FENCED_INSTANCE_ID, REBALANCE_IN_PROGRESS -> {}
+      default -> requireCoordinatorGone(what, error);
     }
+    rejoinLater();
   }
 
   private void rejoinLater() {
-    round++;
     stable = false;
-    work.giveUpAll();
-    int asked = round;
-    cluster.later(() -> {
-      if (asked == round) {
-        rejoin();
-      }
-    });
+    endRound();
+    retry(this::rejoin);
   }
 }

@@ -34,9 +34,10 @@ public final class ConsumerGroup implements SimulatedClient {
         String topic,
         MemberWork work,
         GroupLedger ledger) {
+      var parts = new GroupMember.Parts(cluster, coordinator, group, topic, work, ledger);
       return switch (this) {
-        case CLASSIC -> new ClassicMember(cluster, coordinator, group, topic, work, ledger);
-        case CONSUMER -> new ConsumerMember(cluster, coordinator, group, topic, work, ledger);
+        case CLASSIC -> new ClassicMember(parts);
+        case CONSUMER -> new ConsumerMember(parts);
       };
     }
   }

@@ -1,9 +1,5 @@
 package io.millrace.simulation.client.group;
 
-import io.millrace.simulation.audit.EveryRequestAnswered;
-import io.millrace.simulation.audit.GroupLedger;
-import io.millrace.simulation.client.ClusterClient;
-import io.millrace.simulation.client.CoordinatorLink;
 import io.millrace.simulation.client.Requests;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,138 +15,81 @@ import org.jspecify.annotations.Nullable;
 
 /// A member by the protocol of KIP-848: it tells in heartbeats what it owns and hears what it shall
 /// own; what is taken away is committed first, then given up, then told.
-final class ConsumerMember implements GroupMember {
+final class ConsumerMember extends GroupMember {
 
-  private static final int REBALANCE_MS = 3_000;
   private static final int LEAVE_EPOCH = -1;
-  private static final long REQUEST_NANOS = 3_000_000_000L;
-  private static final long BEAT_NANOS = 400_000_000L;
 
-  private final ClusterClient cluster;
-  private final CoordinatorLink coordinator;
-  private final MemberWork work;
-  private final GroupLedger ledger;
-  private final String group;
-  private final String topic;
   private final TreeSet<TopicPartition> target = new TreeSet<>(Requests.BY_NAME);
   private String id = "";
   private int epoch;
-  private boolean in;
   private boolean reconciling;
 
   /// Whether the next heartbeat tells everything, as the first one and each after an error do.
   private boolean full;
 
-  /// Counts joins and departures: what was asked before is of no interest after.
-  private int round;
-
-  ConsumerMember(
-      ClusterClient cluster,
-      CoordinatorLink coordinator,
-      String group,
-      String topic,
-      MemberWork work,
-      GroupLedger ledger) {
-    this.cluster = cluster;
-    this.group = group;
-    this.topic = topic;
-    this.work = work;
-    this.ledger = ledger;
-    this.coordinator = coordinator;
+  ConsumerMember(Parts parts) {
+    super(parts);
   }
 
   @Override
-  public void join() {
-    in = true;
+  void joinAnew() {
     id = new Uuid(cluster.random().nextLong(), cluster.random().nextLong()).toString();
-    work.start();
     begin();
   }
 
   /// From epoch 0, owning nothing.
   private void begin() {
-    round++;
     epoch = 0;
     full = true;
     reconciling = false;
     target.clear();
-    work.giveUpAll();
-    int asked = round;
+    endRound();
     cluster.refresh(
         List.of(topic),
-        _ -> {
-          if (asked == round) {
-            beat(asked);
-            commit(asked);
-          }
-        });
+        inRound(_ -> {
+          beat();
+          commit();
+        }));
   }
 
   @Override
-  public void leave() {
-    Membership leaving = new Membership(id, epoch);
-    ConsumerGroupHeartbeatRequestData goodbye =
-        new ConsumerGroupHeartbeatRequestData()
-            .setGroupId(group)
-            .setMemberId(id)
-            .setMemberEpoch(LEAVE_EPOCH);
-    work.commit(
-        leaving,
-        _ -> coordinator.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, goodbye, REQUEST_NANOS, _ -> {}));
-    vanish();
+  Membership membership() {
+    return new Membership(id, epoch);
   }
 
   @Override
-  public void vanish() {
-    round++;
-    in = false;
-    work.giveUpAll();
-    work.stop();
+  ApiMessage goodbye() {
+    return heartbeat(LEAVE_EPOCH);
   }
 
   @Override
-  public boolean isIn() {
-    return in;
-  }
-
-  @Override
-  public List<TopicPartition> held() {
-    return work.held();
-  }
-
-  @Override
-  public boolean isCaughtUp() {
-    return in && epoch > 0 && work.held().equals(List.copyOf(target)) && work.isCaughtUp();
-  }
-
-  @Override
-  public long requests() {
-    return coordinator.requests() + work.requests();
+  boolean isStable() {
+    return epoch > 0 && work.held().equals(List.copyOf(target));
   }
 
   @Override
   public String toString() {
     return String.format(
         "%s %s as %s in epoch %d, shall own %s, reads %s, last answer %s",
-        cluster.name(), in ? "in" : "out", id, epoch, target, work, coordinator);
+        cluster.name(), isIn() ? "in" : "out", id, epoch, target, work, coordinator);
   }
 
   // Heartbeats.
 
-  private void beat(int ofRound) {
-    if (ofRound != round) {
-      return;
-    }
+  private ConsumerGroupHeartbeatRequestData heartbeat(int memberEpoch) {
+    return new ConsumerGroupHeartbeatRequestData()
+        .setGroupId(group)
+        .setMemberId(id)
+        .setMemberEpoch(memberEpoch);
+  }
+
+  private void beat() {
     // As the Java client: until it has all that it was given, it says nothing of what it owns. The
     // coordinator would take what is missing for given back, and give it to somebody else.
     List<TopicPartition> owned = work.held();
     boolean settled = owned.equals(List.copyOf(target));
     ConsumerGroupHeartbeatRequestData request =
-        new ConsumerGroupHeartbeatRequestData()
-            .setGroupId(group)
-            .setMemberId(id)
-            .setMemberEpoch(epoch)
-            .setTopicPartitions(settled ? owned(owned) : null);
+        heartbeat(epoch).setTopicPartitions(settled ? owned(owned) : null);
     if (full) {
       request.setRebalanceTimeoutMs(REBALANCE_MS).setSubscribedTopicNames(List.of(topic));
     }
@@ -159,11 +98,11 @@ final class ConsumerMember implements GroupMember {
         ApiKeys.CONSUMER_GROUP_HEARTBEAT,
         request,
         REQUEST_NANOS,
-        answer -> {
-          if (ofRound == round && onBeat(answer)) {
-            cluster.loop().schedule(BEAT_NANOS, () -> beat(ofRound));
+        inRound(answer -> {
+          if (onBeat(answer)) {
+            afterInterval(this::beat);
           }
-        });
+        }));
   }
 
   private List<ConsumerGroupHeartbeatRequestData.TopicPartitions> owned(
@@ -189,7 +128,7 @@ final class ConsumerMember implements GroupMember {
         epoch = data.memberEpoch();
         learn(data.assignment());
         target.forEach(partition -> ledger.owned(id, epoch, partition));
-        reconcile(round);
+        reconcile();
         return true;
       }
       case UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH -> {
@@ -197,9 +136,7 @@ final class ConsumerMember implements GroupMember {
         return false;
       }
       default -> {
-        if (!coordinator.isGone(error)) {
-          throw EveryRequestAnswered.refused(cluster.name(), error + " " + data.errorMessage());
-        }
+        requireCoordinatorGone("ConsumerGroupHeartbeat (" + data.errorMessage() + ")", error);
         full = true;
         return true;
       }
@@ -220,8 +157,8 @@ final class ConsumerMember implements GroupMember {
 
   // What is owned follows what shall be.
 
-  private void reconcile(int ofRound) {
-    if (ofRound != round || reconciling) {
+  private void reconcile() {
+    if (reconciling) {
       return;
     }
     List<TopicPartition> lost = new ArrayList<>(work.held());
@@ -229,49 +166,37 @@ final class ConsumerMember implements GroupMember {
     if (!lost.isEmpty()) {
       reconciling = true;
       work.commit(
-          new Membership(id, epoch),
-          _ -> {
-            if (ofRound == round) {
-              reconciling = false;
-              work.giveUp(lost);
-              reconcile(ofRound);
-            }
-          });
+          membership(),
+          inRound(_ -> {
+            reconciling = false;
+            work.giveUp(lost);
+            reconcile();
+          }));
       return;
     }
     List<TopicPartition> added = new ArrayList<>(target);
     added.removeAll(work.held());
     if (!added.isEmpty()) {
       reconciling = true;
-      work.take(
+      take(
           added,
-          new Membership(id, epoch),
           error -> {
-            if (ofRound != round) {
-              work.giveUpAll();
-              return;
-            }
             reconciling = false;
             if (error != Errors.NONE) {
               checkRetriable("OffsetFetch", error);
-              cluster.later(() -> reconcile(ofRound));
+              retry(this::reconcile);
             }
           });
     }
   }
 
-  private void commit(int ofRound) {
-    if (ofRound != round) {
-      return;
-    }
+  private void commit() {
     work.commit(
-        new Membership(id, epoch),
-        error -> {
-          if (ofRound == round) {
-            checkRetriable("OffsetCommit", error);
-            cluster.loop().schedule(BEAT_NANOS, () -> commit(ofRound));
-          }
-        });
+        membership(),
+        inRound(error -> {
+          checkRetriable("OffsetCommit", error);
+          afterInterval(this::commit);
+        }));
   }
 
   /// A stale epoch is followed by a heartbeat that says more.
@@ -284,11 +209,7 @@ final class ConsumerMember implements GroupMember {
           // What a transaction's commit is told instead.
           ILLEGAL_GENERATION,
           UNSTABLE_OFFSET_COMMIT -> {}
-      default -> {
-        if (!coordinator.isGone(error)) {
-          throw EveryRequestAnswered.refused(cluster.name(), what + " " + error);
-        }
-      }
+      default -> requireCoordinatorGone(what, error);
     }
   }
 }
