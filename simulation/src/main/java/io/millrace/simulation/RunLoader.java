@@ -17,8 +17,8 @@ import java.util.Map;
 /// One thing the loader cannot reach: identity hashes, which enums have for their hash codes, and
 /// by which hash tables are walked. They are drawn by each thread from a stream that goes on from
 /// run to run, so a JVM for runs has to be started with [#JVM_FLAGS], which make all the same: then
-/// tables are walked in the order of insertion. It costs nothing that can be measured. Without it
-/// some traces differ, though never a story so far.
+/// tables are walked in the order of insertion. Without it some traces differ. The price is that a
+/// big table with such keys is slow, so the simulator keeps none.
 public final class RunLoader {
 
   /// What the JVM has to be started with. The build's tests have them from their `pom.xml`.

@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -7,8 +8,6 @@ import org.junit.jupiter.api.Test;
 
 /// A cluster that balances itself, as brokers come and go.
 class BalanceTest {
-
-  private static final RunLoader RUNS = new RunLoader();
 
   @Test
   void anEmptyBrokerGetsItsShareAndProducersHardlyNotice() {

@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.explore.Explorer;
@@ -16,9 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// What a cluster promises, kept through faults, on fixed seeds. Fresh ones are for `millrace sim`
 /// and the profile `sim-long`. A run that holds too little fails, too.
 class ClusterSimulationTest {
-
-  /// One for all tests of this class, so that classes are loaded and compiled once.
-  private static final RunLoader RUNS = new RunLoader();
 
   private static final int SEEDS_OF_MATRIX = 3;
 

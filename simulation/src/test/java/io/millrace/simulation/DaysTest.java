@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -16,7 +17,7 @@ class DaysTest {
   @Test
   void whatHasItsTimeGoesAndWhatIsUsedStays() {
     boolean night = Long.getLong("simulation.virtual.days", 0) > 0;
-    List<String> days = new RunLoader().days(1, night ? DAY_MS : SHORT_DAY_MS);
+    List<String> days = RUNS.days(1, night ? DAY_MS : SHORT_DAY_MS);
     assertThat(days).hasSize(8);
     days.forEach(System.out::println);
   }

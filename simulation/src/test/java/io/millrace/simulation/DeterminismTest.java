@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -13,26 +14,27 @@ import org.junit.jupiter.api.Test;
 /// fixed at each start of a JVM and a second run in the same one would not notice them.
 class DeterminismTest {
 
+  private static final String SCENARIO =
+      "nodes=3 seconds=6 faults=restart,kill"
+          + " workloads=idempotent,reader,classic-group,consumer-group,admin,stranger";
+
   @Test
   void theSeedGivesTheTraceInAnyProcess() throws Exception {
-    String first = traceOf(7);
-    assertThat(first).startsWith("trace ").isEqualTo(traceOf(7)).isNotEqualTo(traceOf(8));
+    String first = traceElsewhere(7);
+    assertThat(first).startsWith("trace ").isEqualTo(traceHere(7)).isNotEqualTo(traceHere(8));
   }
 
-  private static String traceOf(long seed) throws IOException, InterruptedException {
+  private static String traceHere(long seed) {
+    return String.format("trace %016x", RUNS.run(seed, SCENARIO).trace());
+  }
+
+  private static String traceElsewhere(long seed) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC"));
+    command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(RunLoader.JVM_FLAGS);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(
-        List.of(
-            SimulationRun.class.getName(),
-            Long.toString(seed),
-            "nodes=3",
-            "seconds=6",
-            "faults=restart,kill",
-            "workloads=idempotent,reader,classic-group,consumer-group,admin,stranger"));
+    command.addAll(List.of(SimulationRun.class.getName(), Long.toString(seed), SCENARIO));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();

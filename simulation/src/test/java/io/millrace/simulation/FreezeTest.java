@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -8,8 +9,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Frozen processes are replaced, and nobody else is.
 class FreezeTest {
-
-  private static final RunLoader RUNS = new RunLoader();
 
   /// The active controller is among the frozen. When all are, none has been silent to any other
   /// that could hear it.

@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -8,7 +9,6 @@ import org.junit.jupiter.api.Test;
 /// What producers wait for by design when a node goes, in virtual time.
 class HandoverTest {
 
-  private static final RunLoader RUNS = new RunLoader();
   private static final long MOST_METADATA_MS = 600;
 
   /// The active controller is among those stopped, and does not wait in vain for a successor.

@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -8,8 +9,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// What comes in from a client of ill will costs the others nothing, in virtual time.
 class HostileTest {
-
-  private static final RunLoader RUNS = new RunLoader();
 
   /// A producer writes every ten milliseconds.
   private static final long MOST_MS = 60;

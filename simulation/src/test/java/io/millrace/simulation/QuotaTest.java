@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -7,8 +8,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A greedy client is held to its quota, in virtual time.
 class QuotaTest {
-
-  private static final RunLoader RUNS = new RunLoader();
 
   /// That it gets no more at any time is judged by the run's own invariant.
   @ParameterizedTest

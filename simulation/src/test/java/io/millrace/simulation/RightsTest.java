@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -7,8 +8,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rights hold while nodes die and leaders change. The run's own invariant judges every answer.
 class RightsTest {
-
-  private static final RunLoader RUNS = new RunLoader();
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})

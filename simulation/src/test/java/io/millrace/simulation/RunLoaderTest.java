@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -13,10 +14,9 @@ class RunLoaderTest {
 
   @Test
   void aSeedsTraceDoesNotDependOnTheSeedsBeforeIt() throws Exception {
-    RunLoader shared = new RunLoader();
     long alone = new RunLoader().run(11, SCENARIO).trace();
-    shared.run(12, SCENARIO);
-    shared.run(13, SCENARIO);
-    assertThat(shared.run(11, SCENARIO).trace()).isEqualTo(alone);
+    RUNS.run(12, SCENARIO);
+    RUNS.run(13, SCENARIO);
+    assertThat(RUNS.run(11, SCENARIO).trace()).isEqualTo(alone);
   }
 }

@@ -1,8 +1,8 @@
 package io.millrace.replication.state;
 
-import java.util.Arrays;
 import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 
 /// A partition's state as one metadata record has it. Immutable.
 ///
@@ -31,6 +31,6 @@ public record LeaderState(
   }
 
   public boolean isInSync(int broker) {
-    return Arrays.stream(isr).anyMatch(id -> id == broker);
+    return Replicas.contains(isr, broker);
   }
 }

@@ -1,8 +1,11 @@
 package io.millrace.runtime.virtual;
 
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +30,12 @@ final class Entries {
   /// whole.
   private record Change(List<Entry> entries) {
     boolean touches(Directory directory) {
-      return entries.stream().anyMatch(entry -> entry.in.equals(directory));
+      for (Entry entry : entries) {
+        if (entry.in.equals(directory)) {
+          return true;
+        }
+      }
+      return false;
     }
 
     void makeDurable() {
@@ -42,8 +50,28 @@ final class Entries {
   private final Directory root = new Directory();
   private final ArrayDeque<Change> changes = new ArrayDeque<>();
 
+  /// Paths that were looked up since the last change. Probes ask for the same ones all the time.
+  private final Map<Path, Inode> found = new HashMap<>();
+
   Directory root() {
     return root;
+  }
+
+  /// What a path leads to now, null where there is nothing.
+  @Nullable Inode find(Path path) {
+    return found.computeIfAbsent(path, this::walk);
+  }
+
+  private @Nullable Inode walk(Path path) {
+    Inode at = root;
+    for (Path element : path.normalize()) {
+      if (!(at instanceof Directory directory)) {
+        return null;
+      }
+      String name = element.toString();
+      at = name.isEmpty() ? at : directory.now.get(name);
+    }
+    return at;
   }
 
   private static void set(TreeMap<String, Inode> map, String name, @Nullable Inode inode) {
@@ -55,6 +83,7 @@ final class Entries {
   }
 
   private void change(Entry... entries) {
+    found.clear();
     for (Entry entry : entries) {
       set(entry.in.now, entry.name, entry.inode);
     }
@@ -89,6 +118,7 @@ final class Entries {
 
   /// Everything is gone.
   void clear() {
+    found.clear();
     root.now.clear();
     root.durable.clear();
     changes.clear();
@@ -101,6 +131,7 @@ final class Entries {
       changes.remove().makeDurable();
     }
     changes.clear();
+    found.clear();
     recover(root);
   }
 

@@ -10,10 +10,9 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -30,7 +29,7 @@ final class NodeNetwork implements Network {
   private final VirtualNetwork cables;
   private final RandomGenerator random;
   private final TreeMap<Integer, Listener> listeners = new TreeMap<>();
-  private final Set<VirtualConnection> connections = new LinkedHashSet<>();
+  private final List<VirtualConnection> connections = new ArrayList<>();
   private int nextPort = FIRST_EPHEMERAL_PORT;
   private int nextLoop;
 
@@ -86,9 +85,12 @@ final class NodeNetwork implements Network {
     InetSocketAddress remote = new InetSocketAddress(target.address(), port);
     Wire wire = cables.wire(node.machine(), target);
     VirtualConnection client = new VirtualConnection(this, on, handler, local, remote, wire);
-    SocketTimeoutException silence =
-        new SocketTimeoutException("no answer from " + remote + " in " + timeoutMs + " ms");
-    client.connecting(on.schedule(timeoutMs * 1_000_000L, () -> client.failToConnect(silence)));
+    Runnable giveUp =
+        () ->
+            client.failToConnect(
+                new SocketTimeoutException(
+                    "no answer from " + remote + " in " + timeoutMs + " ms"));
+    client.connecting(on.schedule(timeoutMs * 1_000_000L, giveUp));
     if (!wire.link().dropsConnects()) {
       wire.send("connect", 0, port, () -> knock(target, port, client));
     }

@@ -15,13 +15,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /// The disk of one machine; outlives its incarnations. Paths are taken from the root, whether they
 /// are absolute or not.
@@ -49,7 +47,7 @@ public final class VirtualDisk implements Disk {
   private final Entries entries = new Entries();
   private final TreeSet<Path> locks = new TreeSet<>();
   private final CRC32C crc = new CRC32C();
-  private final Set<VirtualFile> handles = new LinkedHashSet<>();
+  private final List<VirtualFile> handles = new ArrayList<>();
   private int mount;
   private boolean mounted;
   private int boots = 1;
@@ -86,7 +84,7 @@ public final class VirtualDisk implements Disk {
   /// All files below a directory, in order; none when it is not there.
   public List<Path> filesBelow(Path directory) {
     List<Path> found = new ArrayList<>();
-    if (find(directory) instanceof Directory top) {
+    if (entries.find(directory) instanceof Directory top) {
       collectPaths(directory, top, found);
     }
     return found;
@@ -103,7 +101,7 @@ public final class VirtualDisk implements Disk {
 
   /// A file's bytes as the page cache has them; empty when there is no such file.
   public byte[] peek(Path path) {
-    if (find(path) instanceof FileContent file) {
+    if (entries.find(path) instanceof FileContent file) {
       ByteBuffer content = ByteBuffer.allocate(file.size());
       file.read(content, 0);
       return content.array();
@@ -113,7 +111,7 @@ public final class VirtualDisk implements Disk {
 
   /// Some of a file's bytes as the page cache has them; fewer where it ends before.
   public byte[] peek(Path path, int position, int length) {
-    if (find(path) instanceof FileContent file && position < file.size()) {
+    if (entries.find(path) instanceof FileContent file && position < file.size()) {
       ByteBuffer content = ByteBuffer.allocate(Math.min(length, file.size() - position));
       file.read(content, position);
       return content.array();
@@ -124,7 +122,7 @@ public final class VirtualDisk implements Disk {
   /// How many of a file's first bytes survive a power failure for certain; all of them as long as
   /// nothing waits for a sync.
   public int safeBytes(Path path) {
-    return find(path) instanceof FileContent file ? file.safeSize(scheduler.now()) : 0;
+    return entries.find(path) instanceof FileContent file ? file.safeSize(scheduler.now()) : 0;
   }
 
   /// The files that the running process has open.
@@ -132,7 +130,7 @@ public final class VirtualDisk implements Disk {
     return handles.stream()
         .map(file ->
             new Holdings.HeldFile(
-                file.path(), file.references(), file.content().equals(find(file.path()))))
+                file.path(), file.references(), file.content().equals(entries.find(file.path()))))
         .toList();
   }
 
@@ -362,26 +360,8 @@ public final class VirtualDisk implements Disk {
 
   // Names.
 
-  private @Nullable Inode find(Path path) {
-    Inode at = entries.root();
-    for (Path element : path.normalize()) {
-      if (!(at instanceof Directory directory)) {
-        return null;
-      }
-      String entry = element.toString();
-      if (!entry.isEmpty()) {
-        Inode next = directory.now.get(entry);
-        if (next == null) {
-          return null;
-        }
-        at = next;
-      }
-    }
-    return at;
-  }
-
   private Inode get(Path path) throws IOException {
-    Inode inode = find(path);
+    Inode inode = entries.find(path);
     if (inode == null) {
       throw new NoSuchFileException(path.toString());
     }
@@ -411,7 +391,7 @@ public final class VirtualDisk implements Disk {
     if (parent == null) {
       return entries.root();
     }
-    if (find(parent) instanceof Directory directory) {
+    if (entries.find(parent) instanceof Directory directory) {
       return directory;
     }
     throw new NoSuchFileException(path.toString());
@@ -424,13 +404,13 @@ public final class VirtualDisk implements Disk {
   @Override
   public boolean exists(Path path) {
     onMount(mount);
-    return find(path) != null;
+    return entries.find(path) != null;
   }
 
   @Override
   public boolean isDirectory(Path path) {
     onMount(mount);
-    return find(path) instanceof Directory;
+    return entries.find(path) instanceof Directory;
   }
 
   @Override
@@ -466,7 +446,7 @@ public final class VirtualDisk implements Disk {
   @Override
   public void delete(Path path) throws IOException {
     begin(Operation.ENTRY, path, "delete", 0);
-    Inode inode = find(path);
+    Inode inode = entries.find(path);
     if (inode == null) {
       return;
     }
@@ -493,7 +473,7 @@ public final class VirtualDisk implements Disk {
   public void rename(Path from, Path to) throws IOException {
     begin(Operation.ENTRY, from, "rename", to.toString().hashCode());
     Inode moved = get(from);
-    Inode replaced = find(to);
+    Inode replaced = entries.find(to);
     if (replaced instanceof Directory directory && !directory.now.isEmpty()) {
       throw new IOException("cannot rename " + from + " to " + to + ": it is not empty");
     }

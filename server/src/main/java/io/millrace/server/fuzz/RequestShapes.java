@@ -50,6 +50,7 @@ public final class RequestShapes {
   private final BatchShapes batches;
   private final List<String> words;
   private final List<Uuid> ids;
+  private final ByteBuffer scratch = ByteBuffer.allocate(MOST_BYTES);
 
   /// @param words what stands in strings: names that exist, and some that do not
   /// @param ids topic ids that exist
@@ -63,7 +64,7 @@ public final class RequestShapes {
   /// A request without its length: header and body.
   public byte[] request(ApiKeys api, short version, int correlationId) {
     while (true) {
-      ByteBuffer out = ByteBuffer.allocate(MOST_BYTES);
+      ByteBuffer out = scratch.clear();
       try {
         out.putShort(api.id).putShort(version).putInt(correlationId);
         out.putShort((short) 4).put("fuzz".getBytes(StandardCharsets.US_ASCII));

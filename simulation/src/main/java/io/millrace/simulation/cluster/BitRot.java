@@ -54,10 +54,8 @@ final class BitRot {
   private record Flip(Place place, byte[] corrupt) {
 
     boolean isThere() {
-      byte[] now = place.node.machine().disk().peek(place.file);
-      int end = place.position + corrupt.length;
-      return now.length >= end
-          && Arrays.equals(now, place.position, end, corrupt, 0, corrupt.length);
+      return Arrays.equals(
+          corrupt, place.node.machine().disk().peek(place.file, place.position, corrupt.length));
     }
   }
 
@@ -167,8 +165,7 @@ final class BitRot {
   }
 
   private static byte[] bytes(Place place) {
-    byte[] content = place.node.machine().disk().peek(place.file);
-    return Arrays.copyOfRange(content, place.position, place.position + place.size);
+    return place.node.machine().disk().peek(place.file, place.position, place.size);
   }
 
   /// Batches that were synced and committed, by what the node has written down.

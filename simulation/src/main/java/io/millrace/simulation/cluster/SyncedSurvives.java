@@ -21,10 +21,11 @@ public final class SyncedSurvives {
 
   private static final int HEADER = 12;
 
-  /// By log, a batch that begins below everything that is not safe.
-  private final Map<PartitionLog, Place> places = new HashMap<>();
+  /// By node and folder. The logs themselves would make poor keys: all identity hashes are equal.
+  private final Map<String, Map<Path, Place>> placesByNode = new HashMap<>();
 
-  private record Place(Path file, int position) {}
+  /// A batch that begins below everything that is not safe.
+  private record Place(PartitionLog log, long baseOffset, Path file, int position) {}
 
   public void look(List<SimulatedNode> nodes) {
     for (SimulatedNode node : nodes) {
@@ -35,9 +36,6 @@ public final class SyncedSurvives {
         }
       }
     }
-    if (places.size() > 1_000) {
-      places.clear();
-    }
   }
 
   private void look(SimulatedNode node, PartitionLog log) {
@@ -47,17 +45,20 @@ public final class SyncedSurvives {
       return;
     }
     VirtualDisk disk = node.machine().disk();
-    Path file = log.dir().resolve(LogFiles.name(base, LogFiles.LOG));
+    Map<Path, Place> places = placesByNode.computeIfAbsent(node.name(), _ -> new HashMap<>());
+    Place before = places.get(log.dir());
+    if (before == null || before.log != log || before.baseOffset != base) {
+      before = new Place(log, base, log.dir().resolve(LogFiles.name(base, LogFiles.LOG)), 0);
+    }
+    Path file = before.file;
     int safe = disk.safeBytes(file);
-    Place before = places.get(log);
-    int at =
-        before != null && before.file.equals(file) && before.position <= safe ? before.position : 0;
+    int at = before.position <= safe ? before.position : 0;
     byte[] header = disk.peek(file, at, HEADER);
     while (header.length == HEADER) {
       ByteBuffer batch = ByteBuffer.wrap(header);
       int end = at + HEADER + batch.getInt(8);
       if (end > safe || end <= at) {
-        if (batch.getLong(0) < synced && places.remove(log) != null) {
+        if (batch.getLong(0) < synced && places.remove(log.dir()) != null) {
           // The file may have been written anew since: it is read from its beginning.
           look(node, log);
           return;
@@ -74,6 +75,6 @@ public final class SyncedSurvives {
       at = end;
       header = disk.peek(file, at, HEADER);
     }
-    places.put(log, new Place(file, at));
+    places.put(log.dir(), new Place(log, base, file, at));
   }
 }

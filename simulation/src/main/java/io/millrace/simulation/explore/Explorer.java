@@ -80,8 +80,6 @@ public final class Explorer {
       totals.add(result);
       if (result.failed()) {
         onFailure.accept(result);
-        // Nothing that a failure may have left behind meets the next run.
-        runner = runners.get();
       }
     }
   }

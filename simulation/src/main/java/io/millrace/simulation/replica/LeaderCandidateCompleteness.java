@@ -4,11 +4,10 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.cluster.SimulatedNode;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /// `LeaderCandidateCompletenessProperty`: the high watermark never passes the log end of a replica
@@ -50,8 +49,7 @@ final class LeaderCandidateCompleteness {
   }
 
   private static boolean isCandidate(int broker, PartitionRegistration state) {
-    return IntStream.concat(Arrays.stream(state.isr), Arrays.stream(state.elr))
-        .anyMatch(each -> each == broker);
+    return Replicas.contains(state.isr, broker) || Replicas.contains(state.elr, broker);
   }
 
   private static @Nullable Partition replica(SimulatedNode node, Partition led) {

@@ -1,14 +1,18 @@
 package io.millrace.simulation.rewrite;
 
 import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.Opcode;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Replaces, in the code of one class, the calls whose results differ between runs:
 ///
@@ -30,36 +34,45 @@ final class CallRewrite {
 
   static byte[] apply(byte[] classFile) {
     ClassFile format = ClassFile.of(ClassFile.StackMapsOption.STACK_MAPS_WHEN_REQUIRED);
-    return format.transformClass(
-        format.parse(classFile), ClassTransform.transformingMethodBodies(CallRewrite::rewrite));
+    ClassModel model = format.parse(classFile);
+    for (PoolEntry entry : model.constantPool()) {
+      if (entry instanceof MemberRefEntry member
+          && (isReplaced(member) || unordered(member) != null)) {
+        return format.transformClass(
+            model, ClassTransform.transformingMethodBodies(CallRewrite::rewrite));
+      }
+    }
+    return classFile;
   }
 
   private static void rewrite(CodeBuilder code, CodeElement element) {
-    if (element instanceof InvokeInstruction call && call.opcode() == Opcode.INVOKESTATIC) {
-      String owner = call.owner().asInternalName();
-      String name = call.name().stringValue();
-      if (owner.equals("java/util/Set") && MAKES_SET.contains(name)) {
-        code.with(element).invokestatic(TARGET, "ordered", MethodTypeDesc.of(SET, SET));
-        return;
-      }
-      if (owner.equals("java/util/Map") && MAKES_MAP.contains(name)) {
-        code.with(element).invokestatic(TARGET, "ordered", MethodTypeDesc.of(MAP, MAP));
-        return;
-      }
-      if (owner.equals("java/util/stream/Collectors") && COLLECTS.contains(name)) {
-        code.with(element).invokestatic(TARGET, "ordered", MethodTypeDesc.of(COLLECTOR, COLLECTOR));
-        return;
-      }
-      if (isReplaced(owner, name)) {
-        code.invokestatic(TARGET, name, call.typeSymbol());
-        return;
+    if (!(element instanceof InvokeInstruction call) || call.opcode() != Opcode.INVOKESTATIC) {
+      code.with(element);
+    } else if (isReplaced(call.method())) {
+      code.invokestatic(TARGET, call.name().stringValue(), call.typeSymbol());
+    } else {
+      code.with(element);
+      ClassDesc result = unordered(call.method());
+      if (result != null) {
+        code.invokestatic(TARGET, "ordered", MethodTypeDesc.of(result, result));
       }
     }
-    code.with(element);
   }
 
-  private static boolean isReplaced(String owner, String name) {
-    return switch (owner) {
+  /// The type of a method's result, if that has to be put in order.
+  private static @Nullable ClassDesc unordered(MemberRefEntry method) {
+    String name = method.name().stringValue();
+    return switch (method.owner().asInternalName()) {
+      case "java/util/Set" -> MAKES_SET.contains(name) ? SET : null;
+      case "java/util/Map" -> MAKES_MAP.contains(name) ? MAP : null;
+      case "java/util/stream/Collectors" -> COLLECTS.contains(name) ? COLLECTOR : null;
+      default -> null;
+    };
+  }
+
+  private static boolean isReplaced(MemberRefEntry method) {
+    String name = method.name().stringValue();
+    return switch (method.owner().asInternalName()) {
       case "java/util/UUID" -> name.equals("randomUUID");
       case "java/lang/Math" -> name.equals("random");
       case "java/lang/System" -> name.equals("currentTimeMillis") || name.equals("nanoTime");

@@ -1,8 +1,8 @@
 package io.millrace.simulation.mutant;
 
+import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.simulation.RunLoader;
 import io.millrace.simulation.RunResult;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,7 +76,7 @@ class MutationTest {
   @Test
   void bugsAsleepChangeNothing() {
     String scenario = "nodes=3 seconds=5";
-    long untouched = new RunLoader().run(3, scenario).trace();
+    long untouched = RUNS.run(3, scenario).trace();
     assertThat(GARDEN.sound(3, scenario).trace()).isEqualTo(untouched);
   }
 }
