@@ -189,6 +189,7 @@ public final class Compactable {
     publish(shorter);
     List<Path> files = new ArrayList<>();
     for (Segment segment : log.segments.replace(index, old.size(), shorter)) {
+      log.journaled.onReplacing(log.disk, segment.baseOffset());
       files.addAll(segment.markDeleted());
       if (segment.baseOffset() != shorter.baseOffset()
           && segment.baseOffset() != log.snapshots.latest()) {

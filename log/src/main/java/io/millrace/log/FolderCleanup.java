@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.journal.Claim;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
@@ -23,8 +24,12 @@ final class FolderCleanup {
   private final Path dir;
   private final List<Path> deleted = new ArrayList<>();
   private boolean foundAny;
+  private final boolean replayed;
+  private boolean unreplayed;
 
-  FolderCleanup(Disk disk, Path dir) {
+  /// @param replayed whether the journal's entries are all in their segments, and synced
+  FolderCleanup(Disk disk, Path dir, boolean replayed) {
+    this.replayed = replayed;
     this.disk = disk;
     this.dir = dir;
   }
@@ -50,7 +55,9 @@ final class FolderCleanup {
       if (suffix.isEmpty()) {
         continue;
       }
-      if (suffix.endsWith(LogFiles.DELETED)) {
+      if (Claim.isFile(name)) {
+        endClaim(name);
+      } else if (suffix.endsWith(LogFiles.DELETED)) {
         foundAny = true;
         deleted.add(dir.resolve(name));
       } else if (suffix.endsWith(LogFiles.CLEANED)) {
@@ -69,6 +76,23 @@ final class FolderCleanup {
     List<String> left = new ArrayList<>(disk.list(dir));
     left.removeIf(name -> LogFiles.suffixOf(name).endsWith(LogFiles.DELETED));
     return left;
+  }
+
+  /// Whether the log relied on a journal that is damaged or gone.
+  boolean lacksJournal() {
+    return unreplayed;
+  }
+
+  /// Before a `.swap` takes the segment's name.
+  private void endClaim(String name) throws IOException {
+    unreplayed = !replayed;
+    if (unreplayed) {
+      LogFlush.syncIfThere(disk, LogFiles.file(dir, LogFiles.offsetOf(name), LogFiles.LOG));
+    }
+    disk.delete(dir.resolve(name));
+    if (unreplayed) {
+      disk.syncDirectory(dir);
+    }
   }
 
   /// What was cut is durably gone.

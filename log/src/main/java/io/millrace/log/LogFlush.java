@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.journal.Claim;
 import io.millrace.log.segment.Segment;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A flush of one log. Holds references to the files that it syncs, so that segments may be rolled,
@@ -30,22 +32,35 @@ final class LogFlush implements FlushTicket {
   private byte @Nullable [] epochs;
   private boolean lacksEpochs;
 
-  private LogFlush(LogState log, boolean full) {
+  private final int activeSize;
+
+  // The journal's claim before this flush and after it. One that ends is deleted when its segment
+  // is synced.
+  private final @Nullable Claim formerClaim;
+  private @Nullable Claim claim;
+
+  private LogFlush(LogState log, boolean full, @Nullable Claim claim) {
     this.disk = log.disk;
     this.dir = log.dir;
     this.full = full;
     this.upToOffset = log.nextOffset;
     this.firstUndecided = log.firstUndecided();
     this.truncations = log.truncations;
-    this.syncFolder = log.folderDirty;
-    this.syncParent = log.parentDirty;
+    this.activeSize = log.segments.active().size();
+    this.formerClaim = log.journaled.claim();
+    this.claim = claim;
+    this.syncFolder = log.folderDirty || log.flushUnfinished || changesClaim();
+    this.syncParent = log.parentDirty || log.flushUnfinished;
   }
 
   /// Takes down what has to be synced. Index entries that wait in memory are written here; where
   /// the disk is full and does not take them, the flush is not a full one.
-  static LogFlush prepare(LogState log, boolean wanted) throws IOException {
+  ///
+  /// @param claimIds null where there is no journal
+  static LogFlush prepare(LogState log, boolean wanted, @Nullable LongSupplier claimIds)
+      throws IOException {
     boolean full = wanted && writeIndexes(log, false);
-    LogFlush flush = new LogFlush(log, full);
+    LogFlush flush = new LogFlush(log, full, decideClaim(log, claimIds));
     int first = full ? log.firstUnindexed() : Math.max(0, log.segments.floor(log.recoveryPoint));
     for (int i = first; i < log.segments.count(); i++) {
       Segment segment = log.segments.get(i);
@@ -74,7 +89,34 @@ final class LogFlush implements FlushTicket {
         log.epochs.markClean(log.nextOffset);
       }
     }
+    log.flushUnfinished = true;
     return flush;
+  }
+
+  /// A claim on the active segment stays: the journal may add entries while this flush runs.
+  private static @Nullable Claim decideClaim(LogState log, @Nullable LongSupplier claimIds) {
+    long active = log.segments.active().baseOffset();
+    if (log.closed) {
+      return null;
+    }
+    if (log.journaled.claims(active)) {
+      return log.journaled.claim();
+    }
+    return claimIds != null && log.config.syncsBeforeAck() && log.damage.isEmpty()
+        ? new Claim(log.dir, active, claimIds.getAsLong())
+        : null;
+  }
+
+  private boolean changesClaim() {
+    return !Claim.same(claim, formerClaim);
+  }
+
+  @Nullable Claim claim() {
+    return claim;
+  }
+
+  int activeSize() {
+    return activeSize;
   }
 
   /// Writes the index entries that wait in memory.
@@ -130,7 +172,7 @@ final class LogFlush implements FlushTicket {
       files.clear();
     }
     for (Path file : smallFiles) {
-      syncIfThere(file);
+      syncIfThere(disk, file);
     }
     if (epochs != null) {
       try {
@@ -138,6 +180,12 @@ final class LogFlush implements FlushTicket {
       } catch (ShortageException e) {
         lacksEpochs = true;
       }
+    }
+    if (changesClaim() && formerClaim != null) {
+      formerClaim.delete(disk);
+    }
+    if (changesClaim() && claim != null) {
+      createClaim(claim);
     }
     if (syncFolder || !smallFiles.isEmpty()) {
       disk.syncDirectory(dir);
@@ -151,8 +199,17 @@ final class LogFlush implements FlushTicket {
     }
   }
 
+  /// On a full disk the log goes on without the journal (J8).
+  private void createClaim(Claim fresh) throws IOException {
+    try {
+      fresh.create(disk);
+    } catch (ShortageException e) {
+      claim = null;
+    }
+  }
+
   /// Retention may have deleted it meanwhile.
-  private void syncIfThere(Path path) throws IOException {
+  static void syncIfThere(Disk disk, Path path) throws IOException {
     if (disk.exists(path)) {
       DiskFile file = disk.open(path);
       try {

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.shutdown.LastStop;
 import org.apache.kafka.common.Uuid;
 
@@ -15,16 +16,18 @@ import org.apache.kafka.common.Uuid;
 /// @param topicIdRead whether the caller has just read it there
 /// @param compactedBelow from `cleaner-offset-checkpoint`, 0 when absent: from here on the log has
 ///   every offset
+/// @param journal what the start has found of the directory's journal
 public record LogOpenState(
     long logStartOffset,
     long recoveryPoint,
     LastStop lastStop,
     Uuid topicId,
     boolean topicIdRead,
-    long compactedBelow) {
+    long compactedBelow,
+    JournalReplay.State journal) {
 
   public LogOpenState(long logStartOffset, long recoveryPoint, LastStop lastStop, Uuid topicId) {
-    this(logStartOffset, recoveryPoint, lastStop, topicId, false, 0);
+    this(logStartOffset, recoveryPoint, lastStop, topicId, false, 0, JournalReplay.State.ABSENT);
   }
 
   /// Of a log about which nothing is known: all of it is walked.

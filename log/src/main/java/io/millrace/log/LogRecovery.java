@@ -5,6 +5,7 @@ import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.PartitionMetadata;
+import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.Segment;
@@ -43,6 +44,9 @@ final class LogRecovery {
   /// The log is shorter than what was synced.
   private boolean lacksPromised;
 
+  /// What the journal had of this log may be lost: any hole may have been acknowledged.
+  private boolean lacksJournal;
+
   LogRecovery(LogState log, LogOpenState stored) {
     this.log = log;
     this.stored = stored;
@@ -57,9 +61,11 @@ final class LogRecovery {
       log.parentDirty = true;
       log.folderDirty = true;
     }
-    FolderCleanup cleanup = new FolderCleanup(log.disk, log.dir);
+    FolderCleanup cleanup =
+        new FolderCleanup(log.disk, log.dir, stored.journal() == JournalReplay.State.WHOLE);
     Set<String> names = new LinkedHashSet<>(cleanup.run());
     interrupted = cleanup.foundAny();
+    lacksJournal = cleanup.lacksJournal() && stored.lastStop() == LastStop.UNKNOWN;
     readTopicId();
     readEpochs(names.contains(LogFiles.LEADER_EPOCHS));
     openSegments(names);
@@ -88,7 +94,7 @@ final class LogRecovery {
     if (!log.damage.isEmpty()) {
       log.integrity = Integrity.DAMAGED;
     }
-    if (lacksPromised) {
+    if (lacksPromised || lacksJournal) {
       log.integrity = Integrity.LACKING;
       reports.lacking(log.dir, log.nextOffset);
     }
@@ -284,7 +290,7 @@ final class LogRecovery {
   /// syncs before it acknowledges may have promised what lies behind, and so may any log as long as
   /// the machine ran on, or nobody knows what was flushed.
   private SegmentRecovery.Writes lastWrites() {
-    if (stored.lastStop() != LastStop.UNKNOWN) {
+    if (stored.lastStop() != LastStop.UNKNOWN || lacksJournal) {
       return SegmentRecovery.Writes.RETURNED;
     }
     return stored.recoveryPoint() >= 0 && !log.config.syncsBeforeAck()

@@ -3,6 +3,7 @@ package io.millrace.log;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.journal.Coverage;
 import io.millrace.log.producer.ProducerTable;
 import io.millrace.log.producer.SnapshotFiles;
 import io.millrace.log.segment.CorruptIndexException;
@@ -52,8 +53,11 @@ final class LogState {
   long logStartOffset;
   long nextOffset;
 
-  /// Everything below is durable.
+  /// Everything below is durable in the segments.
   long recoveryPoint;
+
+  /// What the journal has of the rest.
+  final Coverage journaled = new Coverage();
 
   /// Everything below is durable together with its indexes, epochs and producer state.
   long indexedPoint;
@@ -78,6 +82,9 @@ final class LogState {
   boolean folderDirty;
 
   boolean parentDirty;
+
+  /// A flush has taken these flags down and was not completed: the next one cannot rely on it.
+  boolean flushUnfinished;
 
   /// Counts truncations, so that a flush prepared before one does not promise what it cut.
   int truncations;
@@ -116,6 +123,10 @@ final class LogState {
 
   long localStartOffset() {
     return Math.max(logStartOffset, segments.first().baseOffset());
+  }
+
+  long durableEnd() {
+    return Math.max(recoveryPoint, journaled.endOffset());
   }
 
   long nowMs() {

@@ -161,6 +161,7 @@ final class LogTruncation {
   }
 
   private void lowerPoints(long offset) throws IOException {
+    log.recoveryPoint = Math.max(log.recoveryPoint, log.journaled.withdraw(log.disk, log.segments));
     log.truncations++;
     log.asLeft = false;
     boolean lowered = offset < log.indexedPoint;

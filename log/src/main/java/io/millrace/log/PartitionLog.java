@@ -6,6 +6,7 @@ import io.millrace.log.append.BatchFraming;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.format.BatchHeader;
+import io.millrace.log.journal.Extent;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -105,9 +107,14 @@ public final class PartitionLog {
     return log.nextOffset;
   }
 
-  /// Everything below is durable.
+  /// Everything below is durable in the segments.
   public long recoveryPoint() {
     return log.recoveryPoint;
+  }
+
+  /// Everything below survives a power failure, in the segments or in the directory's journal.
+  public long durableEnd() {
+    return log.durableEnd();
   }
 
   /// What `recovery-point-offset-checkpoint` may say: everything below is durable, index files
@@ -505,15 +512,22 @@ public final class PartitionLog {
   /// @param full also indexes, epochs and producer state, so that [#checkpointOffset] follows;
   ///   otherwise only what an acknowledgement needs. One full flush at a time.
   public FlushTicket prepareFlush(boolean full) throws IOException {
+    return prepareFlush(full, null);
+  }
+
+  /// The same in a directory that has a journal, which may take what is appended afterwards.
+  public FlushTicket prepareFlush(boolean full, @Nullable LongSupplier claimIds)
+      throws IOException {
     if (full && log.bytesSinceSnapshot >= LogState.SNAPSHOT_BYTES) {
       appender.takeSnapshot();
     }
-    return LogFlush.prepare(log, full);
+    return LogFlush.prepare(log, full, claimIds);
   }
 
   /// Moves [#recoveryPoint] after `ticket` has run. Tickets may be completed in any order.
   public void completeFlush(FlushTicket ticket) {
     LogFlush flush = (LogFlush) ticket;
+    log.flushUnfinished = false;
     if (flush.lacksEpochs()) {
       log.epochs.markDirty();
     }
@@ -526,8 +540,32 @@ public final class PartitionLog {
       log.indexedPoint = Math.max(log.indexedPoint, flush.upToOffset());
       log.bytesSinceFullFlush = 0;
     }
-    log.unflushedMessages = log.nextOffset - log.recoveryPoint;
+    log.journaled.onFlushed(flush.claim(), flush.activeSize());
+    onDurable();
+  }
+
+  /// What the journal has to take so that all is durable; null where that needs a flush.
+  public @Nullable Extent unjournaled() throws IOException {
+    return log.closed || log.folderDirty
+        ? null
+        : log.journaled.uncovered(log.segments.active(), log.nextOffset);
+  }
+
+  /// Moves [#durableEnd] after the journal was synced.
+  public void onJournaled(Extent extent) {
+    log.journaled.onJournaled(extent);
+    onDurable();
+  }
+
+  private void onDurable() {
+    log.unflushedMessages = log.nextOffset - log.durableEnd();
     log.lastFlushedMs = log.nowMs();
+  }
+
+  /// Writes again what lies behind the recovery point, the last `mostBytes` of it. After a failed
+  /// sync Linux takes pages for clean that the device lacks, and no later sync writes them. Blocks.
+  public void rewriteTail(long mostBytes) throws IOException {
+    log.segments.rewriteFrom(log.recoveryPoint, indexedBefore(log.recoveryPoint), mostBytes);
   }
 
   /// Flushes everything and closes the files: the next open needs no recovery, unless the disk is
@@ -548,13 +586,13 @@ public final class PartitionLog {
   ///   left them: a node that stops has many logs that nobody has touched since its start
   public @Nullable FlushTicket beginClose(boolean syncParent) throws IOException {
     FlushTicket last = null;
+    log.closed = true;
     if (!isAsLeft()) {
       log.parentDirty &= syncParent;
       LogFlush.writeIndexes(log, true);
       appender.takeSnapshot();
-      last = LogFlush.prepare(log, true);
+      last = LogFlush.prepare(log, true, null);
     }
-    log.closed = true;
     return last;
   }
 
@@ -568,6 +606,7 @@ public final class PartitionLog {
 
   private boolean isAsLeft() {
     return log.asLeft
+        && log.journaled.claim() == null
         && !log.epochs.isDirty(log.nextOffset)
         && log.supersededSnapshots.isEmpty()
         && (log.nextOffset == 0 || log.snapshots.has(log.nextOffset));

@@ -27,9 +27,6 @@ class DeletedMeanwhileTest {
     public long highWatermark() {
       return 0;
     }
-
-    @Override
-    public void onFlushed(PartitionLog flushed) {}
   }
 
   @Test

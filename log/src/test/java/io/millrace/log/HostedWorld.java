@@ -11,8 +11,13 @@ import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
+import io.millrace.log.hosted.OwnedLog;
+import io.millrace.log.journal.Journal;
+import io.millrace.log.journal.JournalFigures;
+import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.virtual.DiskFaults;
 import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
@@ -22,9 +27,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -51,6 +62,16 @@ final class HostedWorld {
         }
 
         @Override
+        public void recoveryPointLowered(PartitionLog log) {
+          super.recoveryPointLowered(log);
+          try {
+            directories().lowerRecoveryPoint(log);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        }
+
+        @Override
         public boolean wrongIndex(Path log, long segmentOffset) {
           return directories().rebuildIndex(log, segmentOffset);
         }
@@ -58,6 +79,12 @@ final class HostedWorld {
   LogConfig config = LogConfig.DEFAULTS;
   ScrubSettings scrub = ScrubSettings.DEFAULTS;
   CompactorSettings compactor = CompactorSettings.DEFAULTS;
+  JournalSettings journal = new JournalSettings(4 * Journal.MIN_BYTES);
+  ObjLongConsumer<TopicPartition> onDurable = (_, _) -> {};
+
+  /// Logs whose owners let nobody in.
+  final Set<TopicPartition> busy = new HashSet<>();
+
   private @Nullable LogDirectories directories;
 
   HostedWorld() {
@@ -97,7 +124,20 @@ final class HostedWorld {
           }
           ended[0] = true;
         });
-    world.runUntil(() -> ended[0], PATIENCE_NANOS);
+    await(() -> ended[0]);
+  }
+
+  /// The node has met the crash that its disk was told of.
+  static final class Crashed extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private void await(BooleanSupplier done) {
+    VirtualNode running = node();
+    world.runUntil(() -> done.getAsBoolean() || !running.alive(), PATIENCE_NANOS);
+    if (!running.alive()) {
+      throw new Crashed();
+    }
   }
 
   VirtualNode node() {
@@ -140,7 +180,8 @@ final class HostedWorld {
               60_000,
               2,
               scrub,
-              compactor);
+              compactor,
+              journal);
       LogDirectories opened =
           LogDirectories.open(node(), settings, (directory, _) -> offline.add(directory));
       directories = opened;
@@ -151,12 +192,12 @@ final class HostedWorld {
           node().loops().getFirst(),
           (logs, failure) -> {
             assertThat(failure).isNull();
-            logs.forEach(log -> opened.attach(log.partition(), owner(log.log())));
+            logs.forEach(log -> opened.attach(log.partition(), owner(log)));
             opened.start(node().loops().getFirst());
             loaded[0] = true;
           });
     });
-    world.runUntil(() -> loaded[0], PATIENCE_NANOS);
+    await(() -> loaded[0]);
     settle();
   }
 
@@ -168,20 +209,33 @@ final class HostedWorld {
     return world;
   }
 
-  private static LogOwner owner(PartitionLog log) {
+  private LogOwner owner(HostedLog hosted) {
+    PartitionLog log = hosted.log();
     return new LogOwner() {
       @Override
       public void guarded(LogStep step) throws IOException {
-        step.run(log);
+        if (isUsable()) {
+          step.run(log);
+        }
+      }
+
+      @Override
+      public void makeDurable(LogStep step) throws IOException {
+        if (isUsable()) {
+          step.run(log);
+          onDurable.accept(hosted.partition(), log.durableEnd());
+        }
+      }
+
+      private boolean isUsable() {
+        return hosted.equals(directories().log(hosted.partition()))
+            && !busy.contains(hosted.partition());
       }
 
       @Override
       public long highWatermark() {
         return log.logEndOffset();
       }
-
-      @Override
-      public void onFlushed(PartitionLog flushed) {}
     };
   }
 
@@ -189,7 +243,7 @@ final class HostedWorld {
   void stop() {
     boolean[] closed = new boolean[1];
     run(() -> directories().close(7, node().loops().getFirst(), _ -> closed[0] = true));
-    world.runUntil(() -> closed[0], PATIENCE_NANOS);
+    await(() -> closed[0]);
   }
 
   void kill() {
@@ -206,14 +260,43 @@ final class HostedWorld {
   }
 
   void runFor(int seconds) {
-    world.runFor(seconds * 1_000_000_000L);
+    runNanos(seconds * 1_000_000_000L);
+  }
+
+  void runNanos(long nanos) {
+    VirtualNode running = node();
+    world.runFor(nanos);
+    if (!running.alive()) {
+      throw new Crashed();
+    }
+  }
+
+  JournalFigures journalFigures() {
+    return directories().journalFigures(directory(DATA));
+  }
+
+  /// What is synced from now on.
+  List<Path> watchSyncs() {
+    List<Path> synced = new ArrayList<>();
+    disk()
+        .witness((kind, path, _) -> {
+          if (kind == DiskFaults.Operation.SYNC) {
+            synced.add(path);
+          }
+        });
+    return synced;
+  }
+
+  OwnedLog owned(TopicPartition partition) {
+    HostedLog found = Objects.requireNonNull(directories().log(partition));
+    return new OwnedLog(found, owner(found));
   }
 
   void create(TopicPartition partition, Path in) {
     run(() -> {
       HostedLog made =
           directories().create(environment(), partition, TOPIC_ID, directory(in), config);
-      directories().attach(partition, owner(made.log()));
+      directories().attach(partition, owner(made));
     });
   }
 
@@ -244,20 +327,27 @@ final class HostedWorld {
 
   /// Every value that was appended is there, once, in order, up to the log's end.
   void verify(TopicPartition partition, long end) {
+    assertThat(log(partition).logEndOffset()).isEqualTo(end);
+    assertThat(values(partition))
+        .isEqualTo(LongStream.range(log(partition).logStartOffset(), end).boxed().toList());
+  }
+
+  List<Long> values(TopicPartition partition) {
+    List<Long> values = new ArrayList<>();
     run(() -> {
       PartitionLog log = log(partition);
-      assertThat(log.logEndOffset()).isEqualTo(end);
-      for (long offset = log.logStartOffset(); offset < end; ) {
-        LogRead read = log.read(offset, 1 << 16, end, true);
+      for (long offset = log.logStartOffset(); offset < log.logEndOffset(); ) {
+        LogRead read = log.read(offset, 1 << 16, log.logEndOffset(), true);
         assertThat(read).isInstanceOf(LogRead.Data.class);
         for (var record : LogFixture.records((LogRead.Data) read).records()) {
-          if (record.offset() == offset) {
-            assertThat(Values.of(record)).isEqualTo(offset);
-            offset++;
+          if (record.offset() >= offset) {
+            values.add(Values.of(record));
+            offset = record.offset() + 1;
           }
         }
       }
     });
+    return values;
   }
 
   byte[] content(Path file) {

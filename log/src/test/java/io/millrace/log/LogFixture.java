@@ -156,9 +156,6 @@ final class LogFixture implements AutoCloseable {
           public long highWatermark() {
             return compacted.logEndOffset();
           }
-
-          @Override
-          public void onFlushed(PartitionLog flushed) {}
         };
     try {
       OnePass.over(new OwnedLog(hosted, owner), StagedWorld.START_MS + laterMs);

@@ -3,6 +3,7 @@ package io.millrace.log;
 import static io.millrace.log.Batches.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.shutdown.LastStop;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,7 +110,15 @@ class TornTailTest extends DamagedLog {
     for (long compactedBelow : new long[] {20, 0}) {
       Files.write(file(".log"), Arrays.copyOf(whole, whole.length / 10 * 9));
       PartitionLog log =
-          on.open(new LogOpenState(0, -1, LastStop.UNKNOWN, Uuid.ZERO_UUID, false, compactedBelow));
+          on.open(
+              new LogOpenState(
+                  0,
+                  -1,
+                  LastStop.UNKNOWN,
+                  Uuid.ZERO_UUID,
+                  false,
+                  compactedBelow,
+                  JournalReplay.State.ABSENT));
       assertThat(log.logEndOffset()).isEqualTo(compactedBelow == 0 ? 18 : 22);
       log.abandon();
     }

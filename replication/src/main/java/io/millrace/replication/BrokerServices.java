@@ -38,7 +38,6 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   private final Peers peers;
   private final LongSupplier brokerEpoch;
   private final ControllerReports reports;
-  private final EventLoop reportLoop;
   private final CorruptionRepairs repairs;
   private final LogStarts logStarts;
   private final RoleLog roles = new RoleLog();
@@ -67,7 +66,6 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
     this.peers = peers;
     this.brokerEpoch = brokerEpoch;
     this.reports = reports;
-    this.reportLoop = reportLoop;
     this.repairs =
         new CorruptionRepairs(
             this, hosted, directories.scrubber().figures(), directories.compactor());
@@ -207,10 +205,5 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   @Override
   public void repair(Partition partition, CorruptRange range) {
     repairs.onDamage(partition, range);
-  }
-
-  @Override
-  public void later(Runnable step) {
-    reportLoop.execute(step);
   }
 }

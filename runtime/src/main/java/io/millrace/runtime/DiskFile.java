@@ -27,7 +27,8 @@ public interface DiskFile {
   /// Cuts or extends (with zeros) to `size` bytes.
   void truncate(long size) throws IOException;
 
-  /// Makes content and size durable (fdatasync).
+  /// Makes content and size durable (fdatasync). After one has failed, all further syncs through
+  /// this handle fail: Linux reports the error once, and takes the lost pages for clean.
   void sync() throws IOException;
 
   /// Whether reading the range would not wait for the device. A guess: may be wrong either way.

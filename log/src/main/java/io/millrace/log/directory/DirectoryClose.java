@@ -3,11 +3,14 @@ package io.millrace.log.directory;
 import io.millrace.log.FlushTicket;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
+import io.millrace.log.journal.Journal;
 import io.millrace.log.shutdown.CleanShutdown;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,10 @@ final class DirectoryClose {
   private final Object guard = new Object();
   private final ArrayDeque<LogDirectories.Entry> toClose;
   private int running;
+
+  /// Directories with a log that could not be closed: the next start needs their journals.
+  private final Set<LogDirectory> unclosed = new LinkedHashSet<>();
+
   private @Nullable IOException failure;
 
   DirectoryClose(
@@ -49,11 +56,17 @@ final class DirectoryClose {
 
   private void drain(long brokerEpoch, Consumer<@Nullable IOException> done) {
     for (LogDirectories.Entry entry = next(); entry != null; entry = next()) {
+      boolean closed = false;
       try {
-        close(entry);
+        closed = close(entry);
       } catch (IOException e) {
         owner.fail(entry.hosted.directory(), e);
         note(e);
+      }
+      if (!closed) {
+        synchronized (guard) {
+          unclosed.add(entry.hosted.directory());
+        }
       }
     }
     synchronized (guard) {
@@ -65,6 +78,10 @@ final class DirectoryClose {
         owner.directories().stream().filter(LogDirectory::isOnline).toList();
     for (LogDirectory directory : online) {
       try {
+        owner.journal(directory).close();
+        if (!unclosed.contains(directory)) {
+          world.disk().delete(directory.path().resolve(Journal.FILE));
+        }
         // The folders' own entries, which the logs have left to this.
         world.disk().syncDirectory(directory.path());
         checkpoints.write(directory);
@@ -76,14 +93,24 @@ final class DirectoryClose {
     done.accept(failure);
   }
 
-  private static void close(LogDirectories.Entry entry) throws IOException {
-    @Nullable FlushTicket[] last = new FlushTicket[1];
-    guarded(entry, log -> last[0] = log.beginClose(false));
-    FlushTicket taken = last[0];
-    if (taken != null) {
-      taken.run();
+  /// @return false where its owner let nobody in
+  private static boolean close(LogDirectories.Entry entry) throws IOException {
+    synchronized (entry.upkeep) {
+      @Nullable FlushTicket[] last = new FlushTicket[1];
+      boolean[] begun = new boolean[1];
+      guarded(
+          entry,
+          log -> {
+            last[0] = log.beginClose(false);
+            begun[0] = true;
+          });
+      FlushTicket taken = last[0];
+      if (taken != null) {
+        taken.run();
+      }
+      guarded(entry, log -> log.endClose(taken));
+      return begun[0];
     }
-    guarded(entry, log -> log.endClose(taken));
   }
 
   private static void guarded(LogDirectories.Entry entry, LogOwner.LogStep step)

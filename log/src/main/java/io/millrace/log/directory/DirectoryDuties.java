@@ -141,7 +141,12 @@ final class DirectoryDuties {
             FlushQueue.flush(entry, true);
           }
         };
-    eachLog(flush, () -> checkpoint(done));
+    eachLog(
+        flush,
+        () -> {
+          owner.directories().forEach(directory -> owner.journal(directory).onBackgroundFlush());
+          checkpoint(done);
+        });
   }
 
   private void checkpoint(Runnable done) {

@@ -9,7 +9,7 @@ import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
-import io.millrace.log.shutdown.CleanShutdown;
+import io.millrace.log.journal.Journal;
 import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.FileLimitException;
@@ -88,13 +88,11 @@ final class DirectoryLoad {
       BiConsumer<List<HostedLog>, @Nullable IOException> done) {
     ArrayDeque<Folder> folders = new ArrayDeque<>();
     try {
-      LastStop lastStop = LastStop.of(world.disk(), directory.path());
-      if (lastStop == LastStop.CLEAN) {
-        CleanShutdown.unmark(world.disk(), directory.path());
-      }
+      DirectoryStart start = DirectoryStart.begin(world.disk(), directory.path());
+      LastStop lastStop = start.lastStop();
       owner.checkpoints().read(directory);
       for (String name : world.disk().list(directory.path())) {
-        Folder folder = folder(directory, name, lastStop);
+        Folder folder = folder(directory, name, start);
         if (folder != null) {
           folders.add(folder);
         }
@@ -122,6 +120,9 @@ final class DirectoryLoad {
           .execute(() -> {
             drain(directory, folders);
             boolean last = busy.decrementAndGet() == 0;
+            if (last) {
+              emptyJournal(directory);
+            }
             if (last && !empty) {
               // Before anybody uses the logs.
               writeMissingPoints(directory);
@@ -136,9 +137,9 @@ final class DirectoryLoad {
   }
 
   /// A folder to open.
-  private record Folder(Path path, TopicPartition partition, Uuid topicId, LastStop lastStop) {}
+  private record Folder(Path path, TopicPartition partition, Uuid topicId, DirectoryStart start) {}
 
-  private @Nullable Folder folder(LogDirectory directory, String name, LastStop lastStop)
+  private @Nullable Folder folder(LogDirectory directory, String name, DirectoryStart start)
       throws IOException {
     Path path = directory.path().resolve(name);
     if (!world.disk().isDirectory(path)
@@ -167,7 +168,7 @@ final class DirectoryLoad {
       removal.markStray(directory, path, partition);
       return null;
     }
-    return new Folder(path, partition, topicId, lastStop);
+    return new Folder(path, partition, topicId, start);
   }
 
   private Uuid topicId(Path path) throws IOException {
@@ -242,6 +243,17 @@ final class DirectoryLoad {
     loop.execute(() -> done.accept(all, failure));
   }
 
+  /// Before a log is appended to or truncated: the deletion of its claim may not be durable.
+  private void emptyJournal(LogDirectory directory) {
+    if (isComplete(directory)) {
+      try {
+        Journal.empty(world.disk(), directory.path());
+      } catch (IOException e) {
+        failed(directory, e);
+      }
+    }
+  }
+
   /// As long as there are none, nobody knows what is durable.
   private void writeMissingPoints(LogDirectory directory) {
     if (isComplete(directory)) {
@@ -288,13 +300,17 @@ final class DirectoryLoad {
         new LogOpenState(
             owner.checkpoints().logStartAtLoad(directory, partition),
             owner.checkpoints().recoveryPointAtLoad(directory, partition),
-            folder.lastStop(),
+            folder.start().lastStop(),
             folder.topicId(),
             !folder.topicId().equals(Uuid.ZERO_UUID),
-            owner.checkpoints().compactedAtLoad(directory, partition));
+            owner.checkpoints().compactedAtLoad(directory, partition),
+            folder.start().journal());
     try {
       PartitionLog log =
           PartitionLog.open(environment, folder.path(), config(partition.topic()), state);
+      if (folder.start().mayHaveFailed() && state.recoveryPoint() >= 0) {
+        log.rewriteTail(Long.MAX_VALUE);
+      }
       // What recovery has seen decided below it is stable: nothing later may tell the log so.
       log.producers()
           .onHighWatermark(owner.checkpoints().highWatermarkAtLoad(directory, partition));

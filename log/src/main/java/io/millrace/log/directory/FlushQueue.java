@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// next sync, together. A few logs are synced at a time, since one journal commit of the file
 /// system can serve several. A monitor.
 ///
-/// The syncs may take all workers. On a slow disk there is always a next one, so each worker goes
-/// back to its queue after a while: others wait there for what is quickly done.
+/// The syncs leave a worker to others. On a slow disk there is always a next one, so each worker
+/// goes back to its queue after a while: others wait there for what is quickly done.
 final class FlushQueue {
 
-  private static final int RUNNERS = 4;
+  private static final int RUNNERS = 3;
 
   /// So long a worker takes one log after the other.
   static final long TURN_NANOS = 2_000_000;
@@ -87,38 +87,44 @@ final class FlushQueue {
 
   /// Syncs one log, off its guard, never twice at a time and never while its folder is renamed.
   /// Blocks.
-  static void flush(LogDirectories.Entry entry, boolean full) throws IOException {
+  ///
+  /// @return whether all that was appended before is synced, or the log is gone; false where its
+  ///   owner let nobody in
+  static boolean flush(LogDirectories.Entry entry, boolean full) throws IOException {
     synchronized (entry.upkeep) {
-      if (!entry.gone) {
-        try {
-          flushExclusively(entry, full);
-        } catch (IOException e) {
-          // Where one thread plays all, as in the simulator, the lock lets a deletion in. What is
-          // deleted need not be synced, and the disk is sound.
-          if (!entry.gone) {
-            throw e;
-          }
+      try {
+        return entry.gone || flushExclusively(entry, full);
+      } catch (IOException e) {
+        // Where one thread plays all, as in the simulator, the lock lets a deletion in. What is
+        // deleted need not be synced, and the disk is sound.
+        if (!entry.gone) {
+          throw e;
         }
+        return true;
       }
     }
   }
 
-  private static void flushExclusively(LogDirectories.Entry entry, boolean full)
+  private static boolean flushExclusively(LogDirectories.Entry entry, boolean full)
       throws IOException {
     LogOwner owner = entry.owner;
-    if (owner == null) {
-      return;
+    if (owner == null || !entry.hosted.directory().isOnline()) {
+      return false;
     }
+    boolean[] synced = new boolean[1];
     FlushTicket[] ticket = new FlushTicket[1];
-    owner.guarded(log -> ticket[0] = log.prepareFlush(full));
+    owner.guarded(log -> {
+      synced[0] = log.recoveryPoint() == log.logEndOffset();
+      if (full || !synced[0]) {
+        ticket[0] = log.prepareFlush(full, entry.journal.claimIds());
+      }
+    });
     FlushTicket taken = ticket[0];
     if (taken == null) {
-      return;
+      return synced[0];
     }
     taken.run();
-    owner.guarded(log -> {
-      log.completeFlush(taken);
-      owner.onFlushed(log);
-    });
+    owner.makeDurable(log -> log.completeFlush(taken));
+    return true;
   }
 }

@@ -109,6 +109,8 @@ public final class FutureLogs {
       throws IOException {
     PartitionLog log =
         PartitionLog.open(environment, copy.folder(), config, LogOpenState.unknown(copy.topicId()));
+    // Its last sync may have failed.
+    log.rewriteTail(Long.MAX_VALUE);
     return new HostedLog(copy.partition(), copy.topicId(), copy.directory(), log);
   }
 
@@ -151,11 +153,18 @@ public final class FutureLogs {
     IOException failure = null;
     synchronized (entry.upkeep) {
       if (!entry.gone) {
-        promotion.run(() -> {
-          swap(entry, copy);
-          swapped[0] = true;
-          return copy;
-        });
+        entry.moving = true;
+        try {
+          if (leavesJournal(entry)) {
+            promotion.run(() -> {
+              swap(entry, copy);
+              swapped[0] = true;
+              return copy;
+            });
+          }
+        } finally {
+          entry.moving = swapped[0];
+        }
       }
       if (swapped[0]) {
         failure = remove(old, copy);
@@ -169,6 +178,16 @@ public final class FutureLogs {
     }
     if (swapped[0] && failure == null) {
       forget(old);
+    }
+  }
+
+  /// Afterwards the log has acknowledged nothing behind its recovery point, which stands still.
+  private boolean leavesJournal(LogDirectories.Entry entry) {
+    try {
+      return entry.journal.claimIds() == null || (FlushQueue.flush(entry, false) && !entry.gone);
+    } catch (IOException e) {
+      owner.fail(entry.hosted.directory(), e);
+      return false;
     }
   }
 

@@ -9,6 +9,7 @@ import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.hosted.OwnedLog;
+import io.millrace.log.journal.JournalFigures;
 import io.millrace.log.scrub.Scrubber;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ShortageException;
@@ -55,6 +56,7 @@ public final class LogDirectories {
   private final FolderRemoval removal;
   private final FutureLogs futures;
   private final FlushQueue flushes;
+  private final Map<LogDirectory, DirectoryJournal> journals = new LinkedHashMap<>();
   private final DirectoryDuties duties;
   private final Scrubber scrubber;
   private final Compactor compactor;
@@ -68,6 +70,7 @@ public final class LogDirectories {
   /// A log and who guards it.
   static final class Entry {
     final HostedLog hosted;
+    final DirectoryJournal journal;
     volatile @Nullable LogOwner owner;
 
     /// Held while files are synced or the folder is renamed; taken before the log's guard.
@@ -76,7 +79,11 @@ public final class LogDirectories {
     /// Under [#upkeep]: the folder is no longer this log's.
     boolean gone;
 
-    Entry(HostedLog hosted) {
+    /// A copy is taking the log's place: the journal takes nothing more of it.
+    volatile boolean moving;
+
+    Entry(HostedLog hosted, DirectoryJournal journal) {
+      this.journal = journal;
       this.hosted = hosted;
     }
   }
@@ -100,6 +107,11 @@ public final class LogDirectories {
     this.removal = new FolderRemoval(world, this::fail);
     this.futures = new FutureLogs(world.disk(), this, removal);
     this.flushes = new FlushQueue(world.workers(), world.clock(), this::flush);
+    for (LogDirectory directory : directories) {
+      journals.put(
+          directory,
+          new DirectoryJournal(world, directory, config.journal().bytes(), this, flushes));
+    }
     this.duties = new DirectoryDuties(world, config, this, checkpoints, removal);
     this.scrubber =
         new Scrubber(
@@ -249,7 +261,7 @@ public final class LogDirectories {
   }
 
   void add(HostedLog hosted) {
-    Entry entry = new Entry(hosted);
+    Entry entry = new Entry(hosted, journal(hosted.directory()));
     synchronized (guard) {
       entries.put(hosted.partition(), entry);
       in(hosted.directory()).add(entry);
@@ -258,7 +270,7 @@ public final class LogDirectories {
 
   /// Another log takes the place of one, with the same owner.
   void replace(Entry before, HostedLog now) {
-    Entry entry = new Entry(now);
+    Entry entry = new Entry(now, journal(now.directory()));
     entry.owner = before.owner;
     synchronized (guard) {
       in(before.hosted.directory()).remove(before);
@@ -430,9 +442,22 @@ public final class LogDirectories {
   }
 
   /// Asks for a flush of this log (`flush.messages` reached). Many requests while one sync runs
-  /// become one next sync; [LogOwner#onFlushed] tells when. Any thread; does not wait.
+  /// become one next sync; [LogOwner#makeDurable] tells when. Any thread; does not wait.
   public void requestFlush(TopicPartition partition) {
-    flushes.request(partition);
+    Entry entry = entry(partition);
+    if (entry != null && entry.hosted.log().config().syncsBeforeAck()) {
+      entry.journal.request(entry);
+    } else {
+      flushes.request(partition);
+    }
+  }
+
+  DirectoryJournal journal(LogDirectory directory) {
+    return Objects.requireNonNull(journals.get(directory));
+  }
+
+  public JournalFigures journalFigures(LogDirectory directory) {
+    return journal(directory).figures();
   }
 
   /// Blocks.
@@ -496,6 +521,7 @@ public final class LogDirectories {
           listener.onFailureNoted(directory, cause);
         });
     listener.onOffline(directory, cause);
+    journal(directory).onOffline();
     for (Entry entry : entriesIn(directory)) {
       remove(entry.hosted.partition());
       entry.hosted.log().abandon();

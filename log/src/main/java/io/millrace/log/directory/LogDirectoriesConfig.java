@@ -1,6 +1,8 @@
 package io.millrace.log.directory;
 
 import io.millrace.log.compact.CompactorSettings;
+import io.millrace.log.journal.Journal;
+import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.List;
 /// @param recoveryThreadsPerDir `num.recovery.threads.per.data.dir`: logs opened at a time
 /// @param scrub how stored bytes are read again; ours
 /// @param compactor how logs are compacted
+/// @param journal of each directory; ours
 public record LogDirectoriesConfig(
     List<Path> logDirs,
     int nodeId,
@@ -33,9 +36,10 @@ public record LogDirectoriesConfig(
     long backgroundFlushIntervalMs,
     int recoveryThreadsPerDir,
     ScrubSettings scrub,
-    CompactorSettings compactor) {
+    CompactorSettings compactor,
+    JournalSettings journal) {
 
-  /// With defaults for all but the place.
+  /// With the smallest journal, and defaults for all else.
   public LogDirectoriesConfig(List<Path> logDirs, int nodeId) {
     this(
         logDirs,
@@ -49,6 +53,7 @@ public record LogDirectoriesConfig(
         60_000,
         2,
         ScrubSettings.DEFAULTS,
-        CompactorSettings.DEFAULTS);
+        CompactorSettings.DEFAULTS,
+        new JournalSettings(Journal.MIN_BYTES));
   }
 }

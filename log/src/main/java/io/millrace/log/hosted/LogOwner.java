@@ -13,8 +13,11 @@ public interface LogOwner {
   /// Bounds what retention may take and what `replication-offset-checkpoint` says. Any thread.
   long highWatermark();
 
-  /// A flush has moved [PartitionLog#recoveryPoint]. Called under the guard; must not block.
-  void onFlushed(PartitionLog log);
+  /// Runs a step that moves [PartitionLog#durableEnd], as [#guarded] does. Then the calling thread
+  /// ends the waits for that.
+  default void makeDurable(LogStep step) throws IOException {
+    guarded(step);
+  }
 
   /// A step under the guard.
   @FunctionalInterface

@@ -1,5 +1,7 @@
 package io.millrace.log.scrub;
 
+import static io.millrace.log.config.OwnProperties.number;
+
 import java.util.Map;
 import java.util.Set;
 
@@ -32,22 +34,5 @@ public record ScrubSettings(long intervalMs, long bytesPerSecond) {
     return new ScrubSettings(
         number(properties, INTERVAL, DEFAULTS.intervalMs, 0),
         number(properties, RATE, DEFAULTS.bytesPerSecond, 1_024));
-  }
-
-  private static long number(Map<String, ?> properties, String key, long unset, long least) {
-    Object value = properties.get(key);
-    if (value == null) {
-      return unset;
-    }
-    try {
-      long number = Long.parseLong(value.toString().strip());
-      if (number >= least && number <= 1L << 40) {
-        return number;
-      }
-    } catch (NumberFormatException _) {
-      // Said below.
-    }
-    throw new IllegalArgumentException(
-        key + " must be a number from " + least + " to " + (1L << 40));
   }
 }

@@ -1,5 +1,7 @@
 package io.millrace.log.segment;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -99,5 +101,24 @@ public final class LogSegments {
     return index >= 0 && segments.get(index).baseOffset() == baseOffset
         ? segments.get(index)
         : null;
+  }
+
+  /// Reads batches and writes them to where they are.
+  ///
+  /// @param position where to begin in the segment that holds `offset`
+  /// @param mostBytes counted from the log's end
+  public void rewriteFrom(long offset, int position, long mostBytes) throws IOException {
+    int first = Math.max(0, floor(offset));
+    long left = mostBytes;
+    for (int i = count() - 1; i >= first && left > 0; i--) {
+      Segment segment = get(i);
+      int length = (int) Math.min(left, segment.size() - (i == first ? position : 0));
+      ByteBuffer piece = ByteBuffer.allocate(Math.min(length, 1 << 18));
+      for (long at = segment.size() - length; at < segment.size(); at += piece.capacity()) {
+        segment.file().read(piece.clear(), at);
+        segment.file().write(piece.flip(), at);
+      }
+      left -= length;
+    }
   }
 }

@@ -61,6 +61,12 @@ public final class BootNote {
     return now != null && now.hasAllOf(note.cache());
   }
 
+  /// Whether the machine was started again since the note was written, with an empty page cache.
+  public static boolean isOfEarlierBoot(Disk disk, Path directory) throws IOException {
+    Content note = read(disk, directory);
+    return note != null && !note.cache().bootId().equals(disk.bootId());
+  }
+
   /// The epoch under which the broker was last registered and since when it lost nothing that it
   /// promised; -1 when there is none.
   public static long unbrokenEpoch(Disk disk, Path directory) throws IOException {

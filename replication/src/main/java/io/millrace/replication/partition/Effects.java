@@ -154,11 +154,6 @@ final class Effects {
     return diskFailure == null;
   }
 
-  /// Whether [#run] has anybody to tell.
-  boolean isNeeded(Replica replica) {
-    return asked || (wakesReaders && !replica.watchers.isEmpty());
-  }
-
   /// Does what the step asked for. Without the guard.
   void run(Partition partition, Replica replica) {
     if (roleChange != null) {

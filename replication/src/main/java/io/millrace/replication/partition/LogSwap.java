@@ -63,7 +63,7 @@ public final class LogSwap {
       if (replica.cutting
           || replica.stopped
           || log.truncations() != truncations
-          || copy.recoveryPoint() < log.recoveryPoint()
+          || copy.recoveryPoint() < log.durableEnd()
           || !completes(copy)) {
         return false;
       }
@@ -105,7 +105,7 @@ public final class LogSwap {
   private boolean syncAsFarAsTheLog(PartitionLog copy) throws IOException {
     long synced;
     synchronized (replica) {
-      synced = replica.log.recoveryPoint();
+      synced = replica.log.durableEnd();
     }
     if (copy.recoveryPoint() >= synced) {
       return true;

@@ -1,6 +1,5 @@
 package io.millrace.replication.partition;
 
-import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogOwner;
@@ -267,17 +266,19 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   }
 
   @Override
-  public void onFlushed(PartitionLog flushed) {
-    // Under the guard: what follows is run by a thread that holds nothing.
-    Effects effects = replica.begin();
-    replica.progress++;
-    replica.advance(effects);
-    effects.end(replica);
-    if (effects.isNeeded(replica)) {
-      host.later(() -> effects.run(this, replica));
-    } else {
-      replica.reuse(effects);
+  public void makeDurable(LogStep step) throws IOException {
+    Effects effects;
+    synchronized (replica) {
+      if (!replica.isUsable()) {
+        return;
+      }
+      step.run(replica.log);
+      effects = replica.begin();
+      replica.progress++;
+      replica.advance(effects);
+      effects.end(replica);
     }
+    effects.run(this, replica);
   }
 
   /// Finds what the reader may have, and notes how far a follower has come. The slice in the answer

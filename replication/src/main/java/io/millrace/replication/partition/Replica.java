@@ -212,7 +212,7 @@ final class Replica {
   /// How far this replica may count itself: the log end, or what is synced where the topic asks for
   /// it.
   long acknowledgedEnd() {
-    return Math.min(heldAt, syncsBeforeAck() ? log.recoveryPoint() : log.logEndOffset());
+    return Math.min(heldAt, syncsBeforeAck() ? log.durableEnd() : log.logEndOffset());
   }
 
   /// Acknowledges nothing behind `offset` any more, until [#releaseAcknowledgements].

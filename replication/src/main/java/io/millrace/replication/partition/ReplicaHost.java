@@ -62,7 +62,4 @@ public interface ReplicaHost {
   /// Runs a step that rewrites the partition's files, while nobody else syncs or renames them.
   /// Blocks; does nothing when the log has left this broker. Called on a worker.
   void maintain(Partition partition, LogDirectories.DiskStep step) throws IOException;
-
-  /// Runs a step soon, on a thread that holds no guard. May be called under a guard.
-  void later(Runnable step);
 }

@@ -102,10 +102,5 @@ public final class LocalPartitions {
 
     @Override
     public void repair(Partition partition, CorruptRange range) {}
-
-    @Override
-    public void later(Runnable step) {
-      step.run();
-    }
   }
 }

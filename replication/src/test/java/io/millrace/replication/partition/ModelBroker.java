@@ -256,14 +256,6 @@ final class ModelBroker implements ReplicaHost {
   public void repair(Partition partition, CorruptRange range) {}
 
   @Override
-  public void later(Runnable step) {
-    VirtualNode machine = node;
-    if (machine != null) {
-      machine.loops().getFirst().execute(step);
-    }
-  }
-
-  @Override
   public String toString() {
     return "broker " + id;
   }

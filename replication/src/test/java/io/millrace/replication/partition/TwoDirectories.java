@@ -239,9 +239,4 @@ public final class TwoDirectories implements ReplicaHost {
   public void repair(Partition partition, CorruptRange range) {
     repairs.add(range);
   }
-
-  @Override
-  public void later(Runnable step) {
-    node.loops().getFirst().execute(step);
-  }
 }

@@ -47,6 +47,9 @@ final class NioFile implements DiskFile {
 
   private boolean pinned;
 
+  /// Guarded by `this`: of two syncs at a time, the kernel would tell only one.
+  private @Nullable IOException syncFailure;
+
   /// The range that was appended last without a gap, and when. Published by [#recentEnd]; what a
   /// reader makes of it is a guess, so it may see an older one.
   private long recentStart;
@@ -205,11 +208,15 @@ final class NioFile implements DiskFile {
   }
 
   @Override
-  public void sync() throws IOException {
+  public synchronized void sync() throws IOException {
+    if (syncFailure != null) {
+      throw failed("cannot sync", syncFailure);
+    }
     Descriptor open = enter();
     try {
       open.channel().force(false);
     } catch (IOException e) {
+      syncFailure = e;
       throw failed("cannot sync", e);
     } finally {
       open.leave();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /// What goes wrong with one disk. Nothing, by default; everything can be changed at any time.
@@ -26,6 +27,7 @@ public final class DiskFaults {
   private final int[] failNext = new int[Operation.values().length];
   private final TreeSet<Path> dead = new TreeSet<>();
   private double flipRate;
+  private Predicate<Path> losing = _ -> false;
   private long capacityBytes = DEFAULT_CAPACITY_BYTES;
   private long openFileLimit = Long.MAX_VALUE;
   private long syncNanos = 300_000;
@@ -49,6 +51,21 @@ public final class DiskFaults {
   public DiskFaults failNext(Operation kind, int count) {
     failNext[kind.ordinal()] = count;
     return this;
+  }
+
+  /// The next sync of such a file fails as on Linux: its pages are clean and lost. They can be read
+  /// until the cache is gone, and no later sync writes them.
+  public DiskFaults losePagesOf(Predicate<Path> file) {
+    losing = file;
+    return this;
+  }
+
+  boolean losesPages(Path file) {
+    boolean loses = losing.test(file);
+    if (loses) {
+      losing = _ -> false;
+    }
+    return loses;
   }
 
   /// Everything at or below the path fails, as a log directory whose device is gone.
@@ -117,6 +134,7 @@ public final class DiskFaults {
     Arrays.fill(errorRates, 0);
     Arrays.fill(failNext, 0);
     dead.clear();
+    losing = _ -> false;
     flipRate = 0;
     capacityBytes = DEFAULT_CAPACITY_BYTES;
     openFileLimit = Long.MAX_VALUE;

@@ -27,6 +27,9 @@ final class FileContent implements Entries.Inode {
   /// A page's bytes at the last sync, for the pages that may differ now.
   private TreeMap<Integer, byte[]> before = new TreeMap<>();
 
+  /// The device's bytes of pages that count as clean, since their sync has failed.
+  private final TreeMap<Integer, byte[]> failed = new TreeMap<>();
+
   private final ArrayDeque<PendingSync> syncs = new ArrayDeque<>();
   private byte[] bytes = new byte[0];
   private int size;
@@ -86,7 +89,10 @@ final class FileContent implements Entries.Inode {
   /// Keeps the pages of a range as they are, unless they are kept already.
   private void remember(int from, int to) {
     for (int page = from / PAGE_BYTES; page * (long) PAGE_BYTES < to; page++) {
-      if (!before.containsKey(page)) {
+      byte[] onDevice = failed.remove(page);
+      if (onDevice != null) {
+        before.put(page, onDevice);
+      } else if (!before.containsKey(page)) {
         int start = page * PAGE_BYTES;
         boolean empty = start >= size;
         before.put(page, empty ? ZEROS : page(start));
@@ -109,10 +115,16 @@ final class FileContent implements Entries.Inode {
     durableSize = size;
   }
 
+  /// A sync has failed. Only a new write makes these pages dirty again.
+  void loseDirtyPages() {
+    failed.putAll(before);
+    before = new TreeMap<>();
+  }
+
   /// How many of the first bytes survive a power failure for certain, whatever else it takes.
   int safeSize(long nowNanos) {
     forgetDone(nowNanos);
-    int safe = firstChange(before, Math.min(size, durableSize));
+    int safe = firstChange(failed, firstChange(before, Math.min(size, durableSize)));
     for (PendingSync undone : syncs) {
       safe = firstChange(undone.before, Math.min(safe, undone.durableSize));
     }
@@ -153,6 +165,11 @@ final class FileContent implements Entries.Inode {
   /// The power fails: what the device has becomes the content.
   void losePower(long nowNanos, RandomGenerator random) {
     forgetDone(nowNanos);
+    failed.forEach((page, onDevice) -> restore(page * PAGE_BYTES, onDevice, 0, PAGE_BYTES));
+    if (!failed.isEmpty()) {
+      Arrays.fill(bytes, Math.max(size, durableSize), bytes.length, (byte) 0);
+      failed.clear();
+    }
     while (!syncs.isEmpty()) {
       PendingSync undone = syncs.removeLast();
       before.putAll(undone.before);

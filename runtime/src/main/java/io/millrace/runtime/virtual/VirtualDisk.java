@@ -347,6 +347,10 @@ public final class VirtualDisk implements Disk {
     witness.on(Operation.SYNC, file.path(), 0);
     long begun = scheduler.now();
     begin(Operation.SYNC, file.path(), "sync", 0);
+    if (faults.losesPages(file.path())) {
+      file.content().loseDirtyPages();
+      throw new IOException(file.path() + ": Input/output error (pages lost)");
+    }
     if (scheduler.isLetGo()) {
       file.content().sync(begun, scheduler.now());
       scheduler.waitForDevice();

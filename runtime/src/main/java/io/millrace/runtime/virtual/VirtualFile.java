@@ -17,6 +17,7 @@ final class VirtualFile implements DiskFile {
   private final int mount;
   private Path path;
   private int references = 1;
+  private boolean syncFailed;
 
   VirtualFile(VirtualDisk disk, FileContent content, Path path, boolean writable, int mount) {
     this.disk = disk;
@@ -89,7 +90,15 @@ final class VirtualFile implements DiskFile {
   @Override
   public void sync() throws IOException {
     open();
-    disk.sync(this);
+    if (syncFailed) {
+      throw new IOException(path + ": an earlier sync has failed");
+    }
+    try {
+      disk.sync(this);
+    } catch (IOException e) {
+      syncFailed = true;
+      throw e;
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.metadata.balance.BalancerSettings;
 import io.millrace.server.api.data.ReplicaChoice;
@@ -44,6 +45,7 @@ final class CrossChecks {
     metrics(values, problems);
     balancer(values, problems);
     scrub(values, problems);
+    journal(values, problems);
     audit(values, problems);
     console(values, problems);
     safety(values, warnings);
@@ -109,6 +111,19 @@ final class CrossChecks {
           values.originals().get(ScrubSettings.INTERVAL),
           "cannot be used: " + e.getMessage(),
           "Remove what begins with log.scrub. to have all logs read once a week");
+    }
+  }
+
+  private static void journal(KafkaValues values, Problems problems) {
+    try {
+      JournalSettings.of(values.originals());
+    } catch (IllegalArgumentException e) {
+      problems.require(
+          false,
+          JournalSettings.BYTES,
+          values.originals().get(JournalSettings.BYTES),
+          "cannot be used: " + e.getMessage(),
+          "Remove it to have journals of 64 MiB");
     }
   }
 

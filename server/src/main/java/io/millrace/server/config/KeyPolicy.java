@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.metadata.balance.BalancerSettings;
 import java.util.List;
@@ -182,6 +183,7 @@ final class KeyPolicy {
         && !ModuleKeys.DEFINITIONS.names().contains(key)
         && !BalancerSettings.has(key)
         && !ScrubSettings.has(key)
+        && !key.equals(JournalSettings.BYTES)
         && !AuditSettings.keys().contains(key)
         && !ConsoleSettings.keys().contains(key)
         && !QuotaConfig.brokerQuotaConfigs().names().contains(key);

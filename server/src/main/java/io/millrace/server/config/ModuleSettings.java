@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.directory.LogDirectoriesConfig;
+import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.limits.ThrottledReplicas;
@@ -42,7 +43,8 @@ public final class ModuleSettings {
         BACKGROUND_FLUSH_MS,
         values.getInt("num.recovery.threads.per.data.dir"),
         ScrubSettings.of(values.originals()),
-        compactor(values));
+        compactor(values),
+        JournalSettings.of(values.originals()));
   }
 
   /// Kafka looks for logs that are due by `flush.ms` only where this is set; a topic's setting

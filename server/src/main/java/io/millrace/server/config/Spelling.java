@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.metadata.balance.BalancerSettings;
 import java.util.List;
@@ -58,6 +59,7 @@ final class Spelling {
     names.addAll(QuotaConfig.brokerQuotaConfigs().names());
     names.addAll(BalancerSettings.keys());
     names.addAll(ScrubSettings.keys());
+    names.add(JournalSettings.BYTES);
     names.addAll(AuditSettings.keys());
     names.addAll(ConsoleSettings.keys());
     names.add(MetricsAddress.KEY);

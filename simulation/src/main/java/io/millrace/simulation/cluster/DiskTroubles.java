@@ -1,5 +1,7 @@
 package io.millrace.simulation.cluster;
 
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.journal.Journal;
 import io.millrace.runtime.virtual.DiskFaults;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.scenario.Fault;
@@ -51,6 +53,12 @@ final class DiskTroubles {
   }
 
   void fail(SimulatedNode node, Fault fault) {
+    if (fault.detail() % 4 == 2) {
+      // One sync fails, and those after it succeed.
+      String file = fault.detail() % 16 == 2 ? Journal.FILE : LogFiles.LOG;
+      damage(node, fault, disk -> disk.losePagesOf(path -> path.toString().endsWith(file)));
+      return;
+    }
     boolean sync = fault.detail() % 2 == 0;
     damage(
         node,

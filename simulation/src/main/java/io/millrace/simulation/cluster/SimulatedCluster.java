@@ -197,6 +197,10 @@ public final class SimulatedCluster {
     }
     if (scenario.durability() == Durability.FSYNC) {
       properties.put("log.flush.interval.messages", "1");
+      // Rings that are reused every few syncs, or hardly ever; and none.
+      int[] journalKib = {256, 64, 1024, 64, 0};
+      int kib = journalKib[Math.floorMod(world.seed(), journalKib.length)];
+      properties.put("log.journal.bytes", Integer.toString(kib << 10));
     }
     if (scenario.hasRights()) {
       properties.putAll(ClientRights.settings(host, true));

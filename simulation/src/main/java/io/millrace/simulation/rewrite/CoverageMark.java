@@ -20,6 +20,12 @@ public enum CoverageMark {
   ROT_IS_REPAIRED("io.millrace.replication.repair.CorruptionRepairs", "onRepaired"),
   /// A log gets a compacted segment.
   LOG_IS_COMPACTED("io.millrace.log.compact.LogCompaction", "beginWriting"),
+  /// A start writes batches from the journal into their segment.
+  JOURNAL_IS_REPLAYED("io.millrace.log.journal.JournalReplay", "onEntry", "write"),
+
+  /// A log is truncated while the journal has a claim on it.
+  JOURNALED_LOG_IS_TRUNCATED("io.millrace.log.journal.Coverage", "withdraw", "delete"),
+
   /// A fetch session makes room for another.
   FETCH_SESSION_IS_EVICTED("io.millrace.replication.session.FetchSessions", "evict", "remove"),
   /// A batch comes again that is stored already, and gets the first answer.

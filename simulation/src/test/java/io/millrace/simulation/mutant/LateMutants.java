@@ -39,7 +39,7 @@ final class LateMutants {
         Mutant.of(
                 "a synced batch is acknowledged late",
                 "nodes=3 durability=fsync seconds=10 " + Mutant.PLAIN + " faults=none",
-                in("replication.partition.Partition", "onFlushed").doesNotCall("ReplicaHost.later"))
+                in("replication.partition.Partition", "makeDurable").doesNotCall("Effects.run"))
             .caught(1, LATE),
         Mutant.of(
                 "a new leader tells the end that it knows",

@@ -22,6 +22,7 @@ final class Mutants {
     return Stream.of(
             ReplicationMutants.all(),
             LogMutants.all(),
+            JournalMutants.all(),
             ControlMutants.all(),
             GroupMutants.all(),
             LateMutants.all(),

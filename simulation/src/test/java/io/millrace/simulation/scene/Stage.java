@@ -13,6 +13,8 @@ import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogOwner;
+import io.millrace.log.journal.Journal;
+import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.limits.ReplicationQuotas;
@@ -142,7 +144,8 @@ final class Stage {
                   600_000,
                   1,
                   ScrubSettings.DEFAULTS,
-                  new CompactorSettings(true, 500, 1 << 20, Double.MAX_VALUE)),
+                  new CompactorSettings(true, 500, 1 << 20, Double.MAX_VALUE),
+                  new JournalSettings(Journal.MIN_BYTES)),
               (directory, cause) -> {
                 throw new UncheckedIOException(directory + " is lost", cause);
               });
@@ -177,9 +180,6 @@ final class Stage {
       public long highWatermark() {
         return highWatermark < 0 ? log.logEndOffset() : highWatermark;
       }
-
-      @Override
-      public void onFlushed(PartitionLog flushed) {}
     };
   }
 
@@ -298,11 +298,6 @@ final class Stage {
 
     @Override
     public void maintain(Partition partition, LogDirectories.DiskStep step) throws IOException {
-      step.run();
-    }
-
-    @Override
-    public void later(Runnable step) {
       step.run();
     }
   }

@@ -1,0 +1,42 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.journal.Journal;
+import io.millrace.log.journal.JournalReplay;
+import io.millrace.log.shutdown.BootNote;
+import io.millrace.log.shutdown.CleanShutdown;
+import io.millrace.log.shutdown.LastStop;
+import io.millrace.runtime.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What a start finds of a log directory as a whole, before it opens any log.
+///
+/// @param mayHaveFailed whether a sync may have failed in this run of the machine. The page cache
+///   then shows bytes that the device lacks.
+record DirectoryStart(LastStop lastStop, JournalReplay.State journal, boolean mayHaveFailed) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryStart.class);
+
+  /// Takes the marker of a clean stop away, and replays the journal. Blocks.
+  static DirectoryStart begin(Disk disk, Path directory) throws IOException {
+    LastStop lastStop = LastStop.of(disk, directory);
+    if (lastStop == LastStop.CLEAN) {
+      CleanShutdown.unmark(disk, directory);
+    }
+    boolean mayHaveFailed =
+        lastStop == LastStop.UNKNOWN && !BootNote.isOfEarlierBoot(disk, directory);
+    JournalReplay.Result replayed = JournalReplay.replay(disk, directory);
+    if (!replayed.bytes().isEmpty()) {
+      LOG.info("{}: the journal was replayed into {} logs", directory, replayed.bytes().size());
+    }
+    if (replayed.state() == JournalReplay.State.DAMAGED && lastStop == LastStop.UNKNOWN) {
+      LOG.error(
+          "{} is damaged: acknowledged records may be missing until other replicas bring them",
+          directory.resolve(Journal.FILE));
+      BootNote.remove(disk, directory);
+    }
+    return new DirectoryStart(lastStop, replayed.state(), mayHaveFailed);
+  }
+}

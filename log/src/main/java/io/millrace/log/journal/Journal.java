@@ -1,0 +1,158 @@
+package io.millrace.log.journal;
+
+import io.millrace.runtime.Disk;
+import io.millrace.runtime.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/// A journal that is being written: a ring of [Group]s in a file that was filled with zeros once. A
+/// sync of such a file changes no metadata, so it waits for the device alone.
+///
+/// One thread at a time. Methods that throw wait for the device.
+public final class Journal {
+
+  public static final String FILE = ".millrace_journal";
+
+  /// The smallest ring.
+  public static final int MIN_BYTES = 16 * Group.BLOCK_BYTES;
+
+  private static final String UNFINISHED = FILE + ".tmp";
+
+  /// The zeros are synced in pieces, since acknowledgements wait for the same device.
+  private static final int FILL_SYNC_BYTES = 4 << 20;
+
+  private final DiskFile file;
+  private final long id;
+  private final long ringBytes;
+  private final Group group;
+  private long sequence;
+
+  // Both count bytes since the file was made. Groups between them are needed.
+  private long tail;
+  private long head;
+
+  private Journal(DiskFile file, long id, long ringBytes) {
+    this.file = file;
+    this.id = id;
+    this.ringBytes = ringBytes;
+    this.group = new Group(Group.padded((int) Math.min(Group.MAX_BYTES, ringBytes / 4)));
+  }
+
+  /// Makes the file, durably, in the place of one that has been replayed.
+  ///
+  /// @param id random
+  /// @param bytes of the ring, [#MIN_BYTES] at least
+  public static Journal create(Disk disk, Path directory, long id, long bytes) throws IOException {
+    long ringBytes = bytes / MIN_BYTES * MIN_BYTES;
+    DiskFile file = disk.open(directory.resolve(UNFINISHED));
+    try {
+      ByteBuffer zeros = ByteBuffer.allocate(MIN_BYTES);
+      for (long filled = 0; filled < ringBytes; ) {
+        file.write(zeros.clear(), Header.BYTES + filled);
+        filled += MIN_BYTES;
+        if (filled % FILL_SYNC_BYTES == 0) {
+          file.sync();
+        }
+      }
+      new Header(id, ringBytes, 0).write(file);
+      disk.rename(file.path(), directory.resolve(FILE));
+      file.renamed(directory.resolve(FILE));
+      disk.syncDirectory(directory);
+      return new Journal(file, id, ringBytes);
+    } catch (IOException e) {
+      file.release();
+      disk.delete(directory.resolve(UNFINISHED));
+      throw e;
+    }
+  }
+
+  /// Voids all entries of a journal that has been replayed, and gives its room back. The headers
+  /// stay: a claim without any journal means a loss.
+  public static void empty(Disk disk, Path directory) throws IOException {
+    if (disk.exists(directory.resolve(UNFINISHED))) {
+      disk.delete(directory.resolve(UNFINISHED));
+    }
+    if (disk.exists(directory.resolve(FILE))) {
+      DiskFile file = disk.open(directory.resolve(FILE));
+      try {
+        Header.EMPTY.write(file);
+        file.truncate(Header.BYTES);
+      } finally {
+        file.release();
+      }
+    }
+  }
+
+  public long ringBytes() {
+    return ringBytes;
+  }
+
+  /// Bytes that may not be overwritten yet.
+  public long usedBytes() {
+    return head - tail;
+  }
+
+  /// Whether the group under way has room for any extent that [#add] takes.
+  public boolean takesMore() {
+    return group.fits(maxExtentBytes());
+  }
+
+  /// From this size on, a sync of its own costs a log less than writing everything twice.
+  private int maxExtentBytes() {
+    return group.capacity() / 4;
+  }
+
+  /// Adds an extent to the group under way, which [#takesMore].
+  ///
+  /// @return false where the log has to sync its segment: the extent is large, or the ring is full
+  public boolean add(Extent extent) throws IOException {
+    return extent.length() > 0
+        && extent.length() <= maxExtentBytes()
+        && hasRoom()
+        && group.add(extent);
+  }
+
+  /// J4.
+  private boolean hasRoom() {
+    return usedBytes() + group.capacity() <= ringBytes;
+  }
+
+  /// Makes the group under way durable.
+  ///
+  /// @return the bytes written
+  /// @throws ShortageException where a file system that never overwrites in place is full. The
+  ///   group is dropped, and the journal stays usable.
+  public int commit() throws IOException {
+    ByteBuffer blocks = group.seal(id, sequence);
+    int length = blocks.remaining();
+    file.write(blocks, Header.BYTES + head % ringBytes);
+    file.sync();
+    sequence++;
+    head += length;
+    long beforeEnd = ringBytes - head % ringBytes;
+    if (beforeEnd < group.capacity()) {
+      // No group wraps around.
+      head += beforeEnd;
+    }
+    return length;
+  }
+
+  /// A place between two groups.
+  public record Mark(long sequence, long bytes) {}
+
+  /// Behind all that is committed.
+  public Mark mark() {
+    return new Mark(sequence, head);
+  }
+
+  /// The segments of all groups before the mark are synced: their room may be used again.
+  public void trim(Mark mark) throws IOException {
+    new Header(id, ringBytes, mark.sequence()).write(file);
+    tail = mark.bytes();
+  }
+
+  public void close() {
+    file.release();
+  }
+}

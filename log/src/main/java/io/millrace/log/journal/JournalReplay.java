@@ -1,0 +1,130 @@
+package io.millrace.log.journal;
+
+import io.millrace.runtime.Disk;
+import io.millrace.runtime.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Reads the journal that a process has left behind. Used once; blocks.
+///
+/// Every block of the ring is looked at, so a bad group hides nothing behind it. One group was
+/// written at a time. A sequence that is missing below a sound one was therefore synced, and has
+/// rotted (J6). A bad last group counts as never acknowledged.
+public final class JournalReplay {
+
+  /// What became of a directory's journal.
+  public enum State {
+    ABSENT,
+    WHOLE,
+    /// Entries that were acknowledged cannot be read.
+    DAMAGED
+  }
+
+  /// @param bytes of batches that the segments may lack, by partition folder
+  public record Result(State state, Map<Path, Long> bytes) {}
+
+  private final Disk disk;
+  private final Path directory;
+  private final boolean writes;
+  private final Map<Long, Boolean> standing = new LinkedHashMap<>();
+  private final Map<Long, DiskFile> segments = new LinkedHashMap<>();
+  private final Map<Path, Long> bytes = new TreeMap<>();
+
+  private JournalReplay(Disk disk, Path directory, boolean writes) {
+    this.disk = disk;
+    this.directory = directory;
+    this.writes = writes;
+  }
+
+  /// Writes all entries into their segments, and syncs those. It never compares first: after a
+  /// failed sync the page cache shows what the device lacks.
+  public static Result replay(Disk disk, Path directory) throws IOException {
+    return new JournalReplay(disk, directory, true).run();
+  }
+
+  /// Tells what [#replay] would do, and changes nothing.
+  public static Result inspect(Disk disk, Path directory) throws IOException {
+    return new JournalReplay(disk, directory, false).run();
+  }
+
+  private Result run() throws IOException {
+    Path path = directory.resolve(Journal.FILE);
+    if (!disk.exists(path)) {
+      return new Result(State.ABSENT, bytes);
+    }
+    DiskFile file = disk.openForRead(path);
+    try {
+      Header header = Header.read(file);
+      boolean whole = header != null && readRing(file, header);
+      for (DiskFile segment : segments.values()) {
+        segment.sync();
+      }
+      return new Result(whole ? State.WHOLE : State.DAMAGED, bytes);
+    } finally {
+      file.release();
+      segments.values().forEach(DiskFile::release);
+    }
+  }
+
+  /// @return whether no group is missing
+  private boolean readRing(DiskFile file, Header header) throws IOException {
+    long end = Math.min(file.size(), Header.BYTES + header.ringBytes());
+    ByteBuffer window = ByteBuffer.allocate((int) Math.min(end, 4 * Group.MAX_BYTES)).limit(0);
+    long windowAt = 0;
+    long found = 0;
+    long expected = 0;
+    for (long at = Header.BYTES; at + Group.BLOCK_BYTES <= end; ) {
+      if (windowAt + window.limit() < Math.min(end, at + Group.MAX_BYTES)) {
+        file.read(window.clear(), at);
+        window.flip();
+        windowAt = at;
+      }
+      ByteBuffer blocks = window.position((int) (at - windowAt)).slice();
+      if (Group.isNeeded(blocks, header)) {
+        Group.read(blocks, directory, this::onEntry);
+        found++;
+        expected = Math.max(expected, Group.sequence(blocks) + 1 - header.firstSequence());
+        at += Group.padded(Group.length(blocks));
+      } else {
+        at += Group.BLOCK_BYTES;
+      }
+    }
+    return found == expected && end == Header.BYTES + header.ringBytes();
+  }
+
+  private void onEntry(Claim claim, int position, ByteBuffer batches) throws IOException {
+    if (!stands(claim)) {
+      return;
+    }
+    bytes.merge(claim.folder(), (long) batches.remaining(), Long::sum);
+    if (writes) {
+      DiskFile segment = segments.get(claim.id());
+      if (segment == null) {
+        segment = disk.open(claim.segment());
+        segments.put(claim.id(), segment);
+      }
+      segment.write(batches, position);
+    }
+  }
+
+  /// J3. Retention takes a segment and leaves its claim to the next flush. The folder is listed,
+  /// since that fails where the device does: no error may pass for a missing file.
+  private boolean stands(Claim claim) throws IOException {
+    Boolean stands = standing.get(claim.id());
+    if (stands == null) {
+      stands =
+          disk.isDirectory(claim.folder())
+              && disk.list(claim.folder()).stream()
+                  .map(claim.folder()::resolve)
+                  .toList()
+                  .containsAll(List.of(claim.file(), claim.segment()));
+      standing.put(claim.id(), stands);
+    }
+    return stands;
+  }
+}

@@ -1,0 +1,282 @@
+package io.millrace.log;
+
+import static io.millrace.log.HostedWorld.DATA;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.compact.OnePass;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.journal.Journal;
+import io.millrace.log.journal.JournalSettings;
+import io.millrace.runtime.DiskFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class JournalTest {
+
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+  private static final Path FOLDER = DATA.resolve("orders-0");
+  private static final Path SEGMENT = LogFiles.file(FOLDER, 0, LogFiles.LOG);
+  private static final Path JOURNAL = DATA.resolve(Journal.FILE);
+  private static final int BLOCK = 4096;
+
+  private final HostedWorld hosted = new HostedWorld();
+  private long syncedBytes;
+
+  JournalTest() {
+    hosted.config = LogConfig.DEFAULTS.with("flush.messages", 1);
+  }
+
+  private void produce(TopicPartition partition, int records) {
+    hosted.append(partition, records);
+    hosted.directories().requestFlush(partition);
+    hosted.runNanos(20_000_000);
+  }
+
+  private void startWithOneBatch() {
+    hosted.start();
+    hosted.create(ORDERS, DATA);
+    produce(ORDERS, 10);
+  }
+
+  /// 20 records are synced in the segment, and 30 more only in the journal.
+  private void startWithThreeGroups() {
+    hosted.start();
+    hosted.create(ORDERS, DATA);
+    hosted.directories().requestFlush(ORDERS);
+    hosted.settle();
+    produce(ORDERS, 20);
+    syncedBytes = hosted.log(ORDERS).size();
+    for (int i = 0; i < 3; i++) {
+      produce(ORDERS, 10);
+    }
+    assertThat(hosted.log(ORDERS).recoveryPoint()).isEqualTo(20);
+    assertThat(hosted.log(ORDERS).durableEnd()).isEqualTo(50);
+  }
+
+  /// The power fails, and the device has nothing of the segment that was not synced.
+  private void loseTheTail() {
+    hosted.powerOff();
+    truncate(SEGMENT, syncedBytes);
+  }
+
+  private void truncate(Path path, long size) {
+    hosted.run(() -> {
+      DiskFile file = hosted.disk().open(path);
+      file.truncate(size);
+      file.release();
+    });
+  }
+
+  private List<Path> journalFiles() {
+    return hosted.disk().filesBelow(DATA).stream()
+        .filter(path -> path.toString().contains("journal"))
+        .toList();
+  }
+
+  @Test
+  void oneSyncServesAllLogsThatWait() {
+    startWithThreeGroups();
+    List<TopicPartition> all =
+        IntStream.range(0, 64).mapToObj(i -> new TopicPartition("many", i)).toList();
+    for (TopicPartition partition : all) {
+      hosted.create(partition, DATA);
+      produce(partition, 1);
+      hosted.append(partition, 1);
+    }
+    List<Path> synced = hosted.watchSyncs();
+
+    all.forEach(hosted.directories()::requestFlush);
+    hosted.runNanos(5_000_000);
+
+    assertThat(synced).containsExactly(JOURNAL);
+    assertThat(all).allMatch(partition -> hosted.log(partition).durableEnd() == 2);
+  }
+
+  @Test
+  void aNodeWithoutSyncedTopicsHasNoJournal() {
+    hosted.config = LogConfig.DEFAULTS.with("flush.messages", 5);
+    startWithOneBatch();
+    hosted.runFor(120);
+
+    assertThat(journalFiles()).isEmpty();
+  }
+
+  @Test
+  void aCleanStopLeavesOnlyKafkasFiles() {
+    startWithThreeGroups();
+    assertThat(journalFiles()).hasSize(2);
+
+    hosted.stop();
+    hosted.powerOff();
+
+    assertThat(journalFiles()).isEmpty();
+    hosted.start();
+    hosted.verify(ORDERS, 50);
+  }
+
+  @Test
+  void aLargeAppendIsWrittenOnce() {
+    startWithThreeGroups();
+
+    produce(ORDERS, 1_000);
+
+    assertThat(hosted.log(ORDERS).recoveryPoint()).isEqualTo(1_050);
+    assertThat(hosted.journalFigures().syncs()).isEqualTo(3);
+  }
+
+  @Test
+  void aSmallDiskDoesWithoutUntilItHasRoom() {
+    hosted.disk().faults().capacity(500_000);
+    startWithOneBatch();
+    assertThat(hosted.log(ORDERS).durableEnd()).isEqualTo(10);
+    assertThat(journalFiles()).isEmpty();
+
+    hosted.disk().faults().capacity(1_500_000);
+    hosted.runFor(61);
+
+    assertThat(hosted.journalFigures().ringBytes()).isEqualTo(Journal.MIN_BYTES);
+  }
+
+  @Test
+  void aDiskThatRefusesTheJournalsWritesHoldsNobodyUp() {
+    startWithThreeGroups();
+    hosted.append(ORDERS, 10);
+    hosted.disk().faults().capacity(0);
+
+    hosted.directories().requestFlush(ORDERS);
+    hosted.settle();
+
+    assertThat(hosted.log(ORDERS).recoveryPoint()).isEqualTo(60);
+    hosted.disk().faults().calm();
+    produce(ORDERS, 10);
+    hosted.powerOff();
+    hosted.start();
+    hosted.verify(ORDERS, 70);
+    assertThat(hosted.log(ORDERS).integrity()).isEqualTo(Integrity.WHOLE);
+  }
+
+  @Test
+  void aLogThatCannotBeSyncedKeepsItsEntriesAndHoldsNobodyUp() {
+    startWithThreeGroups();
+    hosted.busy.add(ORDERS);
+    TopicPartition other = new TopicPartition("other", 0);
+    hosted.create(other, DATA);
+
+    for (int i = 1; i <= 200; i++) {
+      produce(other, 1);
+      assertThat(hosted.log(other).durableEnd()).isEqualTo(i);
+    }
+    hosted.stop();
+
+    loseTheTail();
+    hosted.start();
+    hosted.verify(ORDERS, 50);
+  }
+
+  @Test
+  void nothingIsAcknowledgedAfterTheJournalsSyncHasFailed() {
+    startWithThreeGroups();
+    PartitionLog log = hosted.log(ORDERS);
+    hosted.disk().faults().losePagesOf(JOURNAL::equals);
+
+    produce(ORDERS, 10);
+    hosted.directories().requestFlush(ORDERS);
+    hosted.runFor(120);
+
+    assertThat(log.durableEnd()).isEqualTo(50);
+    assertThat(hosted.offline).containsExactly(hosted.directory(DATA));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, Journal.MIN_BYTES})
+  void pagesThatAFailedSyncHasLostAreWrittenAgain(int journalBytes) {
+    hosted.journal = new JournalSettings(journalBytes);
+    startWithOneBatch();
+    produce(ORDERS, 10);
+    produce(ORDERS, 10);
+    hosted.disk().faults().losePagesOf(SEGMENT::equals);
+    produce(ORDERS, 500);
+    assertThat(hosted.offline).hasSize(1);
+
+    hosted.kill();
+    hosted.start();
+    produce(ORDERS, 10);
+    hosted.powerOff();
+
+    hosted.start();
+    hosted.verify(ORDERS, 540);
+  }
+
+  @Test
+  void rotInTheMiddleIsDamageAndNotTheEnd() throws IOException {
+    startWithThreeGroups();
+    loseTheTail();
+    hosted.disk().flipBit(JOURNAL, 8 * (3 * BLOCK + 200));
+
+    hosted.start();
+
+    PartitionLog log = hosted.log(ORDERS);
+    assertThat(log.logEndOffset()).isEqualTo(50);
+    assertThat(log.damage())
+        .map(range -> range.firstOffset() + "-" + range.nextOffset())
+        .containsExactly("30-40");
+    assertThat(log.integrity()).isEqualTo(Integrity.LACKING);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, BLOCK})
+  void oneHeaderIsEnough(int rotten) throws IOException {
+    startWithThreeGroups();
+    loseTheTail();
+    hosted.disk().flipBit(JOURNAL, 8L * (rotten + 14));
+
+    hosted.start();
+
+    hosted.verify(ORDERS, 50);
+    assertThat(hosted.log(ORDERS).integrity()).isEqualTo(Integrity.WHOLE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 0, 100, 3 * BLOCK + 7})
+  void aJournalThatIsGoneOrShortIsALoss(int size) {
+    startWithThreeGroups();
+    loseTheTail();
+    if (size < 0) {
+      hosted.run(() -> hosted.disk().delete(JOURNAL));
+    } else {
+      truncate(JOURNAL, size);
+    }
+
+    hosted.start();
+
+    assertThat(hosted.log(ORDERS).integrity()).isEqualTo(Integrity.LACKING);
+  }
+
+  @Test
+  void nothingIsReplayedIntoACompactedSegment() {
+    hosted.config = hosted.config.with("cleanup.policy", "compact");
+    startWithThreeGroups();
+    PartitionLog log = hosted.log(ORDERS);
+    hosted.run(() -> {
+      FlushTicket all = log.prepareFlush(true);
+      all.run();
+      log.completeFlush(all);
+      log.roll();
+      OnePass.over(hosted.owned(ORDERS), StagedWorld.START_MS + 1_000);
+    });
+    byte[] compacted = hosted.content(SEGMENT);
+    assertThat(hosted.values(ORDERS)).containsExactly(49L);
+
+    hosted.kill();
+    hosted.start();
+
+    assertThat(hosted.content(SEGMENT)).isEqualTo(compacted);
+  }
+}

@@ -1,0 +1,51 @@
+package io.millrace.simulation.mutant;
+
+import static io.millrace.simulation.mutant.Edit.in;
+
+import java.util.List;
+import java.util.Set;
+
+/// Bugs of a log directory's journal, and of what follows a failed sync.
+final class JournalMutants {
+
+  private static final String ONE =
+      "nodes=1 durability=fsync seconds=20 " + Mutant.PLAIN + " faults=";
+  private static final String THREE =
+      "nodes=3 durability=fsync seconds=20 " + Mutant.PLAIN + " faults=";
+
+  private JournalMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        Mutant.of(
+                "the journal is not synced",
+                ONE + "power",
+                in("log.journal.Journal", "commit").doesNotCall("DiskFile.sync"))
+            .caught(1, Mutant.LOST),
+        Mutant.of(
+                "the journal is not replayed",
+                ONE + "power",
+                in("log.journal.JournalReplay", "onEntry").isEmpty())
+            .caught(1, Mutant.LOST),
+        Mutant.of(
+                "the journal is trimmed before segments are synced",
+                ONE + "power",
+                in("log.directory.FlushRound", "flush").isEmpty())
+            .caught(1, Mutant.LOST),
+        Mutant.of(
+                "the journal has no claim on what it takes",
+                ONE + "power",
+                in("log.journal.Claim", "create").isEmpty())
+            .caught(1, Mutant.LOST),
+        Mutant.of(
+                "the journal brings back what was truncated",
+                THREE + "kill,cut,pause",
+                in("log.journal.Coverage", "withdraw").doesNotCall("Claim.delete"))
+            .caught(1, Mutant.APART),
+        Mutant.of(
+                "a start believes pages that a failed sync has lost",
+                THREE + "disk-error",
+                in("log.PartitionLog", "rewriteTail").isEmpty())
+            .caught(1, Set.of("SyncedSurvives")));
+  }
+}
