@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.compact.OnePass;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.inspect.DirectoryInspection;
+import io.millrace.log.inspect.DirectoryReport;
+import io.millrace.log.inspect.Finding;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.journal.JournalSettings;
 import io.millrace.runtime.DiskFile;
@@ -260,6 +263,29 @@ class JournalTest {
   }
 
   @Test
+  void theDoctorKnowsWhatTheJournalBringsBack() throws IOException {
+    startWithThreeGroups();
+    hosted.runFor(6);
+    loseTheTail();
+
+    DirectoryReport report = DirectoryInspection.of(hosted.disk(), DATA, _ -> {});
+
+    assertThat(report.findings()).map(Finding::severity).containsExactly(Finding.Severity.NOTE);
+    assertThat(report.partitions().getFirst().findings())
+        .singleElement()
+        .asString()
+        .contains("MENDED", "offsets 20 to 49 are written again from the journal");
+    assertThat(hosted.disk().size(SEGMENT)).isEqualTo(syncedBytes);
+
+    hosted.disk().delete(JOURNAL);
+    assertThat(
+            DirectoryInspection.of(hosted.disk(), DATA, _ -> {}).partitions().getFirst().findings())
+        .singleElement()
+        .asString()
+        .contains("DAMAGE", "relies on a journal");
+  }
+
+  @Test
   void nothingIsReplayedIntoACompactedSegment() {
     hosted.config = hosted.config.with("cleanup.policy", "compact");
     startWithThreeGroups();
@@ -269,10 +295,11 @@ class JournalTest {
       all.run();
       log.completeFlush(all);
       log.roll();
-      OnePass.over(hosted.owned(ORDERS), StagedWorld.START_MS + 1_000);
     });
+    hosted.append(ORDERS, 1);
+    hosted.run(() -> OnePass.over(hosted.owned(ORDERS), StagedWorld.START_MS));
     byte[] compacted = hosted.content(SEGMENT);
-    assertThat(hosted.values(ORDERS)).containsExactly(49L);
+    assertThat(hosted.values(ORDERS)).containsExactly(49L, 50L);
 
     hosted.kill();
     hosted.start();

@@ -17,6 +17,7 @@ import io.millrace.server.metrics.source.CompactionFigures;
 import io.millrace.server.metrics.source.CorruptionFigures;
 import io.millrace.server.metrics.source.Fetchers;
 import io.millrace.server.metrics.source.HotPartitionFigures;
+import io.millrace.server.metrics.source.JournalMetrics;
 import io.millrace.server.metrics.source.PartitionFigures;
 import io.millrace.server.metrics.source.TierFigures;
 import io.millrace.server.metrics.source.TransactionFigures;
@@ -56,6 +57,7 @@ final class BrokerMetrics {
         TierFigures.of(broker.tiering()),
         new HotPartitionFigures(broker.hotPartitions()),
         new CorruptionFigures(logs.scrubber().figures()),
+        new JournalMetrics(logs),
         new CompactionFigures(logs.compactor().figures()),
         new GroupFigures(coordinators.groups()::groups, ends, world.clock()),
         BorrowedMetrics.of(coordinators.groups().metrics(), "kafka_server"),

@@ -193,10 +193,14 @@ final class DirectoryJournal {
 
   private void commit() throws IOException {
     for (Entry entry : takeWaiting()) {
-      if (journal().takesMore()) {
-        add(entry);
-      } else {
-        postponed.add(entry);
+      try {
+        if (!journal().takesMore()) {
+          postponed.add(entry);
+        } else if (!add(entry)) {
+          bypass(entry);
+        }
+      } catch (ShortageException e) {
+        bypass(entry);
       }
     }
     if (!group.isEmpty()) {
@@ -217,10 +221,11 @@ final class DirectoryJournal {
     return taken;
   }
 
-  private void add(Entry entry) throws IOException {
+  /// @return false where the log has to sync its segment
+  private boolean add(Entry entry) throws IOException {
     LogOwner guardian = entry.owner;
     if (guardian == null) {
-      return;
+      return false;
     }
     boolean[] durable = new boolean[1];
     @Nullable Extent[] lacking = new Extent[1];
@@ -231,12 +236,12 @@ final class DirectoryJournal {
       }
     });
     Extent extent = lacking[0];
-    if (extent != null && copy(extent)) {
-      group.add(new Member(entry, guardian, extent));
-      journaled.add(entry);
-    } else if (!durable[0]) {
-      bypass(entry);
+    if (extent == null || !copy(extent)) {
+      return durable[0];
     }
+    group.add(new Member(entry, guardian, extent));
+    journaled.add(entry);
+    return true;
   }
 
   private boolean copy(Extent extent) throws IOException {

@@ -28,8 +28,8 @@ record DirectoryStart(LastStop lastStop, JournalReplay.State journal, boolean ma
     boolean mayHaveFailed =
         lastStop == LastStop.UNKNOWN && !BootNote.isOfEarlierBoot(disk, directory);
     JournalReplay.Result replayed = JournalReplay.replay(disk, directory);
-    if (!replayed.bytes().isEmpty()) {
-      LOG.info("{}: the journal was replayed into {} logs", directory, replayed.bytes().size());
+    if (!replayed.spans().isEmpty()) {
+      LOG.info("{}: the journal was replayed into {} logs", directory, replayed.spans().size());
     }
     if (replayed.state() == JournalReplay.State.DAMAGED && lastStop == LastStop.UNKNOWN) {
       LOG.error(

@@ -2,6 +2,8 @@ package io.millrace.log.inspect;
 
 import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.OffsetCheckpoint;
+import io.millrace.log.journal.Journal;
+import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.shutdown.CleanShutdown;
 import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.Disk;
@@ -52,6 +54,7 @@ public final class DirectoryInspection {
 
   private DirectoryReport run() throws IOException {
     LastStop lastStop = LastStop.of(disk, path);
+    JournalReplay.Result journal = journal();
     long epoch = CleanShutdown.brokerEpoch(disk, path);
     Map<TopicPartition, Long> points = checkpoint(OffsetCheckpoint.RECOVERY_POINTS);
     Map<TopicPartition, Long> starts = checkpoint(OffsetCheckpoint.LOG_START_OFFSETS);
@@ -62,7 +65,7 @@ public final class DirectoryInspection {
         if (partition == null) {
           noteFolder(name);
         } else if (!partition.topic().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
-          inspect(partition, points, starts, watermarks, lastStop);
+          inspect(partition, points, starts, watermarks, lastStop, journal);
         }
       }
     }
@@ -75,6 +78,20 @@ public final class DirectoryInspection {
     }
     return new DirectoryReport(
         path, lastStop, epoch, usable, disk.totalBytes(path), partitions, findings);
+  }
+
+  private JournalReplay.Result journal() throws IOException {
+    JournalReplay.Result journal = JournalReplay.inspect(disk, path);
+    Path file = path.resolve(Journal.FILE);
+    if (journal.state() == JournalReplay.State.DAMAGED) {
+      findings.add(Finding.note(file, "is damaged; the next start replays what is sound"));
+    } else if (!journal.spans().isEmpty()) {
+      findings.add(
+          Finding.note(
+              file,
+              "is replayed by the next start. Logs with records in it: " + journal.spans().size()));
+    }
+    return journal;
   }
 
   private Map<TopicPartition, Long> checkpoint(String name) throws IOException {
@@ -93,7 +110,8 @@ public final class DirectoryInspection {
       Map<TopicPartition, Long> points,
       Map<TopicPartition, Long> starts,
       Map<TopicPartition, Long> watermarks,
-      LastStop lastStop)
+      LastStop lastStop,
+      JournalReplay.Result journal)
       throws IOException {
     Path folder = path.resolve(partition.toString());
     progress.accept(folder);
@@ -104,7 +122,8 @@ public final class DirectoryInspection {
                 partition,
                 points.getOrDefault(partition, -1L),
                 starts.getOrDefault(partition, 0L),
-                lastStop)
+                lastStop,
+                journal)
             .run();
     partitions.add(report);
     Long watermark = watermarks.get(partition);

@@ -4,6 +4,8 @@ import io.millrace.log.format.CheckpointLines;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.PartitionMetadata;
+import io.millrace.log.journal.Claim;
+import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.producer.ProducerTable;
 import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.Disk;
@@ -25,6 +27,7 @@ final class PartitionInspection {
   private final long recoveryPoint;
   private final long storedStart;
   private final LastStop lastStop;
+  private final JournalReplay.Result journal;
   private final List<Finding> findings = new ArrayList<>();
 
   private final List<Long> bases = new ArrayList<>();
@@ -43,7 +46,9 @@ final class PartitionInspection {
       TopicPartition partition,
       long recoveryPoint,
       long storedStart,
-      LastStop lastStop) {
+      LastStop lastStop,
+      JournalReplay.Result journal) {
+    this.journal = journal;
     this.disk = disk;
     this.folder = folder;
     this.partition = partition;
@@ -87,7 +92,9 @@ final class PartitionInspection {
           }
         }
         default -> {
-          if (suffix.endsWith(LogFiles.DELETED) || suffix.endsWith(LogFiles.CLEANED)) {
+          if (Claim.isFile(name)) {
+            checkClaim();
+          } else if (suffix.endsWith(LogFiles.DELETED) || suffix.endsWith(LogFiles.CLEANED)) {
             findings.add(Finding.note(file, "is a leftover and is removed"));
           } else if (suffix.endsWith(LogFiles.SWAP)) {
             findings.add(
@@ -98,10 +105,19 @@ final class PartitionInspection {
     }
   }
 
+  private void checkClaim() {
+    if (lastStop == LastStop.UNKNOWN && journal.state() != JournalReplay.State.WHOLE) {
+      findings.add(
+          Finding.damage(
+              folder,
+              "relies on a journal that is damaged or missing: acknowledged records may be lost. Other replicas bring them back"));
+    }
+  }
+
   private void walkSegments() throws IOException {
     List<long[]> ends = new ArrayList<>();
     for (int i = 0; i < bases.size(); i++) {
-      SegmentWalk walk = new SegmentWalk(disk, folder, bases.get(i), findings);
+      SegmentWalk walk = new SegmentWalk(disk, folder, bases.get(i), journal, findings);
       if (i > 0 && bases.get(i) < endOffset) {
         findings.add(
             Finding.damage(

@@ -3,6 +3,7 @@ package io.millrace.log.inspect;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.segment.FlushedTail;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Walks one segment with its checksums, and holds its two indexes against the batches.
 final class SegmentWalk {
@@ -23,6 +25,7 @@ final class SegmentWalk {
   private final long baseOffset;
   private final List<Finding> findings;
   private final Path path;
+  private final JournalReplay.@Nullable Span journaled;
   private long nextOffset;
   private long wholeBytes;
   private long size;
@@ -30,13 +33,20 @@ final class SegmentWalk {
   private boolean padded;
 
   /// @param findings gets what is found
-  SegmentWalk(Disk disk, Path folder, long baseOffset, List<Finding> findings) {
+  SegmentWalk(
+      Disk disk,
+      Path folder,
+      long baseOffset,
+      JournalReplay.Result journal,
+      List<Finding> findings) {
     this.disk = disk;
     this.folder = folder;
     this.baseOffset = baseOffset;
     this.findings = findings;
     this.path = LogFiles.file(folder, baseOffset, LogFiles.LOG);
     this.nextOffset = baseOffset;
+    this.journaled =
+        journal.state() == JournalReplay.State.WHOLE ? journal.spans().get(path) : null;
   }
 
   /// Behind the last batch.
@@ -83,6 +93,16 @@ final class SegmentWalk {
         index.batch(scanner.position(), scanner.baseOffset());
         nextOffset = scanner.lastOffset() + 1;
         wholeBytes = scanner.position() + scanner.size();
+      }
+      if (journaled != null && journaled.contains(wholeBytes)) {
+        findings.add(
+            Finding.mended(
+                path,
+                "offsets %d to %d are written again from the journal. Start Millrace before Kafka, which would lose them"
+                    .formatted(nextOffset, journaled.endOffset() - 1)));
+        nextOffset = journaled.endOffset();
+        torn = true;
+        return;
       }
       if (scanner.stop() == BatchScanner.Stop.END) {
         return;

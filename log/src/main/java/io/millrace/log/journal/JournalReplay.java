@@ -1,5 +1,6 @@
 package io.millrace.log.journal;
 
+import io.millrace.log.format.BatchHeader;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
@@ -25,15 +26,39 @@ public final class JournalReplay {
     DAMAGED
   }
 
-  /// @param bytes of batches that the segments may lack, by partition folder
-  public record Result(State state, Map<Path, Long> bytes) {}
+  /// @param spans by segment file
+  public record Result(State state, Map<Path, Span> spans) {}
+
+  /// From the first entry of a segment to the end of its last. What lies between entries is synced.
+  public record Span(int position, int endPosition, long endOffset) {
+
+    private static Span of(int position, ByteBuffer batches) {
+      int last = 0;
+      for (int at = 0; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
+        last = at;
+      }
+      return new Span(
+          position, position + batches.limit(), BatchHeader.lastOffset(batches, last) + 1);
+    }
+
+    private Span with(Span other) {
+      return new Span(
+          Math.min(position, other.position),
+          Math.max(endPosition, other.endPosition),
+          Math.max(endOffset, other.endOffset));
+    }
+
+    public boolean contains(long at) {
+      return at >= position && at < endPosition;
+    }
+  }
 
   private final Disk disk;
   private final Path directory;
   private final boolean writes;
   private final Map<Long, Boolean> standing = new LinkedHashMap<>();
   private final Map<Long, DiskFile> segments = new LinkedHashMap<>();
-  private final Map<Path, Long> bytes = new TreeMap<>();
+  private final Map<Path, Span> spans = new TreeMap<>();
 
   private JournalReplay(Disk disk, Path directory, boolean writes) {
     this.disk = disk;
@@ -55,7 +80,7 @@ public final class JournalReplay {
   private Result run() throws IOException {
     Path path = directory.resolve(Journal.FILE);
     if (!disk.exists(path)) {
-      return new Result(State.ABSENT, bytes);
+      return new Result(State.ABSENT, spans);
     }
     DiskFile file = disk.openForRead(path);
     try {
@@ -64,7 +89,7 @@ public final class JournalReplay {
       for (DiskFile segment : segments.values()) {
         segment.sync();
       }
-      return new Result(whole ? State.WHOLE : State.DAMAGED, bytes);
+      return new Result(whole ? State.WHOLE : State.DAMAGED, spans);
     } finally {
       file.release();
       segments.values().forEach(DiskFile::release);
@@ -101,7 +126,7 @@ public final class JournalReplay {
     if (!stands(claim)) {
       return;
     }
-    bytes.merge(claim.folder(), (long) batches.remaining(), Long::sum);
+    spans.merge(claim.segment(), Span.of(position, batches), Span::with);
     if (writes) {
       DiskFile segment = segments.get(claim.id());
       if (segment == null) {

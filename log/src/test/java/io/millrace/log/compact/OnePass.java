@@ -40,7 +40,7 @@ public final class OnePass implements CompactionHost {
   public void removeLater(LogDirectory directory, List<Path> files, long delayMs) {
     for (Path file : files) {
       try {
-        Files.delete(file);
+        Files.deleteIfExists(file);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

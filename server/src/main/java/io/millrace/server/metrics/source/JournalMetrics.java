@@ -1,0 +1,52 @@
+package io.millrace.server.metrics.source;
+
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.journal.JournalFigures;
+import io.millrace.server.metrics.Exposition;
+import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.server.metrics.MetricSource;
+import java.util.function.ToDoubleFunction;
+
+/// The journals of the log directories. Kafka has nothing of the kind.
+public final class JournalMetrics implements MetricSource {
+
+  private final LogDirectories directories;
+
+  public JournalMetrics(LogDirectories directories) {
+    this.directories = directories;
+  }
+
+  @Override
+  public void write(Exposition out) {
+    family(out, "syncs_total", "Syncs of the journal.", JournalFigures::syncs);
+    family(out, "entries_total", "Partitions served by these syncs.", JournalFigures::entries);
+    family(out, "sync_seconds_total", "Time taken by these syncs.", of -> of.syncNanos() / 1e9);
+    family(
+        out, "written_bytes_total", "Bytes written, with padding.", JournalFigures::writtenBytes);
+    family(
+        out,
+        "bypasses_total",
+        "Times that a partition with flush.messages=1 was left to sync its own segment.",
+        JournalFigures::bypasses);
+    family(
+        out, "used_bytes", "Bytes whose segments are not synced yet.", JournalFigures::usedBytes);
+    family(
+        out,
+        "size_bytes",
+        "Size of the journal; 0 while there is none.",
+        JournalFigures::ringBytes);
+  }
+
+  private void family(
+      Exposition out, String name, String help, ToDoubleFunction<JournalFigures> figure) {
+    out.family(
+        "millrace_journal_" + name, name.endsWith("_total") ? Kind.COUNTER : Kind.GAUGE, help);
+    for (LogDirectory directory : directories.directories()) {
+      out.sample(
+          figure.applyAsDouble(directories.journalFigures(directory)),
+          "directory",
+          directory.path().toString());
+    }
+  }
+}
