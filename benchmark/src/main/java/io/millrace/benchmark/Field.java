@@ -71,8 +71,8 @@ final class Field implements AutoCloseable {
       return KafkaLibrary.in(options.kafkaLib.toAbsolutePath());
     }
     System.err.println("bench: preparing Apache Kafka " + options.kafkaVersion);
-    Path cache = Path.of(System.getProperty("user.home"), ".cache", "millrace");
-    return KafkaLibrary.fetched(options.kafkaVersion, cache);
+
+    return KafkaLibrary.fetched(options.kafkaVersion, KafkaLibrary.CACHE);
   }
 
   private Path home(String name) throws IOException {

@@ -31,6 +31,10 @@ import io.millrace.benchmark.secure.AclsRow;
 import io.millrace.benchmark.secure.ComingRow;
 import io.millrace.benchmark.secure.EncryptedRow;
 import io.millrace.benchmark.secure.IdleConnectionsRow;
+import io.millrace.benchmark.tier.BacklogRow;
+import io.millrace.benchmark.tier.ColdScanRow;
+import io.millrace.benchmark.tier.NewReplicaRow;
+import io.millrace.benchmark.tier.UploadRow;
 import io.millrace.benchmark.wire.Payload;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
@@ -178,6 +182,11 @@ public final class Rows {
         new FailoverRow(Blow.FROZEN),
         new FailoverRow(Blow.FROZEN_CONTROLLER),
         new LoadedFailoverRow(),
+        new UploadRow(true),
+        new UploadRow(false),
+        new BacklogRow(),
+        new ColdScanRow(),
+        new NewReplicaRow(),
         new ControllerRow(),
         new TakeoverRow(),
         new ClusterStartRow(true),

@@ -132,6 +132,11 @@ public final class BrokerUnderTest implements AutoCloseable {
     return cluster(directory, nodes, ClusterSettings.NONE);
   }
 
+  /// The same with more lines of `server.properties`.
+  public BrokerCluster cluster(String directory, int nodes, String properties) throws IOException {
+    return cluster(directory, nodes, new ClusterSettings(properties, List.of()));
+  }
+
   /// The same with settings of its own.
   BrokerCluster cluster(String directory, int nodes, ClusterSettings settings) throws IOException {
     List<BrokerUnderTest> members = new ArrayList<>();

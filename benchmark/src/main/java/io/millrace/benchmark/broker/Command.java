@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Runs a program to its end.
-final class Command {
+public final class Command {
   private Command() {}
 
   /// Runs `command` in `directory`; an exit code other than 0 is an error that shows the output.
-  static void run(List<String> command, Path directory) throws IOException {
+  public static void run(List<String> command, Path directory) throws IOException {
     Process process =
         new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
     process.getOutputStream().close();

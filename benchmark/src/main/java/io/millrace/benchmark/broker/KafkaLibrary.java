@@ -13,8 +13,10 @@ import java.util.Map;
 /// @param directory where the jars lie
 /// @param version Kafka's version
 public record KafkaLibrary(Path directory, String version) {
-  private static final String COPY =
-      "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
+  /// Where fetched jars stay.
+  public static final Path CACHE = Path.of(System.getProperty("user.home"), ".cache", "millrace");
+
+  private static final String COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy";
   private static final String MAVEN = "mvn";
   private static final String CORE_JAR = "kafka_2.13-";
 
@@ -54,7 +56,7 @@ public record KafkaLibrary(Path directory, String version) {
               "-q",
               "-f",
               pom.toString(),
-              COPY,
+              COPY + "-dependencies",
               "-DincludeScope=runtime",
               "-DoutputDirectory=" + arriving),
           cache);
@@ -71,6 +73,24 @@ public record KafkaLibrary(Path directory, String version) {
       Files.delete(pom);
     }
     return in(directory);
+  }
+
+  /// The jar with Kafka's `LocalTieredStorage`, fetched once.
+  public static Path tierPlugin(String version) throws IOException {
+    Path jar =
+        Files.createDirectories(CACHE).resolve("kafka-storage-" + version + "-test-fixtures.jar");
+    if (!Files.exists(jar)) {
+      Command.run(
+          List.of(
+              MAVEN,
+              "-B",
+              "-q",
+              COPY,
+              "-Dartifact=org.apache.kafka:kafka-storage:" + version + ":jar:test-fixtures",
+              "-DoutputDirectory=" + CACHE),
+          CACHE);
+    }
+    return jar;
   }
 
   /// The class path of all jars.

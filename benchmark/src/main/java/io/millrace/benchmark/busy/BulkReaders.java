@@ -32,10 +32,10 @@ public final class BulkReaders implements Neighbours {
   private volatile double megabytesPerSecond;
   private volatile boolean closed;
 
-  private BulkReaders(Trial trial, Filled source, boolean cold) {
+  private BulkReaders(Trial trial, Filled source, int connections, boolean cold) {
     do {
       traffic.addAll(source.readers(new Ledger(source.topic().partitions())));
-    } while (!cold && traffic.size() < CONNECTIONS);
+    } while (traffic.size() < connections);
     reading =
         CompletableFuture.runAsync(
             () -> read(trial, source.topic(), cold),
@@ -44,12 +44,17 @@ public final class BulkReaders implements Neighbours {
 
   /// Six connections, which find everything in the page cache.
   public static Neighbours hot(Trial trial, Topic topic) throws IOException {
-    return new BulkReaders(trial, fill(trial, topic), false);
+    return new BulkReaders(trial, fill(trial, topic), CONNECTIONS, false);
   }
 
   /// A connection a partition. The topic is dropped from the page cache before each round.
   public static Neighbours cold(Trial trial, Topic topic) throws IOException {
-    return new BulkReaders(trial, fill(trial, topic), true);
+    return new BulkReaders(trial, fill(trial, topic), 1, true);
+  }
+
+  /// A connection a partition, for a topic that is filled already.
+  public static Neighbours scanning(Trial trial, Filled source) {
+    return new BulkReaders(trial, source, 1, false);
   }
 
   private static Filled fill(Trial trial, Topic topic) throws IOException {

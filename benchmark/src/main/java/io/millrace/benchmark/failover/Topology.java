@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -236,5 +237,10 @@ public final class Topology implements AutoCloseable {
     IntermittentException(Exception cause) {
       super(cause);
     }
+  }
+
+  /// Waits for a condition that asks the cluster by itself.
+  public static void awaitTrue(String what, BooleanSupplier condition) {
+    await(what, condition::getAsBoolean);
   }
 }

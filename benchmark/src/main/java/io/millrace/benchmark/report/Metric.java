@@ -4,6 +4,7 @@ package io.millrace.benchmark.report;
 public enum Metric {
   MEGABYTES_PER_SECOND("throughput", "MB/s", 0),
   FETCHED_MEGABYTES_PER_SECOND("fetched beside it", "MB/s", 0),
+  STORE_MEGABYTES_PER_SECOND("a plain reader of the store", "MB/s", 0),
   RECORDS_PER_SECOND("records", "1/s", 0),
   REQUESTS_PER_SECOND("requests", "1/s", 0),
   STOP_SECONDS("stop", "s", 1),

@@ -72,7 +72,7 @@ public record Topic(InetSocketAddress address, String name, Uuid id, int partiti
   }
 
   /// Waits until the broker answers for every partition as its leader, not only metadata says so.
-  void awaitServing() throws IOException {
+  public void awaitServing() throws IOException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
     try (ControlConnection connection = new ControlConnection(address)) {
       List<Integer> waiting = IntStream.range(0, partitions).boxed().toList();
