@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.config.QuotaConfig;
@@ -179,7 +180,7 @@ public final class NodeAssembly {
               onFault);
       assemble(identity, logs, quorumNode, peers, users, rights, onReady);
       observe(observed);
-    } catch (IOException e) {
+    } catch (IOException | ConfigException e) {
       abandon();
       throw new NodeStartException("The node cannot start: " + e.getMessage(), e);
     } catch (NodeStartException | RuntimeException e) {

@@ -4,13 +4,16 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.input.NodeProperties;
+import io.millrace.runtime.real.LocalFiles;
 import io.millrace.server.config.InvalidConfiguration;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.tiering.store.open.SegmentStores;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /// `millrace start --check`: judges a configuration as a start would, and starts nothing.
@@ -29,6 +32,7 @@ final class ConfigurationCheck {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), "", e);
     }
     NodeProcess.exports(config);
+    checkStore(config);
     console.line("The configuration is valid: node " + config.nodeId() + ", " + config.roles());
     console.line("  listeners " + config.properties().getOrDefault("listeners", "by default"));
     boolean usable = true;
@@ -41,6 +45,16 @@ final class ConfigurationCheck {
     }
     config.warnings().forEach(warning -> console.line("  warning: " + warning));
     return usable ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private static void checkStore(NodeConfig config) {
+    if (config.roles().broker() && config.values().getBoolean("remote.log.storage.system.enable")) {
+      try {
+        SegmentStores.check(config.properties(), LocalFiles.disk());
+      } catch (ConfigException e) {
+        throw CommandFailure.usage(String.valueOf(e.getMessage()), "");
+      }
+    }
   }
 
   private static String state(Path directory) {

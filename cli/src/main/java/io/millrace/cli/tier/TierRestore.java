@@ -8,12 +8,14 @@ import io.millrace.cli.command.Logging;
 import io.millrace.log.producer.ProducerSnapshot;
 import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.tiering.store.PartitionManifest;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
@@ -49,6 +51,9 @@ final class TierRestore extends AdminCommand {
   /// Elections that the lost cluster may have held after its last manifest. Clients ignore a leader
   /// whose epoch is below one that they have seen.
   private static final int UNSEEN_EPOCHS = 1_000;
+
+  private static final Duration LEADER_PATIENCE = Duration.ofMinutes(1);
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   @Mixin StoreOptions source = new StoreOptions();
 
@@ -137,6 +142,13 @@ final class TierRestore extends AdminCommand {
         finish(admin, stored);
       }
       print(stored, existing != null);
+      if (existing == null && stored.segments() == 0 && stored.start() > 0) {
+        console.note(
+            stored.id().topicPartition()
+                + " has no remote segment left: it begins at 0, not at "
+                + stored.start()
+                + ".");
+      }
     }
   }
 
@@ -192,7 +204,7 @@ final class TierRestore extends AdminCommand {
         what,
         admin.createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(true)).all());
     if (execute) {
-      try (var announcer = new SegmentAnnouncer(admin, client)) {
+      try (var announcer = new SegmentAnnouncer(admin, client, source.settings())) {
         announcer.announce(manifests.stream().flatMap(each -> each.segments().stream()).toList());
       }
       Failures.await(what, admin.createTopics(List.of(topic)).all());
@@ -201,9 +213,15 @@ final class TierRestore extends AdminCommand {
 
   private static void finish(Admin admin, StoredPartition stored) {
     TopicPartition partition = stored.id().topicPartition();
-    Patience.until(
-        () -> offset(admin, partition, OffsetSpec.latest()) >= stored.end(),
-        "the leader of " + partition + " does not take up its remote segments");
+    long deadline = System.nanoTime() + LEADER_PATIENCE.toNanos();
+    while (offset(admin, partition, OffsetSpec.latest()) < stored.end()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw CommandFailure.failed(
+            "the leader of " + partition + " does not take up its remote segments",
+            "check that the brokers' tier.store names this store, and run this command again");
+      }
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
     if (offset(admin, partition, OffsetSpec.earliest()) < stored.start()) {
       Failures.await(
           "partition " + partition,

@@ -7,6 +7,7 @@ import static io.millrace.tiering.store.StoreBench.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -125,6 +126,8 @@ class FolderStoreTest {
     }
 
     assertThat(files(".manifest")).hasSize(2);
+    assertThat(await(((ObjectSegmentStore) store).inventory().manifest(PARTITION)))
+        .isEqualTo(manifest(10, segment));
     done(then -> store.deletePartition(PARTITION, then));
     assertThat(folder).isEmptyDirectory();
   }

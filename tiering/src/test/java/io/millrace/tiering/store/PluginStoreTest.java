@@ -4,7 +4,10 @@ import static io.millrace.tiering.store.StoreBench.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -12,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.server.log.remote.storage.LocalTieredStorage;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+import org.apache.kafka.server.log.remote.storage.Transferer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +60,30 @@ class PluginStoreTest {
     StoreBench.done(then -> store.delete(segment, then));
     assertThatThrownBy(() -> bench.download(store, segment, 0, 1))
         .hasCauseInstanceOf(NoSuchFileException.class);
+  }
+
+  /// Loses the last byte of each segment.
+  public static final class Lossy implements Transferer {
+    @Override
+    public void transfer(File from, File to) throws IOException {
+      byte[] bytes = Files.readAllBytes(from.toPath());
+      Files.write(
+          to.toPath(),
+          Arrays.copyOf(bytes, bytes.length - (from.getName().endsWith(".log") ? 1 : 0)));
+    }
+
+    @Override
+    public void transfer(ByteBuffer from, File to) throws IOException {
+      Files.write(to.toPath(), from.array());
+    }
+  }
+
+  @Test
+  void anUploadThatCannotBeReadBackFails() {
+    settings.put("rsm.config.transferer.class", Lossy.class.getName());
+
+    assertThatThrownBy(() -> bench.upload(bench.open(settings), StoreBench.bytes(200_000)))
+        .hasMessageContaining("ends early");
   }
 
   @Test

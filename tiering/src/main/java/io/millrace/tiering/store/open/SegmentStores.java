@@ -33,6 +33,16 @@ public final class SegmentStores {
         : new PluginStore(nodeSettings, world, scratchDirectory);
   }
 
+  /// Loads the keys or the plugin's class as [#open] would, and starts nothing.
+  public static void check(Map<String, String> nodeSettings, Disk disk) {
+    TierSettings settings = new TierSettings(nodeSettings);
+    if (settings.text(TierSettings.STORE).isPresent()) {
+      settings.text(TierSettings.KEY_FILE).ifPresent(file -> keys(file, disk));
+    } else {
+      PluginStore.check(nodeSettings);
+    }
+  }
+
   /// The store that `tier.store` names, unless the world brings its own.
   public static ObjectSegmentStore ofObjects(TierSettings settings, World world) {
     KeyRing keys =

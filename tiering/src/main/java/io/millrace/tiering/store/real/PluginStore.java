@@ -58,6 +58,11 @@ public final class PluginStore implements SegmentStore {
         });
   }
 
+  /// @throws org.apache.kafka.common.config.ConfigException if the settings name no plugin
+  public static void check(Map<String, String> nodeSettings) {
+    var _ = new PluginLoader(nodeSettings);
+  }
+
   @Override
   public void upload(
       RemoteLogSegmentMetadata segment,
