@@ -3,6 +3,7 @@ package io.millrace.cli.sim;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.simulation.RunLoader;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +25,25 @@ public final class Sim implements Callable<Integer> {
           "-XX:MaxRAMPercentage=25",
           "-XX:NewRatio=1",
           "-XX:-UseAdaptiveSizePolicy",
+          "-XX:+UseCompactObjectHeaders",
+          // Classes and compiled code cause full collections while their spaces are small.
+          "-XX:MetaspaceSize=512m",
+          "-XX:ReservedCodeCacheSize=512m",
+          // Thousands of methods are warm and none is hot. With the usual inlining, compiling took
+          // more
+          // than half of an exploration's first minutes.
+          "-XX:FreqInlineSize=80",
+          "-XX:InlineSmallCode=1000",
+          "-XX:MaxInlineLevel=8",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow");
 
   /// For a single run, which is over before the second compiler's work pays; it does after some
   /// hundred.
   private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
+
+  /// Tells whether Linux gives huge pages on request. Elsewhere the JVM would complain of the flag.
+  private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
   @Unmatched List<String> arguments = new ArrayList<>();
 
@@ -39,6 +53,9 @@ public final class Sim implements Callable<Integer> {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM_FLAGS);
     command.addAll(RunLoader.JVM_FLAGS);
+    if (Files.isReadable(HUGE_PAGES) && Files.readString(HUGE_PAGES).contains("[madvise]")) {
+      command.add("-XX:+UseTransparentHugePages");
+    }
     if (arguments.stream().anyMatch(each -> each.equals("--seed") || each.startsWith("--seed="))) {
       command.add(QUICK_COMPILER);
     }
