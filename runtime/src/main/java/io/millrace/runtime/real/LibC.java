@@ -50,8 +50,6 @@ final class LibC {
   /// Linux 6.5 and later, the same on every architecture.
   private static final long CACHESTAT = 451;
 
-  private static final int CACHESTAT_BYTES = 16 + 40;
-
   private static final AtomicInteger wanted = new AtomicInteger();
   private static volatile boolean linked;
   private static volatile boolean lacksCachestat;
@@ -68,6 +66,11 @@ final class LibC {
     if (!linked && SUPPORTED && wanted.incrementAndGet() == WANTED_OFTEN) {
       Thread.ofPlatform().name("link-libc").daemon().start(LibC::link);
     }
+    return linked;
+  }
+
+  /// As [#ready], for who does not need them.
+  static boolean isLinked() {
     return linked;
   }
 
@@ -126,29 +129,26 @@ final class LibC {
   /// How many pages of a file's range are in the page cache, without touching a page: 0.2 µs a MiB
   /// where `mincore` takes 18. Returns -1 where the kernel, or what guards it, does not tell.
   ///
-  /// @param scratch memory of the caller for the call
+  /// @param scratch 56 bytes of the caller for the call
   static long cachedPages(int descriptor, long position, long length, MemorySegment scratch) {
     if (lacksCachestat) {
       return -1;
     }
     scratch.set(JAVA_LONG, 0, position);
     scratch.set(JAVA_LONG, 8, length);
+    if (syscall(CACHESTAT, descriptor, scratch.address(), scratch.address() + 16) != 0) {
+      lacksCachestat = true;
+      return -1;
+    }
+    return scratch.get(JAVA_LONG, 16);
+  }
+
+  /// A call that the C library may have no name for. Its fourth argument is 0.
+  static long syscall(long number, long first, long second, long third) {
     try {
-      long result =
-          (long)
-              Handles.CACHESTAT.invokeExact(
-                  CACHESTAT,
-                  descriptor,
-                  scratch.asSlice(0, 16),
-                  scratch.asSlice(16, CACHESTAT_BYTES - 16),
-                  0);
-      if (result != 0) {
-        lacksCachestat = true;
-        return -1;
-      }
-      return scratch.get(JAVA_LONG, 16);
+      return (long) Handles.SYSCALL.invokeExact(number, first, second, third, 0L);
     } catch (Throwable e) {
-      throw new LinkageError("cachestat", e);
+      throw new LinkageError("syscall", e);
     }
   }
 
@@ -199,10 +199,10 @@ final class LibC {
         handle("munmap", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG));
     static final MethodHandle MINCORE =
         handle("mincore", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, ADDRESS));
-    static final MethodHandle CACHESTAT =
+    static final MethodHandle SYSCALL =
         handle(
             "syscall",
-            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT),
+            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
             Linker.Option.firstVariadicArg(1));
     static final MethodHandle STRERROR =
         handle("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));

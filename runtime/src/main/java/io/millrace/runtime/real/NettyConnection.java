@@ -62,6 +62,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
         new Output(
             channel,
             coldReads,
+            loop.netty().turns(),
             tls == null ? null : loop.memory(),
             () -> loop.execute(this::writable));
     if (tls == null) {
@@ -136,6 +137,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof SslHandshakeCompletionEvent over && over.isSuccess() && tls != null) {
+      TlsChannels.encryptWhole(tls);
+    }
     if (event instanceof SslHandshakeCompletionEvent && handshake != null) {
       if (channel.pipeline().context(handshake) != null) {
         channel.pipeline().remove(handshake);

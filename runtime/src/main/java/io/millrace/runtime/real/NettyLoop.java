@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 /// once.
 final class NettyLoop implements EventLoop {
 
-  private final io.netty.channel.EventLoop netty;
+  private final FairLoop netty;
   private final String name;
   private final FaultHandler faults;
   private final LoopMemory memory;
   private final HandshakeTurns handshakes;
 
-  NettyLoop(io.netty.channel.EventLoop netty, String name, FaultHandler faults, LoopMemory memory) {
+  NettyLoop(FairLoop netty, String name, FaultHandler faults, LoopMemory memory) {
     this.netty = netty;
     this.name = name;
     this.faults = faults;
@@ -25,7 +25,7 @@ final class NettyLoop implements EventLoop {
     this.handshakes = new HandshakeTurns(netty, System::nanoTime);
   }
 
-  io.netty.channel.EventLoop netty() {
+  FairLoop netty() {
     return netty;
   }
 

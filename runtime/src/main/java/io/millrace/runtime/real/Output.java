@@ -66,6 +66,7 @@ final class Output implements ChannelFutureListener {
 
   private final Channel channel;
   private final ColdReads coldReads;
+  private final BulkTurns turns;
   private final boolean encrypts;
   private final @Nullable LoopMemory encryptedMemory;
   private final int partBytes;
@@ -93,6 +94,7 @@ final class Output implements ChannelFutureListener {
   /// The peer has not taken what was flushed before.
   private boolean stuck;
 
+  private boolean awaitsTurn;
   private boolean closed;
   private @Nullable Throwable failure;
 
@@ -107,10 +109,12 @@ final class Output implements ChannelFutureListener {
   Output(
       Channel channel,
       ColdReads coldReads,
+      BulkTurns turns,
       @Nullable LoopMemory encryptedMemory,
       Runnable onWritable) {
     this.channel = channel;
     this.coldReads = coldReads;
+    this.turns = turns;
     this.encryptedMemory = encryptedMemory;
     this.encrypts = encryptedMemory != null;
     this.partBytes = encrypts ? ENCRYPTED_PART_BYTES : PART_BYTES;
@@ -339,6 +343,9 @@ final class Output implements ChannelFutureListener {
           readAhead();
           return;
         }
+        if (!part.recent && !hasTurn(part.length)) {
+          return;
+        }
         held.remove();
         handOver(part);
       } else if (head instanceof ByteBuffer onHeap) {
@@ -353,6 +360,25 @@ final class Output implements ChannelFutureListener {
         ByteBuf bytes = (ByteBuf) head;
         handOver(bytes, bytes.readableBytes());
       }
+    }
+  }
+
+  private boolean hasTurn(int bytes) {
+    if (!awaitsTurn && !turns.take(bytes)) {
+      awaitsTurn = true;
+      turns.await(() -> {
+        awaitsTurn = false;
+        goOn();
+      });
+    }
+    return !awaitsTurn;
+  }
+
+  /// What the first part has waited for is there.
+  private void goOn() {
+    if (!closed) {
+      drain();
+      channel.flush();
     }
   }
 
@@ -473,6 +499,7 @@ final class Output implements ChannelFutureListener {
     private final DiskFile file;
     private final long position;
     private final int length;
+    private final boolean recent;
     private boolean warm;
     private boolean warming;
 
@@ -480,6 +507,7 @@ final class Output implements ChannelFutureListener {
       this.file = file;
       this.position = position;
       this.length = length;
+      this.recent = recent;
       this.warm = recent;
     }
 
@@ -498,10 +526,7 @@ final class Output implements ChannelFutureListener {
 
     private void warmed() {
       warm = true;
-      if (!closed) {
-        drain();
-        channel.flush();
-      }
+      goOn();
     }
   }
 }

@@ -11,7 +11,6 @@ import io.millrace.runtime.Network;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.PlatformDependent;
 import java.util.ArrayList;
@@ -55,9 +54,7 @@ public final class RealWorld implements World, AutoCloseable {
   private RealWorld(Builder options) {
     faults = options.faults;
     Transport transport = options.nativeTransport ? Transport.best() : Transport.NIO;
-    group =
-        new MultiThreadIoEventLoopGroup(
-            options.loops, new DefaultThreadFactory("loop", true), transport.handlers());
+    group = FairLoop.group(options.loops, transport);
     memory =
         new MemoryLimits(PlatformDependent.maxDirectMemory(), Runtime.getRuntime().maxMemory());
     List<NettyLoop> made = new ArrayList<>();
@@ -65,7 +62,7 @@ public final class RealWorld implements World, AutoCloseable {
       String name = "loop-" + made.size();
       executor.terminationFuture().addListener(_ -> onLoopEnded(name));
       LoopMemory ofLoop = new LoopMemory(memory.directBytes(), options.loops);
-      made.add(new NettyLoop((io.netty.channel.EventLoop) executor, name, faults, ofLoop));
+      made.add(new NettyLoop((FairLoop) executor, name, faults, ofLoop));
     }
     loops = List.copyOf(made);
     workers = new ThreadWorkers("worker", options.workers, faults);
@@ -160,16 +157,18 @@ public final class RealWorld implements World, AutoCloseable {
 
   /// What can be chosen about it.
   public static final class Builder {
-    private int loops = defaultLoops(Runtime.getRuntime().availableProcessors());
-    private int workers = 4;
-    private int coldReaders = 4;
+    private final ThreadCounts usual =
+        new ThreadCounts(
+            Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory());
+    private int loops = usual.loops();
+    private int workers = usual.workers();
+    private int coldReaders = usual.coldReaders();
     private boolean nativeTransport = true;
     private FaultHandler faults = (where, fault) -> LOG.error("fault on {}", where, fault);
 
     private Builder() {}
 
-    /// Connection loops. By default one a core, less one for everything else, at most 16: on two
-    /// shared cores one loop takes a third less CPU a request than two.
+    /// Connection loops.
     public Builder loops(int count) {
       loops = atLeastOne(count);
       return this;
@@ -208,10 +207,6 @@ public final class RealWorld implements World, AutoCloseable {
         throw new IllegalArgumentException("at least 1 is needed, not " + count);
       }
       return count;
-    }
-
-    static int defaultLoops(int cores) {
-      return Math.max(1, Math.min(16, cores - 1));
     }
   }
 }

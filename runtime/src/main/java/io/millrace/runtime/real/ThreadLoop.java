@@ -68,8 +68,10 @@ final class ThreadLoop implements EventLoop {
   }
 
   private void run() {
+    TimeSlice slice = new TimeSlice();
     @Nullable Runnable step;
     while ((step = next()) != null) {
+      slice.maybeShorten();
       try {
         step.run();
       } catch (Throwable fault) {

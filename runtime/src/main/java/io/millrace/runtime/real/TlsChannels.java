@@ -78,6 +78,15 @@ final class TlsChannels {
     return made;
   }
 
+  /// Has each write encrypted into one buffer, where Netty would cut and copy it for each record.
+  /// Only where no handshake can come any more: Netty spins on a large write that the engine does
+  /// not take.
+  static void encryptWhole(SslHandler established) {
+    if (isNative() && established.engine().getSession().getProtocol().equals("TLSv1.3")) {
+      established.setWrapDataSize(0);
+    }
+  }
+
   /// BoringSSL would decode the key again for each handshake.
   private static KeyManagerFactory decodedOnce(KeyManagerFactory keys) {
     return isNative() ? new OpenSslCachingX509KeyManagerFactory(keys) : keys;

@@ -1,0 +1,48 @@
+package io.millrace.runtime.real;
+
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.concurrent.Executor;
+
+/// Netty's loop, made to look at its sockets often: between the turns of bulk readers, and after a
+/// millisecond of tasks. Netty's own runs tasks for a second.
+final class FairLoop extends SingleThreadIoEventLoop {
+
+  private static final long TASKS_MS = 1;
+
+  private final BulkTurns turns = new BulkTurns();
+  private final Runnable serve = turns::serve;
+  private final TimeSlice slice = new TimeSlice();
+
+  private FairLoop(IoEventLoopGroup group, Executor threads, IoHandlerFactory handlers) {
+    super(
+        group, threads, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MS);
+  }
+
+  static MultiThreadIoEventLoopGroup group(int loops, Transport transport) {
+    return new MultiThreadIoEventLoopGroup(
+        loops, new DefaultThreadFactory("loop", true), transport.handlers()) {
+      @Override
+      protected FairLoop newChild(Executor threads, IoHandlerFactory handlers, Object... unused) {
+        return new FairLoop(this, threads, handlers);
+      }
+    };
+  }
+
+  BulkTurns turns() {
+    return turns;
+  }
+
+  @Override
+  protected int runIo() {
+    slice.maybeShorten();
+    if (turns.nextRound()) {
+      execute(serve); // With a task queued, the look does not wait.
+    }
+    return super.runIo();
+  }
+}
