@@ -101,7 +101,7 @@ final class BrokerAssembly {
                     image
                         .configs()
                         .configProperties(new ConfigResource(ConfigResource.Type.TOPIC, topic))),
-            ModuleSettings.replication(configs.node().values()),
+            ModuleSettings.replication(configs.node().values(), world.loops().size()),
             peers.brokers(),
             quorum.lifecycle()::brokerEpoch,
             reports,

@@ -98,7 +98,7 @@ final class NodeApis {
             world.clock(),
             ModuleSettings.fetchSessionSlots(config.values()),
             HeapShares.fetchSessionPartitions(),
-            ModuleSettings.replication(config.values()).fullLookNanos(),
+            ModuleSettings.replication(config.values(), world.loops().size()).fullLookNanos(),
             world.entropy().stream("fetch-sessions"));
     admin = new AdminApis(cluster, authorization, configs, loggers, slowLane, world.clock());
   }

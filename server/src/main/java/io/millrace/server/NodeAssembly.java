@@ -227,7 +227,8 @@ public final class NodeAssembly {
         new DirectoryFailures(
             config.metadataLogDir(), dutyLoop, () -> directories, () -> broker, onFault);
     LogDirectories opened =
-        LogDirectories.open(world, ModuleSettings.logDirectories(config), failures);
+        LogDirectories.open(
+            world, ModuleSettings.logDirectories(config, world.loops().size()), failures);
     directories = opened;
     return opened;
   }

@@ -1,7 +1,9 @@
 package io.millrace.log.segment;
 
+import java.util.Arrays;
+
 /// Where the newest batches of the active segment lie, so that a reader near the log's end is
-/// served without touching a file. A ring; the memory comes with the first append.
+/// served without touching a file. A ring; the memory grows with the appends.
 final class RecentBatches {
 
   private static final int CAPACITY = 128;
@@ -16,10 +18,11 @@ final class RecentBatches {
   private long coveredFrom;
 
   void add(long baseOffset, long lastOffset, int position, int size) {
-    if (lastOffsets.length == 0) {
-      lastOffsets = new long[CAPACITY];
-      positions = new int[CAPACITY];
-      sizes = new int[CAPACITY];
+    if (count == lastOffsets.length && count < CAPACITY) {
+      int room = Math.clamp(4L * count, 2, CAPACITY);
+      lastOffsets = Arrays.copyOf(lastOffsets, room);
+      positions = Arrays.copyOf(positions, room);
+      sizes = Arrays.copyOf(sizes, room);
     }
     if (count == 0) {
       coveredFrom = baseOffset;

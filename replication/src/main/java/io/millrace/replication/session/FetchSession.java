@@ -46,7 +46,10 @@ public final class FetchSession {
   /// The fetch that waits for something to happen.
   private @Nullable ProgressWatcher parked;
 
-  long lastUsedNanos;
+  /// What [#lastUsedNanos] was when it got its place among the [FetchSessions]. Under their guard.
+  long placedNanos;
+
+  volatile long lastUsedNanos;
 
   /// When its reader had to wait for a quota last, where it had.
   volatile long withheldNanos;
@@ -68,6 +71,7 @@ public final class FetchSession {
     this.fullLookNanos = fullLookNanos;
     this.lastFullLookNanos = nowNanos;
     this.lastUsedNanos = nowNanos;
+    this.placedNanos = nowNanos;
     for (FetchPartition partition : initial) {
       partitions.put(partition.key(), partition);
     }

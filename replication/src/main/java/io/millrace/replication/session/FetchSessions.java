@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// The fetch sessions of a broker, at most `max.incremental.fetch.session.cache.slots` (KIP-227).
 /// When it is full, a session that has not been used for two minutes makes room, and a follower's
 /// session takes the place of the consumer's that was used least recently; else the newcomer does
-/// without a session. The same where all sessions together hold too many partitions. A monitor.
+/// without a session. The same where all sessions together hold too many partitions. A monitor,
+/// which a fetch within its session does not take.
 public final class FetchSessions {
 
   /// Kafka's `FetchSessionCache` eviction time.
@@ -27,9 +30,11 @@ public final class FetchSessions {
   private final RandomGenerator random;
   private final Object guard = new Object();
 
-  /// Least recently used first.
-  private final LinkedHashMap<Integer, FetchSession> sessions =
-      new LinkedHashMap<>(16, 0.75f, true);
+  /// For lookups. Changed under the guard, together with [#sessions].
+  private final Map<Integer, FetchSession> byId = new ConcurrentHashMap<>();
+
+  /// About the least recently used first: [#evict] sends those to the end that were used.
+  private final LinkedHashMap<Integer, FetchSession> sessions = new LinkedHashMap<>();
 
   private long evictions;
 
@@ -84,16 +89,11 @@ public final class FetchSessions {
       return new Context(Errors.NONE, session, false, partitions);
     }
     long now = clock.nanos();
-    FetchSession session;
-    synchronized (guard) {
-      session = sessions.get(sessionId);
-      if (session != null) {
-        session.lastUsedNanos = now;
-      }
-    }
+    FetchSession session = byId.get(sessionId);
     if (session == null) {
       return Context.refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
+    session.lastUsedNanos = now;
     if (session.usesTopicIds() != topicIds) {
       return Context.refused(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
     }
@@ -129,8 +129,12 @@ public final class FetchSessions {
   }
 
   private void remove(int sessionId) {
+    if (!byId.containsKey(sessionId)) {
+      return;
+    }
     FetchSession gone;
     synchronized (guard) {
+      byId.remove(sessionId);
       gone = sessions.remove(sessionId);
     }
     if (gone != null) {
@@ -155,6 +159,7 @@ public final class FetchSessions {
         session = new FetchSession(id, topicIds, partitions, fullLookNanos, now);
         session.ofFollower = privileged;
         sessions.put(id, session);
+        byId.put(id, session);
       }
     }
     if (evicted != null) {
@@ -183,6 +188,14 @@ public final class FetchSessions {
   }
 
   private @Nullable FetchSession evict(long now, boolean privileged) {
+    for (int looks = sessions.size(); looks > 0; looks--) {
+      FetchSession first = sessions.firstEntry().getValue();
+      if (first.placedNanos == first.lastUsedNanos) {
+        break;
+      }
+      first.placedNanos = first.lastUsedNanos;
+      sessions.putLast(first.id(), first);
+    }
     Iterator<FetchSession> oldestFirst = sessions.values().iterator();
     if (!oldestFirst.hasNext()) {
       return null;
@@ -190,6 +203,7 @@ public final class FetchSessions {
     FetchSession oldest = oldestFirst.next();
     if (privileged || now - oldest.lastUsedNanos > EVICTION_NANOS) {
       oldestFirst.remove();
+      byId.remove(oldest.id());
       evictions++;
       return oldest;
     }

@@ -26,10 +26,18 @@ public final class ModuleSettings {
   private static final long DEFAULT_FLUSH_CHECK_MS = 1_000;
   private static final int BACKGROUND_FLUSH_MS = 10_000;
 
+  private static final int LOOPS_A_FETCHER = 4;
+
   private ModuleSettings() {}
 
+  /// What is set; else Kafka's default, or more on a large machine.
+  private static int threads(KafkaValues values, String key, int fitting) {
+    int value = values.getInt(key);
+    return values.originals().containsKey(key) ? value : Math.max(value, fitting);
+  }
+
   /// For the log directories and their duties in the background.
-  public static LogDirectoriesConfig logDirectories(NodeConfig config) {
+  public static LogDirectoriesConfig logDirectories(NodeConfig config, int loops) {
     KafkaValues values = config.values();
     return new LogDirectoriesConfig(
         config.logDirs(),
@@ -41,7 +49,7 @@ public final class ModuleSettings {
         values.getLong("replica.high.watermark.checkpoint.interval.ms"),
         values.getInt("producer.id.expiration.check.interval.ms"),
         BACKGROUND_FLUSH_MS,
-        values.getInt("num.recovery.threads.per.data.dir"),
+        threads(values, "num.recovery.threads.per.data.dir", loops / config.logDirs().size()),
         ScrubSettings.of(values.originals()),
         compactor(values),
         JournalSettings.of(values.originals()));
@@ -93,10 +101,10 @@ public final class ModuleSettings {
   }
 
   /// For followers, their leaders and the copies between directories.
-  public static ReplicationSettings replication(KafkaValues values) {
+  public static ReplicationSettings replication(KafkaValues values, int loops) {
     return new ReplicationSettings(
         values.getLong("replica.lag.time.max.ms"),
-        values.getInt("num.replica.fetchers"),
+        threads(values, "num.replica.fetchers", loops / LOOPS_A_FETCHER),
         values.getInt("replica.fetch.max.bytes"),
         values.getInt("replica.fetch.response.max.bytes"),
         values.getInt("replica.fetch.min.bytes"),

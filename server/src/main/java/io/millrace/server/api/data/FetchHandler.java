@@ -34,7 +34,7 @@ public final class FetchHandler implements WireHandler {
     FetchRequest request = FetchRequest.read(in, header.version());
     request.maxBytes = Math.min(request.maxBytes, maxFetchBytes.getAsInt());
     if (request.fromFollower()) {
-      connection.context().traffic().onFollowerFetch();
+      header.markFollowerFetch();
     } else {
       // What is more than a quota's whole window would be withheld again and again.
       request.maxBytes = Math.min(request.maxBytes, connection.throttle().mostFetchedBytes());

@@ -6,6 +6,7 @@ import io.millrace.server.limits.RequestMeter;
 import io.millrace.server.request.ApiHandler;
 import io.millrace.server.request.ErrorResponses;
 import io.millrace.server.request.Request;
+import io.millrace.server.request.traffic.LoopTraffic;
 import io.millrace.server.request.wire.ClientIds;
 import io.millrace.server.request.wire.MalformedRequestException;
 import io.millrace.server.request.wire.WireReader;
@@ -90,13 +91,20 @@ final class Dispatcher {
       throw new MalformedRequestException(row.api() + " of a client that has to sign in first");
     }
     connection.responses().onRequest(apiId);
-    if (first) {
-      connection.context().traffic().onRequest(apiId, version, size);
-      if (apiId == ApiKeys.FETCH.id && row.wire() == null) {
-        // The quorum's: only voters and observers send it.
-        connection.context().traffic().onFollowerFetch();
+    // A Fetch that is decoded to objects is the quorum's: only voters and observers send it.
+    wireHeader.followerFetch = apiId == ApiKeys.FETCH.id && row.wire() == null;
+    try {
+      handle(row, version, bytes, start, size, first);
+    } finally {
+      if (first) {
+        short countedAs = wireHeader.followerFetch ? LoopTraffic.FOLLOWER_FETCH : apiId;
+        connection.context().traffic().onRequest(countedAs, version, size);
       }
     }
+  }
+
+  private void handle(
+      ApiTable.Row row, short version, ByteBuffer bytes, int start, int size, boolean first) {
     WireHandler wire = row.wire();
     if (wire != null) {
       if (size > RequestMeter.FREE_WIRE_BYTES) {

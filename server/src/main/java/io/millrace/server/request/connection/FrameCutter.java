@@ -109,12 +109,9 @@ final class FrameCutter {
 
   /// @return false where the connection was closed for it
   private boolean handle(short api, ByteBuffer bytes, int start, int size) {
-    boolean first = !waiting;
-    if (first) {
-      path.counters().onRequest();
-    }
+
     try {
-      dispatcher.dispatch(api, bytes, start, size, first);
+      dispatcher.dispatch(api, bytes, start, size, !waiting);
     } catch (MalformedRequestException e) {
       connection.closeMalformed(e.getMessage());
       return false;

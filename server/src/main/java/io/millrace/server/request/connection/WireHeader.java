@@ -10,8 +10,14 @@ public final class WireHeader {
 
   short version;
   int correlationId;
+  boolean followerFetch;
   @Nullable String clientId;
   @Nullable Caller caller;
+
+  /// The body has shown it to be the Fetch of a follower, which is counted apart.
+  public void markFollowerFetch() {
+    followerFetch = true;
+  }
 
   public short version() {
     return version;

@@ -48,13 +48,6 @@ public final class ApiTraffic {
     versions[place(version)]++;
   }
 
-  /// The request turned out to be another kind's.
-  void takeBack(short version, int bytes) {
-    requests--;
-    requestBytes -= bytes;
-    versions[place(version)]--;
-  }
-
   /// The last place is for versions that only their clients know (KIP-511).
   private int place(short version) {
     return version >= 0 && version < versions.length ? version : versions.length - 1;

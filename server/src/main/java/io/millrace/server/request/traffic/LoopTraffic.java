@@ -30,25 +30,8 @@ public final class LoopTraffic {
   private short[] apis = new short[64];
   private int pending;
 
-  // The request that was counted last.
-  private short newVersion;
-  private int newBytes;
-  private boolean isNew;
-
   public void onRequest(short api, short version, int bytes) {
     of(api).onRequest(version, bytes);
-    newVersion = version;
-    newBytes = bytes;
-    isNew = true;
-  }
-
-  /// The Fetch that has just been counted is a follower's.
-  public void onFollowerFetch() {
-    if (isNew) {
-      isNew = false;
-      of(ApiKeys.FETCH.id).takeBack(newVersion, newBytes);
-      of(FOLLOWER_FETCH).onRequest(newVersion, newBytes);
-    }
   }
 
   /// A request failed as a whole.

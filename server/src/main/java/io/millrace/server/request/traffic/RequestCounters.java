@@ -5,16 +5,11 @@ import java.util.concurrent.atomic.LongAdder;
 /// What the request path counts. Tests demand that faults stay at zero.
 public final class RequestCounters {
 
-  private final LongAdder requests = new LongAdder();
   private final LongAdder malformed = new LongAdder();
   private final LongAdder handlerFaults = new LongAdder();
   private final LongAdder connectionsOpened = new LongAdder();
   private final LongAdder connectionsRefused = new LongAdder();
   private final LongAdder closedForMemory = new LongAdder();
-
-  public void onRequest() {
-    requests.increment();
-  }
 
   public void onMalformed() {
     malformed.increment();
@@ -39,11 +34,6 @@ public final class RequestCounters {
   /// Connections closed because others needed the memory that they held.
   public long closedForMemory() {
     return closedForMemory.sum();
-  }
-
-  /// Requests that were read whole.
-  public long requests() {
-    return requests.sum();
   }
 
   /// Frames that did not follow the protocol.

@@ -13,6 +13,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -60,7 +61,10 @@ class BackPressureTest {
     while (served != before) {
       before = served;
       stage.pass(500);
-      served = stage.path.counters().requests();
+      served =
+          Objects.requireNonNull(
+                  stage.accepted.getFirst().context().traffic().of(ApiKeys.API_VERSIONS))
+              .requests();
       assertThat(stage.accepted.getFirst().transport().queuedBytes())
           .isLessThan(2L * ResponseQueue.MAX_UNREAD_BYTES);
     }

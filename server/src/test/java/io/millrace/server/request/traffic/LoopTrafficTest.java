@@ -54,8 +54,7 @@ class LoopTrafficTest {
 
   @Test
   void aFollowersFetchIsNoConsumers() {
-    traffic.onRequest(ApiKeys.FETCH.id, (short) 17, 100);
-    traffic.onFollowerFetch();
+    traffic.onRequest(LoopTraffic.FOLLOWER_FETCH, (short) 17, 100);
     traffic.onRequest(ApiKeys.FETCH.id, (short) 12, 10);
 
     assertThat(Objects.requireNonNull(traffic.followers()).requests()).isEqualTo(1);
