@@ -14,6 +14,7 @@ import io.millrace.benchmark.hostile.GreedyProducer;
 import io.millrace.benchmark.hostile.HostileNeighbours;
 import io.millrace.benchmark.replicated.LoadedFailoverRow;
 import io.millrace.benchmark.replicated.ReplicatedRow;
+import io.millrace.benchmark.replicated.SmallBatchesRow;
 import io.millrace.benchmark.replicated.SteadyRow;
 import io.millrace.benchmark.row.CommitsRow;
 import io.millrace.benchmark.row.FetchRow;
@@ -90,6 +91,16 @@ public final class Rows {
             small,
             SMALL_CONNECTIONS,
             DEPTH),
+        ProduceRow.durable(
+            "durable",
+            "flush.messages=1: one record of 100 B a request, 64 connections and partitions",
+            small,
+            64),
+        ProduceRow.durable(
+            "durable-1",
+            "flush.messages=1: one record of 100 B a request, one connection",
+            small,
+            1),
         new FetchRow(),
         new GroupsRow(),
         new PacedRow(
@@ -154,6 +165,8 @@ public final class Rows {
         new CommitsRow(),
         new ReplicatedRow(ReplicatedRow.Pace.BULK),
         new ReplicatedRow(ReplicatedRow.Pace.LATENCY),
+        new SmallBatchesRow(false),
+        new SmallBatchesRow(true),
         new SteadyRow(),
         new EncryptedRow(
             new ProduceRow(

@@ -21,6 +21,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -69,7 +70,13 @@ public final class Topology implements AutoCloseable {
 
   /// Makes the topic with these replicas of each partition, the first one preferred.
   public void createTopic(Map<Integer, List<Integer>> replicas) {
-    NewTopic wanted = new NewTopic(topic, replicas).configs(Map.of("min.insync.replicas", "2"));
+    createTopic(replicas, Map.of());
+  }
+
+  public void createTopic(Map<Integer, List<Integer>> replicas, Map<String, String> settings) {
+    Map<String, String> configs = new HashMap<>(settings);
+    configs.put("min.insync.replicas", "2");
+    NewTopic wanted = new NewTopic(topic, replicas).configs(configs);
     await(
         "the topic",
         () -> {
@@ -80,6 +87,22 @@ public final class Topology implements AutoCloseable {
           }
           return true;
         });
+  }
+
+  public Uuid topicId() {
+    Uuid[] id = new Uuid[1];
+    await(
+        "the topic's id",
+        () -> {
+          id[0] =
+              get(admin.describeTopics(List.of(topic)).allTopicNames())
+                  .values()
+                  .iterator()
+                  .next()
+                  .topicId();
+          return true;
+        });
+    return id[0];
   }
 
   /// Deletes the topic.

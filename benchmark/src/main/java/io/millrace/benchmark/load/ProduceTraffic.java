@@ -14,16 +14,30 @@ public final class ProduceTraffic implements Traffic {
   public static final int RECEIVE_BYTES = 16 * 1024;
 
   private static final short ACKS_LEADER = 1;
+  private static final short ACKS_ALL = -1;
 
   private final ProduceFrame frame;
   private final ProduceAnswer answer = new ProduceAnswer();
   private final Ledger acknowledged;
+  private final int stride;
   private int partition;
 
   /// @param first the partition of the first request
   /// @param acknowledged notes every acknowledged batch
   public ProduceTraffic(Uuid topicId, Payload payload, int first, Ledger acknowledged) {
-    this.frame = new ProduceFrame(topicId, payload, ACKS_LEADER);
+    this(new ProduceFrame(topicId, payload, ACKS_LEADER), first, 1, acknowledged);
+  }
+
+  /// With `acks=all`, and to one partition only: others have other leaders.
+  public static ProduceTraffic replicated(
+      Uuid topicId, Payload payload, int partition, Ledger acknowledged) {
+    return new ProduceTraffic(
+        new ProduceFrame(topicId, payload, ACKS_ALL), partition, 0, acknowledged);
+  }
+
+  private ProduceTraffic(ProduceFrame frame, int first, int stride, Ledger acknowledged) {
+    this.frame = frame;
+    this.stride = stride;
     this.acknowledged = acknowledged;
     this.partition = first % acknowledged.partitions();
   }
@@ -31,7 +45,7 @@ public final class ProduceTraffic implements Traffic {
   @Override
   public ByteBuffer next(int correlationId) {
     ByteBuffer next = frame.next(correlationId, partition);
-    partition = partition + 1 == acknowledged.partitions() ? 0 : partition + 1;
+    partition = (partition + stride) % acknowledged.partitions();
     return next;
   }
 

@@ -80,8 +80,12 @@ public final class ReplicatedRow extends ClusterRow {
   }
 
   static Map<Integer, List<Integer>> replicas() {
+    return replicas(PARTITIONS);
+  }
+
+  static Map<Integer, List<Integer>> replicas(int partitions) {
     Map<Integer, List<Integer>> replicas = new HashMap<>();
-    for (int i = 0; i < PARTITIONS; i++) {
+    for (int i = 0; i < partitions; i++) {
       int first = i % NODES;
       replicas.put(i, List.of(first + 1, (first + 1) % NODES + 1, (first + 2) % NODES + 1));
     }
@@ -153,7 +157,7 @@ public final class ReplicatedRow extends ClusterRow {
     return new Measurement(values, usage.foreign(), checked(read));
   }
 
-  private static String checked(Ledger read) {
+  static String checked(Ledger read) {
     return "%,d records read back".formatted(read.records());
   }
 }

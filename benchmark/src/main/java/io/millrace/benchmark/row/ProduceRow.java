@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Produce in a closed loop, acks=1, to a new topic of six partitions.
+/// Produce in a closed loop, acks=1, to a new topic.
 public final class ProduceRow implements Row {
   public static final int PARTITIONS = 6;
 
@@ -26,13 +26,33 @@ public final class ProduceRow implements Row {
   private final Payload payload;
   private final int connections;
   private final int depth;
+  private final int partitions;
+  private final Map<String, String> settings;
 
   public ProduceRow(String name, String title, Payload payload, int connections, int depth) {
+    this(name, title, payload, connections, depth, PARTITIONS, Map.of());
+  }
+
+  /// With `flush.messages=1`, as many partitions as connections, and one request in flight on each.
+  public static ProduceRow durable(String name, String title, Payload payload, int connections) {
+    return new ProduceRow(name, title, payload, connections, 1, connections, Topic.DURABLE);
+  }
+
+  private ProduceRow(
+      String name,
+      String title,
+      Payload payload,
+      int connections,
+      int depth,
+      int partitions,
+      Map<String, String> settings) {
     this.name = name;
     this.title = title;
     this.payload = payload;
     this.connections = connections;
     this.depth = depth;
+    this.partitions = partitions;
+    this.settings = settings;
   }
 
   @Override
@@ -47,13 +67,13 @@ public final class ProduceRow implements Row {
 
   @Override
   public boolean hasFloor() {
-    return true;
+    return settings.isEmpty();
   }
 
   @Override
   public Measurement run(Trial trial) throws IOException {
-    Topic topic = Topic.create(trial, name, PARTITIONS);
-    Ledger acknowledged = new Ledger(PARTITIONS);
+    Topic topic = Topic.create(trial, name, partitions, settings);
+    Ledger acknowledged = new Ledger(partitions);
     Outcome outcome;
     Usage usage;
     try (ClosedLoop loop =
@@ -65,7 +85,7 @@ public final class ProduceRow implements Row {
     }
     String checked = ReadBack.check(topic, acknowledged);
     topic.delete();
-    return new Measurement(values(outcome, usage), usage.foreign(), checked);
+    return new Measurement(values(payload, outcome, usage), usage.foreign(), checked);
   }
 
   /// Connections that send `payload` to all partitions of `topic`.
@@ -89,7 +109,7 @@ public final class ProduceRow implements Row {
         Duration.ofMillis((long) (1000 * scale.seconds())));
   }
 
-  private Map<Metric, Double> values(Outcome outcome, Usage usage) {
+  public static Map<Metric, Double> values(Payload payload, Outcome outcome, Usage usage) {
     long bytes = outcome.requests() * payload.valueBytes();
     Map<Metric, Double> values = Trial.costs(usage, outcome.requests(), bytes);
     if (payload.records() == 1) {

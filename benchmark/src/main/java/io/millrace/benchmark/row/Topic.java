@@ -6,6 +6,7 @@ import io.millrace.benchmark.wire.ControlConnection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -13,6 +14,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCollection;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfigCollection;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -37,16 +40,29 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 /// @param id its id
 /// @param partitions how many it has
 public record Topic(InetSocketAddress address, String name, Uuid id, int partitions) {
+  /// The settings of a topic whose records are synced before they are acknowledged.
+  public static final Map<String, String> DURABLE = Map.of("flush.messages", "1");
+
   private static final int TIMEOUT_MS = 60_000;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /// Creates it without waiting until it serves.
   static Topic request(InetSocketAddress address, String name, int partitions) throws IOException {
+    return request(address, name, partitions, Map.of());
+  }
+
+  private static Topic request(
+      InetSocketAddress address, String name, int partitions, Map<String, String> settings)
+      throws IOException {
+    CreatableTopicConfigCollection configs = new CreatableTopicConfigCollection();
+    settings.forEach(
+        (key, value) -> configs.add(new CreatableTopicConfig().setName(key).setValue(value)));
     CreatableTopicCollection topics = new CreatableTopicCollection();
     topics.add(
         new CreatableTopic()
             .setName(name)
             .setNumPartitions(partitions)
+            .setConfigs(configs)
             .setReplicationFactor((short) 1));
     try (ControlConnection connection = new ControlConnection(address)) {
       CreateTopicsResponseData answer =
@@ -66,7 +82,13 @@ public record Topic(InetSocketAddress address, String name, Uuid id, int partiti
 
   /// Creates it and waits until every partition serves.
   public static Topic create(Trial trial, String name, int partitions) throws IOException {
-    Topic topic = request(trial.broker().address(), name + "-" + trial.number(), partitions);
+    return create(trial, name, partitions, Map.of());
+  }
+
+  static Topic create(Trial trial, String name, int partitions, Map<String, String> settings)
+      throws IOException {
+    Topic topic =
+        request(trial.broker().address(), name + "-" + trial.number(), partitions, settings);
     topic.awaitServing();
     return topic;
   }
