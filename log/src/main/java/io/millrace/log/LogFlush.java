@@ -81,6 +81,7 @@ final class LogFlush implements FlushTicket {
       log.metadataUnsynced = false;
     }
     if (full) {
+      log.fullFlushes++;
       flush.smallFiles.addAll(log.snapshots.takeUnsynced());
       flush.superseded = log.snapshots.forget(log.supersededSnapshots);
       log.supersededSnapshots.clear();

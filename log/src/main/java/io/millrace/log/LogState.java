@@ -89,6 +89,9 @@ final class LogState {
   /// Counts truncations, so that a flush prepared before one does not promise what it cut.
   int truncations;
 
+  /// Counts full flushes that were begun.
+  int fullFlushes;
+
   /// Snapshots that a newer one replaces, to be deleted once that is durable.
   final List<Long> supersededSnapshots = new ArrayList<>();
 
@@ -127,6 +130,22 @@ final class LogState {
 
   long durableEnd() {
     return Math.max(recoveryPoint, journaled.endOffset());
+  }
+
+  /// @param undecided [#firstUndecided] when the flush began
+  void onFlushed(long upToOffset, long undecided, boolean full) {
+    recoveryPoint = Math.max(recoveryPoint, upToOffset);
+    decidedPoint = Math.max(decidedPoint, undecided);
+    if (full) {
+      indexedPoint = Math.max(indexedPoint, upToOffset);
+      bytesSinceFullFlush = 0;
+    }
+    onDurable();
+  }
+
+  void onDurable() {
+    unflushedMessages = nextOffset - durableEnd();
+    lastFlushedMs = nowMs();
   }
 
   long nowMs() {

@@ -518,10 +518,20 @@ public final class PartitionLog {
   /// The same in a directory that has a journal, which may take what is appended afterwards.
   public FlushTicket prepareFlush(boolean full, @Nullable LongSupplier claimIds)
       throws IOException {
+    maybeTakeSnapshot(full);
+    return LogFlush.prepare(log, full, claimIds);
+  }
+
+  /// The same where the caller syncs the whole volume.
+  public VolumeFlush prepareVolumeFlush(boolean full) throws IOException {
+    maybeTakeSnapshot(full);
+    return new VolumeFlush(log, full);
+  }
+
+  private void maybeTakeSnapshot(boolean full) throws IOException {
     if (full && log.bytesSinceSnapshot >= LogState.SNAPSHOT_BYTES) {
       appender.takeSnapshot();
     }
-    return LogFlush.prepare(log, full, claimIds);
   }
 
   /// Moves [#recoveryPoint] after `ticket` has run. Tickets may be completed in any order.
@@ -534,14 +544,9 @@ public final class PartitionLog {
     if (flush.truncations() != log.truncations) {
       return;
     }
-    log.recoveryPoint = Math.max(log.recoveryPoint, flush.upToOffset());
-    log.decidedPoint = Math.max(log.decidedPoint, flush.firstUndecided());
-    if (flush.isFull() && !flush.lacksEpochs()) {
-      log.indexedPoint = Math.max(log.indexedPoint, flush.upToOffset());
-      log.bytesSinceFullFlush = 0;
-    }
     log.journaled.onFlushed(flush.claim(), flush.activeSize());
-    onDurable();
+    log.onFlushed(
+        flush.upToOffset(), flush.firstUndecided(), flush.isFull() && !flush.lacksEpochs());
   }
 
   /// What the journal has to take so that all is durable; null where that needs a flush.
@@ -554,12 +559,7 @@ public final class PartitionLog {
   /// Moves [#durableEnd] after the journal was synced.
   public void onJournaled(Extent extent) {
     log.journaled.onJournaled(extent);
-    onDurable();
-  }
-
-  private void onDurable() {
-    log.unflushedMessages = log.nextOffset - log.durableEnd();
-    log.lastFlushedMs = log.nowMs();
+    log.onDurable();
   }
 
   /// Writes again what lies behind the recovery point, the last `mostBytes` of it. After a failed

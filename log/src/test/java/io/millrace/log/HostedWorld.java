@@ -17,6 +17,7 @@ import io.millrace.log.journal.JournalFigures;
 import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.virtual.Crash;
 import io.millrace.runtime.virtual.DiskFaults;
 import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.runtime.virtual.VirtualNode;
@@ -128,8 +129,21 @@ final class HostedWorld {
   }
 
   /// The node has met the crash that its disk was told of.
-  static final class Crashed extends RuntimeException {
+  private static final class Crashed extends RuntimeException {
     private static final long serialVersionUID = 1L;
+  }
+
+  /// @return whether the node crashed before `work` was done
+  boolean crashes(int operation, Crash how, Runnable work) {
+    DiskFaults faults = disk().faults().crashAfter(operation, how);
+    try {
+      work.run();
+      return false;
+    } catch (Crashed e) {
+      return true;
+    } finally {
+      faults.calm();
+    }
   }
 
   private void await(BooleanSupplier done) {

@@ -29,7 +29,7 @@ class JournalCrashTest {
             life.work(STEPS);
             life.hosted.stop();
           };
-      if (!life.crashes(operation, Crash.POWER, workAndStop)) {
+      if (!life.hosted.crashes(operation, Crash.POWER, workAndStop)) {
         assertThat(life.hosted.journalFigures().writtenBytes())
             .as("the ring was reused")
             .isGreaterThan(Journal.MIN_BYTES);
@@ -47,8 +47,8 @@ class JournalCrashTest {
       boolean interrupted = true;
       for (int operation = 1; interrupted; operation++) {
         JournaledLife life = new JournaledLife(seed);
-        life.crashes(300, first, () -> life.work(Integer.MAX_VALUE));
-        interrupted = life.crashes(operation, Crash.POWER, life.hosted::start);
+        life.hosted.crashes(300, first, () -> life.work(Integer.MAX_VALUE));
+        interrupted = life.hosted.crashes(operation, Crash.POWER, life.hosted::start);
         life.hosted.powerOff();
         life.hosted.start();
         life.verify(first + ", then a power failure at operation " + operation + " of the start");
@@ -63,8 +63,8 @@ class JournalCrashTest {
     Random random = new Random(seed);
     for (int i = 0; i < 150; i++) {
       Crash how = random.nextInt(3) == 0 ? Crash.KILL : Crash.POWER;
-      life.crashes(1 + random.nextInt(600), how, () -> life.work(Integer.MAX_VALUE));
-      while (life.crashes(1 + random.nextInt(600), Crash.KILL, life.hosted::start)) {}
+      life.hosted.crashes(1 + random.nextInt(600), how, () -> life.work(Integer.MAX_VALUE));
+      while (life.hosted.crashes(1 + random.nextInt(600), Crash.KILL, life.hosted::start)) {}
       life.verify("life " + i);
     }
   }

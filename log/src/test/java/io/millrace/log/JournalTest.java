@@ -13,9 +13,11 @@ import io.millrace.log.journal.Journal;
 import io.millrace.log.journal.JournalSettings;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -283,6 +285,24 @@ class JournalTest {
         .singleElement()
         .asString()
         .contains("DAMAGE", "relies on a journal");
+  }
+
+  /// The files are those of [#startWithThreeGroups] after a power failure. They are never written
+  /// anew.
+  @Test
+  void replaysAJournalOfVersion1() throws IOException {
+    Path stored = Path.of("src/test/resources/journal-1");
+    hosted.disk().createDirectories(FOLDER);
+    try (Stream<Path> files = Files.walk(stored)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        hosted.put(DATA.resolve(stored.relativize(file)), 0, Files.readAllBytes(file));
+      }
+    }
+
+    hosted.start();
+
+    hosted.verify(ORDERS, 50);
+    assertThat(hosted.log(ORDERS).integrity()).isEqualTo(Integrity.WHOLE);
   }
 
   @Test

@@ -7,8 +7,6 @@ import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.journal.JournalSettings;
-import io.millrace.runtime.virtual.Crash;
-import io.millrace.runtime.virtual.DiskFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -54,20 +52,8 @@ final class JournaledLife {
     hosted.journal = new JournalSettings(Journal.MIN_BYTES);
     hosted.config = LogConfig.DEFAULTS.with("flush.messages", 1).with("retention.bytes", 0);
     hosted.onDurable = (partition, end) -> models.get(partition.partition()).acknowledged = end;
+    hosted.disk().faults().syncsVolumeFrom(models.size());
     hosted.start();
-  }
-
-  /// @return whether the node crashed before `work` was done
-  boolean crashes(int operation, Crash how, Runnable work) {
-    DiskFaults faults = hosted.disk().faults().crashAfter(operation, how);
-    try {
-      work.run();
-      return false;
-    } catch (HostedWorld.Crashed e) {
-      return true;
-    } finally {
-      faults.calm();
-    }
   }
 
   void work(int steps) {

@@ -153,6 +153,20 @@ class KafkaJudgesTest {
   }
 
   @Test
+  void itsStartEndsTheJournalsClaims() throws Exception {
+    on.append(batch().of(3));
+    on.log().updateConfig(on.log().config().with("flush.messages", 1));
+    on.log().prepareFlush(false, () -> 7).run();
+    on.log().abandon();
+    assertThat(files(".journal.deleted")).hasSize(1);
+
+    try (Kafka kafka = new Kafka(on.dir, 0, false)) {
+      assertThat(kafka.readAll()).hasSize(3);
+      assertThat(files(".journal.deleted")).isEmpty();
+    }
+  }
+
+  @Test
   void itReadsSnapshotsEpochsAndMetadata() throws IOException {
     write();
     on.restart();

@@ -45,6 +45,10 @@ public interface Disk {
   /// Makes created, renamed and deleted entries of the directory durable.
   void syncDirectory(Path directory) throws IOException;
 
+  /// The volume of a directory, where one sync of it is cheaper than syncs of so many files, and as
+  /// safe. Else null.
+  @Nullable Volume volumeToSync(Path directory, int files);
+
   /// The whole content of a small file.
   byte[] read(Path path) throws IOException;
 

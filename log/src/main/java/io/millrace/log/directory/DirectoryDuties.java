@@ -6,6 +6,12 @@ import io.millrace.log.hosted.LogOwner;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 
 /// What log directories need done regularly: flushes that are due, a background flush so that
 /// recovery stays short, checkpoints, retention. Timed on one loop, done on workers, each duty
@@ -60,6 +66,10 @@ final class DirectoryDuties {
     stopped = true;
   }
 
+  boolean isStopped() {
+    return stopped;
+  }
+
   /// What is done on a worker, or on one after the other.
   @FunctionalInterface
   private interface Duty {
@@ -84,7 +94,7 @@ final class DirectoryDuties {
 
   /// A step for one log; an I/O error takes its directory offline.
   @FunctionalInterface
-  private interface Step {
+  interface Step {
     void on(LogDirectories.Entry entry) throws IOException;
   }
 
@@ -126,27 +136,38 @@ final class DirectoryDuties {
   }
 
   private void flushBehind(Runnable done) {
-    Step flush =
+    Map<LogDirectory, List<LogDirectories.Entry>> behind = new LinkedHashMap<>();
+    Step look =
         entry -> {
           LogOwner guardian = entry.owner;
-          if (guardian == null) {
-            return;
-          }
-          boolean[] behind = new boolean[1];
-          guardian.guarded(log -> {
-            log.releaseIdleFiles();
-            behind[0] = log.needsFullFlush();
-          });
-          if (behind[0]) {
-            FlushQueue.flush(entry, true);
+          if (guardian != null) {
+            guardian.guarded(log -> {
+              log.releaseIdleFiles();
+              if (log.needsFullFlush()) {
+                behind.computeIfAbsent(entry.hosted.directory(), _ -> new ArrayList<>()).add(entry);
+              }
+            });
           }
         };
-    eachLog(
-        flush,
-        () -> {
-          owner.directories().forEach(directory -> owner.journal(directory).onBackgroundFlush());
-          checkpoint(done);
-        });
+    eachLog(look, () -> flushEach(owner.directories().iterator(), behind, done));
+  }
+
+  private void flushEach(
+      Iterator<LogDirectory> directories,
+      Map<LogDirectory, List<LogDirectories.Entry>> behind,
+      Runnable done) {
+    if (!directories.hasNext()) {
+      checkpoint(done);
+      return;
+    }
+    LogDirectory directory = directories.next();
+    Consumer<List<LogDirectories.Entry>> next =
+        _ -> {
+          owner.journal(directory).onBackgroundFlush();
+          flushEach(directories, behind, done);
+        };
+    new FlushRound(world, owner, directory, behind.getOrDefault(directory, List.of()), true, next)
+        .run();
   }
 
   private void checkpoint(Runnable done) {

@@ -42,6 +42,7 @@ final class DirectoryJournal {
 
   private final Object guard = new Object();
   private final Set<Entry> waiting = new LinkedHashSet<>();
+  private final Set<EventLoop> waking = new LinkedHashSet<>();
   private boolean committing;
   private volatile @Nullable EventLoop loop;
 
@@ -87,9 +88,36 @@ final class DirectoryJournal {
       bypass(entry);
       return;
     }
+    EventLoop caller;
     synchronized (guard) {
       waiting.add(entry);
       if (committing) {
+        return;
+      }
+      caller = callingLoop();
+      if (!waking.add(caller)) {
+        return;
+      }
+    }
+    // Behind what the caller's loop is reading now: all partitions of a request or of a follower's
+    // fetch share the sync.
+    caller.execute(() -> wake(caller));
+  }
+
+  /// The journal's own for a thread that serves no connections.
+  private EventLoop callingLoop() {
+    for (EventLoop candidate : world.loops()) {
+      if (candidate.inLoop()) {
+        return candidate;
+      }
+    }
+    return Objects.requireNonNull(loop);
+  }
+
+  private void wake(EventLoop caller) {
+    synchronized (guard) {
+      waking.remove(caller);
+      if (committing || waiting.isEmpty()) {
         return;
       }
       committing = true;
@@ -290,10 +318,11 @@ final class DirectoryJournal {
     }
     trimming = true;
     Journal.Mark mark = journal().mark();
-    List<Entry> logs = List.copyOf(journaled);
+    FlushRound round =
+        new FlushRound(
+            world, owner, directory, journaled, false, missed -> post(() -> endTrim(mark, missed)));
     journaled.clear();
-    new FlushRound(world, owner, directory, false)
-        .begin(logs, missed -> post(() -> endTrim(mark, missed)));
+    world.workers().execute(round::run);
   }
 
   /// @param missed logs that could not be synced just now; the next trim tries again (J4)

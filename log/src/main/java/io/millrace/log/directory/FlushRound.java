@@ -1,49 +1,137 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.VolumeFlush;
 import io.millrace.log.directory.LogDirectories.Entry;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.runtime.Volume;
 import io.millrace.runtime.World;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Flushes logs of one directory in the background, on one worker at a time. Used once.
+///
+/// Many logs share one or two syncs of their volume ([VolumeFlush]). Few are flushed one by one,
+/// and so is every log that the volume's sync has not served.
 final class FlushRound {
 
   private final World world;
   private final LogDirectories owner;
   private final LogDirectory directory;
   private final boolean full;
-  private final List<Entry> missed = new ArrayList<>();
+  private final Consumer<List<Entry>> done;
+  private final Set<Entry> left;
+  private final Map<Entry, VolumeFlush> shared = new LinkedHashMap<>();
 
-  FlushRound(World world, LogDirectories owner, LogDirectory directory, boolean full) {
+  /// @param done gets the logs that are neither flushed nor gone
+  FlushRound(
+      World world,
+      LogDirectories owner,
+      LogDirectory directory,
+      Collection<Entry> logs,
+      boolean full,
+      Consumer<List<Entry>> done) {
     this.world = world;
     this.owner = owner;
     this.directory = directory;
+    this.left = new LinkedHashSet<>(logs);
     this.full = full;
+    this.done = done;
   }
 
-  /// Any thread.
-  ///
-  /// @param done gets the logs that are neither flushed nor gone
-  void begin(List<Entry> logs, Consumer<List<Entry>> done) {
-    world
-        .workers()
-        .execute(
-            new LogRound<>(
-                    world.workers(), world.clock(), logs, this::flush, () -> done.accept(missed))
-                ::run);
+  /// On a worker.
+  void run() {
+    Volume volume = world.disk().volumeToSync(directory.path(), left.size());
+    if (volume == null) {
+      flushOneByOne();
+      return;
+    }
+    Runnable complete = () -> syncThen(volume, this::complete, this::flushOneByOne);
+    each(
+        left,
+        entry -> prepare(entry, volume),
+        () -> {
+          if (shared.values().stream().anyMatch(VolumeFlush::hasEpochs)) {
+            syncThen(volume, this::publishEpochs, complete);
+          } else {
+            complete.run();
+          }
+        });
   }
 
-  private void flush(Entry entry) {
+  private void syncThen(Volume volume, DirectoryDuties.Step step, Runnable then) {
+    if (!volume.sync()) {
+      shared.clear();
+    }
+    each(shared.keySet(), step, then);
+  }
+
+  private void prepare(Entry entry, Volume volume) throws IOException {
+    if (entry.owner != null && volume.holds(entry.hosted.log().dir())) {
+      entry.owner.guarded(log -> shared.put(entry, log.prepareVolumeFlush(full)));
+      VolumeFlush flush = shared.get(entry);
+      if (flush != null) {
+        flush.writeEpochs();
+      }
+    }
+  }
+
+  private void publishEpochs(Entry entry) throws IOException {
+    VolumeFlush flush = Objects.requireNonNull(shared.get(entry));
+    boolean[] current = new boolean[1];
+    Objects.requireNonNull(entry.owner).guarded(_ -> current[0] = flush.isCurrent());
+    if (current[0]) {
+      flush.publishEpochs();
+    } else {
+      shared.remove(entry);
+    }
+  }
+
+  private void complete(Entry entry) throws IOException {
+    VolumeFlush flush = Objects.requireNonNull(shared.get(entry));
+    Objects.requireNonNull(entry.owner)
+        .makeDurable(_ -> {
+          if (flush.isCurrent()) {
+            flush.complete();
+            left.remove(entry);
+          }
+        });
+  }
+
+  private void flushOneByOne() {
+    each(left, this::flush, () -> done.accept(List.copyOf(left)));
+  }
+
+  private void flush(Entry entry) throws IOException {
+    if (FlushQueue.flush(entry, full)) {
+      left.remove(entry);
+    }
+  }
+
+  private void each(Set<Entry> logs, DirectoryDuties.Step step, Runnable then) {
+    new LogRound<>(
+            world.workers(), world.clock(), List.copyOf(logs), entry -> onLog(step, entry), then)
+        .run();
+  }
+
+  private void onLog(DirectoryDuties.Step step, Entry entry) {
     try {
-      if (FlushQueue.flush(entry, full)) {
-        return;
+      synchronized (entry.upkeep) {
+        if (entry.gone) {
+          left.remove(entry);
+        } else if (directory.isOnline() && !owner.isClosing()) {
+          step.on(entry);
+        }
       }
     } catch (IOException e) {
+      shared.remove(entry);
       owner.fail(directory, e);
     }
-    missed.add(entry);
   }
 }

@@ -223,6 +223,10 @@ public final class LogDirectories {
     }
   }
 
+  boolean isClosing() {
+    return duties.isStopped();
+  }
+
   BootNotes notes() {
     return notes;
   }

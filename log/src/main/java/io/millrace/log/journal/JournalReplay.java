@@ -3,6 +3,7 @@ package io.millrace.log.journal;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.Volume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -86,13 +87,20 @@ public final class JournalReplay {
     try {
       Header header = Header.read(file);
       boolean whole = header != null && readRing(file, header);
-      for (DiskFile segment : segments.values()) {
-        segment.sync();
-      }
+      syncSegments();
       return new Result(whole ? State.WHOLE : State.DAMAGED, spans);
     } finally {
       file.release();
       segments.values().forEach(DiskFile::release);
+    }
+  }
+
+  private void syncSegments() throws IOException {
+    Volume volume = disk.volumeToSync(directory, segments.size());
+    if (volume == null || !spans.keySet().stream().allMatch(volume::holds) || !volume.sync()) {
+      for (DiskFile segment : segments.values()) {
+        segment.sync();
+      }
     }
   }
 

@@ -46,6 +46,7 @@ final class LibC {
 
   private static final int PROT_READ = 1;
   private static final int MAP_SHARED = 1;
+  private static final int SYNC_FILE_RANGE_WRITE = 2;
 
   /// Linux 6.5 and later, the same on every architecture.
   private static final long CACHESTAT = 451;
@@ -152,6 +153,27 @@ final class LibC {
     }
   }
 
+  /// Syncs the file system of a descriptor. Returns 0, or -1.
+  static int syncfs(int descriptor) {
+    try {
+      return (int) Handles.SYNCFS.invokeExact(descriptor);
+    } catch (Throwable e) {
+      throw new LinkageError("syncfs", e);
+    }
+  }
+
+  /// Sends the dirty pages of a range to the device, and does not wait for it.
+  static void beginWriteBack(int descriptor, long position, long length) {
+    try {
+      int ignored =
+          (int)
+              Handles.SYNC_FILE_RANGE.invokeExact(
+                  descriptor, position, length, SYNC_FILE_RANGE_WRITE);
+    } catch (Throwable e) {
+      throw new LinkageError("sync_file_range", e);
+    }
+  }
+
   static int pageBytes() {
     try {
       return (int) Handles.GETPAGESIZE.invokeExact();
@@ -190,6 +212,11 @@ final class LibC {
         handle(
             "pwrite", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG));
     static final MethodHandle CLOSE = handle("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+    static final MethodHandle SYNCFS = handle("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+    static final MethodHandle SYNC_FILE_RANGE =
+        handle(
+            "sync_file_range",
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
     static final MethodHandle MMAP =
         handle(
             "mmap",

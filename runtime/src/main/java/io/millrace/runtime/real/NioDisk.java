@@ -10,6 +10,7 @@ import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.FileLimitException;
 import io.millrace.runtime.OpenFileShares;
+import io.millrace.runtime.Volume;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -168,6 +169,15 @@ final class NioDisk implements Disk {
       channel.force(true);
     } catch (IOException e) {
       throw failed("cannot sync the directory", directory, e);
+    }
+  }
+
+  @Override
+  public @Nullable Volume volumeToSync(Path directory, int files) {
+    try {
+      return LinuxVolume.of(directory, files);
+    } catch (IOException e) {
+      return null; // The syncs of the files will say why.
     }
   }
 

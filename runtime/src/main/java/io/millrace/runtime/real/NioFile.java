@@ -187,6 +187,9 @@ final class NioFile implements DiskFile {
       recentNanos = System.nanoTime();
     }
     recentEnd = at;
+    if (position / WriteBack.PIECE_BYTES != at / WriteBack.PIECE_BYTES) {
+      WriteBack.begin(path, position, at);
+    }
   }
 
   @Override

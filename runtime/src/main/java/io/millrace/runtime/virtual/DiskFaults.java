@@ -32,6 +32,7 @@ public final class DiskFaults {
   private long openFileLimit = Long.MAX_VALUE;
   private long syncNanos = 300_000;
   private double slowness = 1;
+  private int volumeSyncFiles = Integer.MAX_VALUE;
   private long slowUntilNanos;
   private long crashAfter = Long.MAX_VALUE;
   private Crash crash = Crash.POWER;
@@ -100,6 +101,16 @@ public final class DiskFaults {
   public DiskFaults syncNanos(long nanos) {
     syncNanos = nanos;
     return this;
+  }
+
+  /// From so many files on, the volume is synced as a whole.
+  public DiskFaults syncsVolumeFrom(int files) {
+    volumeSyncFiles = files;
+    return this;
+  }
+
+  int volumeSyncFiles() {
+    return volumeSyncFiles;
   }
 
   /// Everything takes that many times as long.

@@ -116,6 +116,11 @@ final class Entries {
     changes.addAll(left);
   }
 
+  void syncAll() {
+    changes.forEach(Change::makeDurable);
+    changes.clear();
+  }
+
   /// Everything is gone.
   void clear() {
     found.clear();

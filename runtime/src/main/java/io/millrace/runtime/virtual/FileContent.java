@@ -115,6 +115,10 @@ final class FileContent implements Entries.Inode {
     durableSize = size;
   }
 
+  boolean hasLostPages() {
+    return !failed.isEmpty();
+  }
+
   /// A sync has failed. Only a new write makes these pages dirty again.
   void loseDirtyPages() {
     failed.putAll(before);

@@ -5,6 +5,7 @@ import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.FileLimitException;
+import io.millrace.runtime.Volume;
 import io.millrace.runtime.virtual.DiskFaults.Operation;
 import io.millrace.runtime.virtual.Entries.Directory;
 import io.millrace.runtime.virtual.Entries.Inode;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// The disk of one machine; outlives its incarnations. Paths are taken from the root, whether they
 /// are absolute or not.
@@ -492,6 +494,35 @@ public final class VirtualDisk implements Disk {
     witness.on(Operation.SYNC, directory, 0);
     begin(Operation.SYNC, directory, "sync directory", 0);
     entries.sync(directory(directory));
+  }
+
+  @Override
+  public @Nullable Volume volumeToSync(Path directory, int files) {
+    return files < faults.volumeSyncFiles()
+        ? null
+        : new Volume() {
+          @Override
+          public boolean holds(Path folder) {
+            return true;
+          }
+
+          @Override
+          public boolean sync() {
+            return syncVolume(directory);
+          }
+        };
+  }
+
+  private boolean syncVolume(Path directory) {
+    witness.on(Operation.SYNC, directory, 0);
+    try {
+      begin(Operation.SYNC, directory, "sync volume", 0);
+    } catch (IOException e) {
+      return false;
+    }
+    entries.syncAll();
+    files().forEach(file -> file.sync(scheduler.eventNanos(), scheduler.eventNanos()));
+    return files().stream().noneMatch(FileContent::hasLostPages);
   }
 
   // Small files, attributes, the volume.

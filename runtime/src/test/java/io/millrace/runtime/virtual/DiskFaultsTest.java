@@ -23,8 +23,25 @@ class DiskFaultsTest {
     disk.faults().failNext(Operation.SYNC, 2);
     file.write(ByteBuffer.allocate(10), 0);
     assertThatThrownBy(file::sync).isInstanceOf(IOException.class).hasMessageContaining("/f");
+    assertThatThrownBy(disk.open(file.path())::sync).isInstanceOf(IOException.class);
+    disk.open(file.path()).sync();
+    assertThatThrownBy(file::sync).hasMessageContaining("an earlier sync has failed");
+  }
+
+  @Test
+  void pagesOfAFailedSyncAreReadUntilThePowerFailsAndNoLaterSyncWritesThem() throws IOException {
+    Path path = Path.of("/f");
+    DiskFile file = disk.open(path);
+    disk.syncDirectory(Path.of("/"));
+    file.write(ByteBuffer.wrap(new byte[] {1, 2}), 0);
+    disk.faults().losePagesOf(path::equals);
     assertThatThrownBy(file::sync).isInstanceOf(IOException.class);
-    file.sync();
+
+    disk.open(path).sync();
+    assertThat(disk.peek(path)).containsExactly(1, 2);
+    node.powerOff();
+
+    assertThat(disk.peek(path)).containsExactly(0, 0);
   }
 
   @Test

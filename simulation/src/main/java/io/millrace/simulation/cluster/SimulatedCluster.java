@@ -91,6 +91,10 @@ public final class SimulatedCluster {
     if (!hasQuickDisks()) {
       node.syncNanos(SLOW_SYNC_NANOS);
     }
+    if (world.seed() % 7 == 0) {
+      // As on a node with thousands of logs.
+      node.machine().disk().faults().syncsVolumeFrom(3);
+    }
     return node;
   }
 

@@ -26,6 +26,9 @@ public enum CoverageMark {
   /// A log is truncated while the journal has a claim on it.
   JOURNALED_LOG_IS_TRUNCATED("io.millrace.log.journal.Coverage", "withdraw", "delete"),
 
+  /// Many logs are flushed by a sync of their volume.
+  VOLUME_IS_SYNCED("io.millrace.log.VolumeFlush", "complete"),
+
   /// A fetch session makes room for another.
   FETCH_SESSION_IS_EVICTED("io.millrace.replication.session.FetchSessions", "evict", "remove"),
   /// A batch comes again that is stored already, and gets the first answer.

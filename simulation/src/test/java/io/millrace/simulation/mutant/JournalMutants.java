@@ -30,7 +30,8 @@ final class JournalMutants {
         Mutant.of(
                 "the journal is trimmed before segments are synced",
                 ONE + "power",
-                in("log.directory.FlushRound", "flush").isEmpty())
+                in("log.directory.FlushRound", "flush").doesNotCall("FlushQueue.flush"),
+                in("log.directory.DirectoryJournal", "endTrim").takes("isEmpty", true))
             .caught(1, Mutant.LOST),
         Mutant.of(
                 "the journal has no claim on what it takes",

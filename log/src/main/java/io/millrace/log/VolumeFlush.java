@@ -1,0 +1,98 @@
+package io.millrace.log;
+
+import io.millrace.log.epoch.EpochFile;
+import io.millrace.log.format.LogFiles;
+import io.millrace.runtime.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One log's part in a flush of many, which share the syncs of their [io.millrace.runtime.Volume].
+///
+/// ```
+///  PartitionLog#prepareVolumeFlush   index entries are written          under the guard
+///  writeEpochs                       under another name
+///     the volume is synced
+///  publishEpochs                     while it isCurrent
+///     the volume is synced, where any log had epochs
+///  complete                          while it isCurrent                 under the guard
+/// ```
+///
+/// Other flushes and truncations may come between the steps, but not during one. So it leaves all
+/// that the log takes for unsynced as it is, until the end.
+public final class VolumeFlush {
+
+  private final LogState log;
+  private final boolean full;
+  private final long upToOffset;
+  private final long firstUndecided;
+  private final int truncations;
+  private final int fullFlushes;
+  private final List<Long> superseded;
+  private final byte @Nullable [] epochs;
+
+  VolumeFlush(LogState log, boolean wanted) throws IOException {
+    this.log = log;
+    this.full = wanted && LogFlush.writeIndexes(log, false);
+    this.upToOffset = log.nextOffset;
+    this.firstUndecided = log.firstUndecided();
+    this.truncations = log.truncations;
+    this.fullFlushes = full ? ++log.fullFlushes : log.fullFlushes;
+    this.superseded = full ? List.copyOf(log.supersededSnapshots) : List.of();
+    this.epochs =
+        full && log.epochs.isDirty(upToOffset) ? EpochFile.content(log.epochs, upToOffset) : null;
+    if (epochs != null) {
+      log.epochs.markDirty();
+    }
+    for (int i = log.firstUnindexed(); full && i < log.segments.count(); i++) {
+      log.segments.get(i).releaseIndexFiles();
+    }
+  }
+
+  public boolean hasEpochs() {
+    return epochs != null;
+  }
+
+  public void writeEpochs() throws IOException {
+    if (epochs != null) {
+      DiskFile file = log.disk.open(temporary());
+      try {
+        file.write(ByteBuffer.wrap(epochs), 0);
+        file.truncate(epochs.length);
+      } finally {
+        file.release();
+      }
+    }
+  }
+
+  public void publishEpochs() throws IOException {
+    if (epochs != null) {
+      log.disk.rename(temporary(), log.dir.resolve(LogFiles.LEADER_EPOCHS));
+    }
+  }
+
+  private Path temporary() {
+    return log.dir.resolve(LogFiles.LEADER_EPOCHS + ".tmp");
+  }
+
+  /// Whether no truncation and no other full flush has overtaken it. Under the guard.
+  public boolean isCurrent() {
+    return !log.closed
+        && truncations == log.truncations
+        && (!full || fullFlushes == log.fullFlushes);
+  }
+
+  public void complete() throws IOException {
+    if (epochs != null && Arrays.equals(epochs, EpochFile.content(log.epochs, upToOffset))) {
+      log.epochs.markClean(upToOffset);
+    }
+    log.supersededSnapshots.removeAll(superseded);
+    for (long snapshot : superseded) {
+      log.snapshots.delete(snapshot);
+    }
+    log.onFlushed(upToOffset, firstUndecided, full);
+  }
+}
