@@ -56,6 +56,9 @@ public final class AotTrainCommand implements Callable<Integer> {
       properties.put("offsets.topic.num.partitions", "1");
       properties.put("metrics.listener", "127.0.0.1:0");
       properties.put("console.listener", "127.0.0.1:0");
+      Path file = Files.writeString(directory.resolve("server.properties"), "node.id=1\n");
+      SecretAdvice.on(file, NodeProperties.read(file), List.of());
+      Files.delete(file);
       PlainStart.of(console, "start", "-c", "server.properties");
       PlainStart.of(console, "dev", "--port", "9092");
       int status = run(properties, true);

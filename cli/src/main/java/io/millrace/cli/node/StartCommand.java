@@ -27,7 +27,6 @@ import picocli.CommandLine.Option;
           + " otherwise --cluster-id says which cluster it belongs to."
     })
 public final class StartCommand implements Callable<Integer>, PlainStart.Options {
-  private static final Logger LOG = LoggerFactory.getLogger(StartCommand.class);
 
   private final Console console;
 
@@ -74,12 +73,14 @@ public final class StartCommand implements Callable<Integer>, PlainStart.Options
           "`millrace dev` needs none; else copy config/server.properties and edit it");
     }
     Logging.forNode(console.err());
+    // Not before: SLF4J would look for its provider in every jar, which takes 80 ms.
+    Logger log = LoggerFactory.getLogger(StartCommand.class);
     Map<String, String> properties =
         config == null ? new LinkedHashMap<>() : NodeProperties.read(config);
     NodeProperties.override(properties, assignments);
     List<String> advice = SecretAdvice.on(config, properties, assignments);
     if (check) {
-      advice.forEach(LOG::warn);
+      advice.forEach(log::warn);
       return ConfigurationCheck.run(console, properties);
     }
     return NodeProcess.run(
@@ -90,7 +91,7 @@ public final class StartCommand implements Callable<Integer>, PlainStart.Options
         node -> {
           Logging.announce(console, "ready on " + NodeProcess.describe(node));
           // By now lines have the form that the properties ask for.
-          advice.forEach(LOG::warn);
+          advice.forEach(log::warn);
         });
   }
 }
