@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.compact.OnePass;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.inspect.DirectoryInspection;
 import io.millrace.log.inspect.DirectoryReport;
@@ -122,6 +124,19 @@ class JournalTest {
     hosted.powerOff();
 
     assertThat(journalFiles()).isEmpty();
+    hosted.start();
+    hosted.verify(ORDERS, 50);
+  }
+
+  @Test
+  void aStopBeforeTheReplayKeepsTheJournal() throws IOException {
+    startWithThreeGroups();
+    loseTheTail();
+
+    LogDirectories.open(hosted.node(), new LogDirectoriesConfig(List.of(DATA), 1), (_, _) -> {})
+        .close(-1, hosted.node().loops().getFirst(), _ -> {});
+    hosted.settle();
+
     hosted.start();
     hosted.verify(ORDERS, 50);
   }

@@ -3,7 +3,6 @@ package io.millrace.log.directory;
 import io.millrace.log.FlushTicket;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
-import io.millrace.log.journal.Journal;
 import io.millrace.log.shutdown.CleanShutdown;
 import io.millrace.runtime.World;
 import java.io.IOException;
@@ -80,7 +79,7 @@ final class DirectoryClose {
       try {
         owner.journal(directory).close();
         if (!unclosed.contains(directory)) {
-          world.disk().delete(directory.path().resolve(Journal.FILE));
+          owner.journal(directory).delete();
         }
         // The folders' own entries, which the logs have left to this.
         world.disk().syncDirectory(directory.path());

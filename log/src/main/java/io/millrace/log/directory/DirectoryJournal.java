@@ -59,6 +59,9 @@ final class DirectoryJournal {
   private boolean trimming;
   private boolean closed;
 
+  /// What an earlier process left is in the segments.
+  private volatile boolean replayed;
+
   // Written by the loop, read by anybody.
   private final AtomicLong syncs = new AtomicLong();
   private final AtomicLong entries = new AtomicLong();
@@ -145,6 +148,20 @@ final class DirectoryJournal {
   void onOffline() {
     if (loop != null) {
       loop.execute(this::close);
+    }
+  }
+
+  /// All logs are open. The entries of the last process are voided before any log is used, since
+  /// the deletion of its claim may not be durable. Blocks.
+  void onLoaded() throws IOException {
+    Journal.empty(world.disk(), directory.path());
+    replayed = true;
+  }
+
+  /// All logs that were opened are closed (J7). A node that stops during its start keeps the file.
+  void delete() throws IOException {
+    if (replayed) {
+      world.disk().delete(directory.path().resolve(Journal.FILE));
     }
   }
 

@@ -9,7 +9,6 @@ import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
-import io.millrace.log.journal.Journal;
 import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.FileLimitException;
@@ -243,11 +242,10 @@ final class DirectoryLoad {
     loop.execute(() -> done.accept(all, failure));
   }
 
-  /// Before a log is appended to or truncated: the deletion of its claim may not be durable.
   private void emptyJournal(LogDirectory directory) {
     if (isComplete(directory)) {
       try {
-        Journal.empty(world.disk(), directory.path());
+        owner.journal(directory).onLoaded();
       } catch (IOException e) {
         failed(directory, e);
       }

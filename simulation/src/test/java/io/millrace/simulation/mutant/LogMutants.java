@@ -103,8 +103,7 @@ final class LogMutants {
                 "a flush does not sync the segment",
                 ONE_SYNCED + "power",
                 in("log.LogFlush", "run").doesNotCall("DiskFile.sync"))
-            // The metadata log is gone with the rest.
-            .caught(1, Set.of("Progress", "ImagesAgree")),
+            .caught(1, Set.of("SyncedSurvives")),
         Mutant.of(
                 "a scrub does not compare checksums",
                 ROT,
