@@ -4,6 +4,7 @@ import io.millrace.log.format.LogFiles;
 import io.millrace.log.producer.ActiveProducer;
 import io.millrace.log.producer.ProducerState;
 import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.log.segment.CompactionSource;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.Segment;
 import io.millrace.runtime.Disk;

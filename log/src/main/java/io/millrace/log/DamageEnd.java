@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// log is free in between.
 ///
 /// ```
-///  under the guard   [PartitionLog#beginDamageEnd]
+///  under the guard   [RangeRepair#beginDamageEnd]
 ///  without           [#build]
-///  under the guard   [PartitionLog#endDamage]
+///  under the guard   [RangeRepair#endDamage]
 /// ```
 public final class DamageEnd {
 

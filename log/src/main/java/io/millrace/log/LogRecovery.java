@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.format.InconsistentTopicIdException;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.PartitionMetadata;
@@ -10,6 +11,7 @@ import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentRecovery;
+import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.shutdown.LastStop;
 import java.io.IOException;
 import java.util.LinkedHashSet;

@@ -10,6 +10,7 @@ import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.LogSegments;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.shutdown.Integrity;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentSearch;
+import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;

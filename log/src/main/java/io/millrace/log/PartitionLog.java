@@ -11,7 +11,7 @@ import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.Segment;
-import io.millrace.log.segment.StoredIndexes;
+import io.millrace.log.shutdown.Integrity;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// 1. `logStartOffset <= logEndOffset`, and what lies before the first segment is remote.
 /// 2. `checkpointOffset <= recoveryPoint <= logEndOffset`.
 /// 3. Batches below the recovery point are never written again, except by the very same bytes where
-///    they have rotted ([#repair]); a cut takes the point back first.
+///    they have rotted ([RangeRepair#repair]); a cut takes the point back first.
 public final class PartitionLog {
 
   private final LogState log;
@@ -170,6 +170,10 @@ public final class PartitionLog {
     return new Tierable(log, this);
   }
 
+  public RangeRepair repairs() {
+    return new RangeRepair(log);
+  }
+
   public Compactable compactable() {
     return compactable;
   }
@@ -198,12 +202,6 @@ public final class PartitionLog {
     return log.integrity;
   }
 
-  /// What a scrub needs of the segment that holds `offset`, or of the first one behind it; null
-  /// where the log is closed, or ends before. Its file is open for the caller, who gives it back.
-  public @Nullable ScrubView scrubView(long offset) throws IOException {
-    return log.closed ? null : ScrubView.of(log, offset);
-  }
-
   /// Position in its segment of the last indexed batch at or below `offset`.
   public int indexedBefore(long offset) throws IOException {
     Segment segment = log.segments.get(Math.max(0, log.segments.floor(offset)));
@@ -214,87 +212,11 @@ public final class PartitionLog {
     }
   }
 
-  /// Notes what a scrub has found to be corrupt: from now on it is refused to readers. Forgotten
-  /// when the log is closed.
-  ///
-  /// @return the range as it is known now, null where the log has changed since the view was taken
-  public @Nullable CorruptRange noteCorruption(ScrubView view, CorruptRange found) {
-    return log.closed ? null : new RangeRepair(log).note(view, found);
-  }
-
   /// All that is known to be corrupt, in ascending order.
   public List<CorruptRange> corruption() {
     List<CorruptRange> all = new ArrayList<>();
     log.segments.all().forEach(segment -> all.addAll(segment.corruption().ranges()));
     return all;
-  }
-
-  /// Nobody has a sound copy of this range, or somebody may have one again.
-  public void markLost(CorruptRange range, boolean lost) {
-    Segment segment = log.segments.at(range.segmentOffset());
-    if (segment != null) {
-      segment.corruption().replace(range, range.asLost(lost));
-    }
-  }
-
-  /// Writes batches of another replica over the beginning of a corrupt range. They are checked to
-  /// be just those that were there: by checksum, offsets, epoch and size.
-  ///
-  /// @param range as [#corruption] has it
-  /// @param bytes whole batches; a partial one at the end is left for the next time
-  public RepairOutcome repair(CorruptRange range, ByteBuffer bytes, int position, int length)
-      throws IOException {
-    return log.closed
-        ? RepairOutcome.GONE
-        : new RangeRepair(log).repair(range, bytes, position, length);
-  }
-
-  /// The same in steps, so that the guard is free while the batches are written.
-  ///
-  /// @return [RepairOutcome.Fits] where they are to be written; else as [#repair]
-  public RepairOutcome beginRepair(CorruptRange range, ByteBuffer bytes, int position, int length)
-      throws IOException {
-    return log.closed
-        ? RepairOutcome.GONE
-        : new RangeRepair(log).begin(range, bytes, position, length);
-  }
-
-  /// Whether these batches are the beginning of what was in a corrupt range, before [#repair].
-  public RangeFit fit(CorruptRange range, ByteBuffer bytes, int position, int length) {
-    return new RangeRepair(log).fit(range, bytes, position, length);
-  }
-
-  /// A range that was repaired has been synced. Where it was the last damage, appends are taken
-  /// again: for that, the headers of a segment and of the batches behind the last producer snapshot
-  /// are read. Blocks.
-  public void onRepairSynced(CorruptRange range) throws IOException {
-    if (!log.closed) {
-      new RangeRepair(log).onSynced(range);
-    }
-  }
-
-  /// The same in steps, so that the guard is free while batches are read.
-  ///
-  /// @return what to build before [#endDamage]; null where the range was no damage, or is not whole
-  public @Nullable DamageEnd beginDamageEnd(CorruptRange repaired) throws IOException {
-    return log.closed ? null : new RangeRepair(log).beginDamageEnd(repaired);
-  }
-
-  /// @return false where the log has changed since [#beginDamageEnd], which is to be called again
-  public boolean endDamage(CorruptRange repaired, DamageEnd built) throws IOException {
-    return log.closed || new RangeRepair(log).endDamage(repaired, built);
-  }
-
-  /// The indexes of a segment that takes no appends, to be looked at without the guard; null where
-  /// the log has changed since the view was taken. The caller closes them.
-  public @Nullable StoredIndexes storedIndexes(ScrubView view) throws IOException {
-    return log.closed ? null : new RangeRepair(log).storedIndexes(view);
-  }
-
-  /// Begins to make the indexes of a segment anew that takes no appends; null where the log has
-  /// changed since the view was taken.
-  public @Nullable IndexRepair beginIndexRepair(ScrubView view) throws IOException {
-    return log.closed ? null : new RangeRepair(log).beginIndexRepair(view);
   }
 
   /// Checks the batches in `bytes[position, position + length)`, gives them offsets, the leader

@@ -5,8 +5,10 @@ import io.millrace.log.append.BatchFraming;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.segment.RangeFit;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.StoredIndexes;
+import io.millrace.log.shutdown.Integrity;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Corrupt ranges of a log: noted, and written again from another replica's copy. Under the log's
 /// guard.
-final class RangeRepair {
+public final class RangeRepair {
 
   private final LogState log;
 
@@ -23,20 +25,42 @@ final class RangeRepair {
     this.log = log;
   }
 
-  @Nullable CorruptRange note(ScrubView view, CorruptRange found) {
+  /// What a scrub needs of the segment that holds `offset`, or of the first one behind it; null
+  /// where the log is closed, or ends before. Its file is open for the caller, who gives it back.
+  public @Nullable ScrubView scrubView(long offset) throws IOException {
+    return log.closed ? null : ScrubView.of(log, offset);
+  }
+
+  /// Nobody has a sound copy of this range, or somebody may have one again.
+  public void markLost(CorruptRange range, boolean lost) {
+    Segment segment = log.segments.at(range.segmentOffset());
+    if (segment != null) {
+      segment.corruption().replace(range, range.asLost(lost));
+    }
+  }
+
+  /// Notes what a scrub has found to be corrupt: from now on it is refused to readers. Forgotten
+  /// when the log is closed.
+  ///
+  /// @return the range as it is known now, null where the log has changed since the view was taken
+  public @Nullable CorruptRange note(ScrubView view, CorruptRange found) {
     Segment segment = log.segments.at(found.segmentOffset());
-    if (segment == null || view.revision() != log.revision()) {
+    if (log.closed || segment == null || view.revision() != log.revision()) {
       return null;
     }
     return segment.corruption().add(found);
   }
 
-  @Nullable StoredIndexes storedIndexes(ScrubView view) throws IOException {
+  /// The indexes of a segment that takes no appends, to be looked at without the guard; null where
+  /// the log has changed since the view was taken. The caller closes them.
+  public @Nullable StoredIndexes storedIndexes(ScrubView view) throws IOException {
     Segment segment = unchanged(view);
     return segment == null ? null : segment.storedIndexes();
   }
 
-  @Nullable IndexRepair beginIndexRepair(ScrubView view) throws IOException {
+  /// Begins to make the indexes of a segment anew that takes no appends; null where the log has
+  /// changed since the view was taken.
+  public @Nullable IndexRepair beginIndexRepair(ScrubView view) throws IOException {
     Segment segment = unchanged(view);
     if (segment == null) {
       return null;
@@ -48,28 +72,39 @@ final class RangeRepair {
   }
 
   private @Nullable Segment unchanged(ScrubView view) {
-    return view.revision() == log.revision() ? log.segments.at(view.baseOffset()) : null;
+    return !log.closed && view.revision() == log.revision()
+        ? log.segments.at(view.baseOffset())
+        : null;
   }
 
   /// The segment whose last damage this was, so that its indexes lack what was repaired; null where
   /// it was none, or not the last.
   private @Nullable Segment lastDamageOf(CorruptRange range) {
     Segment segment = log.segments.at(range.segmentOffset());
-    return segment == null
+    return log.closed
+            || segment == null
             || !isDamage(range)
             || segment.corruption().ranges().stream().anyMatch(left -> left.isRestOf(range))
         ? null
         : segment;
   }
 
-  @Nullable DamageEnd beginDamageEnd(CorruptRange repaired) throws IOException {
+  /// The same in steps, so that the guard is free while batches are read.
+  ///
+  /// @return what to build before [#endDamage]; null where the range was no damage, or is not whole
+  public @Nullable DamageEnd beginDamageEnd(CorruptRange repaired) throws IOException {
     Segment segment = lastDamageOf(repaired);
     return segment == null
         ? null
         : new DamageEnd(log, segment, log.damage.stream().allMatch(repaired::isRestOf));
   }
 
-  RepairOutcome repair(CorruptRange range, ByteBuffer bytes, int from, int length)
+  /// Writes batches of another replica over the beginning of a corrupt range. They are checked to
+  /// be just those that were there: by checksum, offsets, epoch and size.
+  ///
+  /// @param range as [PartitionLog#corruption] has it
+  /// @param bytes whole batches; a partial one at the end is left for the next time
+  public RepairOutcome repair(CorruptRange range, ByteBuffer bytes, int from, int length)
       throws IOException {
     return switch (begin(range, bytes, from, length)) {
       case RepairOutcome.Fits(var write) -> {
@@ -84,11 +119,13 @@ final class RangeRepair {
     };
   }
 
-  /// @return [RepairOutcome.Fits], [RepairOutcome.Unfit] or [RepairOutcome.Gone]
-  RepairOutcome begin(CorruptRange range, ByteBuffer bytes, int from, int length)
+  /// The same in steps, so that the guard is free while the batches are written.
+  ///
+  /// @return [RepairOutcome.Fits] where they are to be written; else as [#repair]
+  public RepairOutcome begin(CorruptRange range, ByteBuffer bytes, int from, int length)
       throws IOException {
     Segment segment = log.segments.at(range.segmentOffset());
-    if (segment == null || !segment.corruption().ranges().contains(range)) {
+    if (log.closed || segment == null || !segment.corruption().ranges().contains(range)) {
       return RepairOutcome.GONE;
     }
     RangeFit fit = fit(range, bytes, from, length);
@@ -103,7 +140,8 @@ final class RangeRepair {
         new RangeWrite(this, segment, range, whole, fit.nextOffset(), file));
   }
 
-  RangeFit fit(CorruptRange range, ByteBuffer bytes, int from, int length) {
+  /// Whether these batches are the beginning of what was in a corrupt range, before [#repair].
+  public RangeFit fit(CorruptRange range, ByteBuffer bytes, int from, int length) {
     CRC32C crc = new CRC32C();
     int end = from + length;
     int at = from;
@@ -191,7 +229,10 @@ final class RangeRepair {
     return log.damage.stream().anyMatch(range::isRestOf);
   }
 
-  void onSynced(CorruptRange range) throws IOException {
+  /// A range that was repaired has been synced. Where it was the last damage, appends are taken
+  /// again: for that, the headers of a segment and of the batches behind the last producer snapshot
+  /// are read. Blocks.
+  public void onSynced(CorruptRange range) throws IOException {
     Segment segment = lastDamageOf(range);
     if (segment != null) {
       segment.rebuildIndexes(log.config.indexIntervalBytes());
@@ -203,8 +244,9 @@ final class RangeRepair {
     }
   }
 
-  boolean endDamage(CorruptRange range, DamageEnd end) throws IOException {
-    if (!end.finish()) {
+  /// @return false where the log has changed since [#beginDamageEnd], which is to be called again
+  public boolean endDamage(CorruptRange range, DamageEnd end) throws IOException {
+    if (!log.closed && !end.finish()) {
       return false;
     }
     Segment segment = lastDamageOf(range);

@@ -6,7 +6,7 @@ import io.millrace.runtime.DiskFile;
 /// What became of bytes that were to repair a corrupt range.
 public sealed interface RepairOutcome {
 
-  /// They are to be written, and the range is as it was ([PartitionLog#beginRepair]).
+  /// They are to be written, and the range is as it was ([RangeRepair#begin]).
   record Fits(RangeWrite write) implements RepairOutcome {}
 
   /// All of the range is whole again, once the file is synced.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.shutdown.Integrity;
 import io.millrace.runtime.virtual.DiskFaults;
 import io.millrace.runtime.virtual.VirtualDisk;
 import java.io.IOException;
@@ -282,11 +283,11 @@ class BootNoteTest {
       PartitionLog log = hosted.log(ORDERS);
       CorruptRange range = Objects.requireNonNull(log.firstDamage());
       RepairOutcome outcome =
-          log.repair(range, ByteBuffer.wrap(sound), range.position(), range.length());
+          log.repairs().repair(range, ByteBuffer.wrap(sound), range.position(), range.length());
       RepairOutcome.Whole whole = (RepairOutcome.Whole) outcome;
       whole.file().sync();
       whole.file().release();
-      log.onRepairSynced(range);
+      log.repairs().onSynced(range);
     });
     // A worker notes it.
     hosted.runFor(1);

@@ -148,13 +148,15 @@ class DamageEndTest {
     on.open(new LogOpenState(0, place.segment(), LastStop.UNKNOWN, Uuid.ZERO_UUID));
     CorruptRange damage = on.log().damage().getFirst();
     RepairOutcome outcome =
-        on.log().repair(damage, ByteBuffer.wrap(sound), damage.position(), damage.length());
+        on.log()
+            .repairs()
+            .repair(damage, ByteBuffer.wrap(sound), damage.position(), damage.length());
     ((RepairOutcome.Whole) outcome).file().release();
     return damage;
   }
 
   private DamageEnd build(CorruptRange damage) throws IOException {
-    DamageEnd built = Objects.requireNonNull(on.log().beginDamageEnd(damage));
+    DamageEnd built = Objects.requireNonNull(on.log().repairs().beginDamageEnd(damage));
     built.build();
     return built;
   }
@@ -166,7 +168,7 @@ class DamageEndTest {
       DamageEnd built = build(damage);
       on.refused(batch().by(IDEMPOTENT, 0, 6).of(1));
 
-      assertThat(on.log().endDamage(damage, built)).isTrue();
+      assertThat(on.log().repairs().endDamage(damage, built)).isTrue();
 
       assertThat(state()).as("batch %s", damaged).isEqualTo(before);
       assertThat(on.append(batch().values(150).by(IDEMPOTENT, 0, 4).of(2)))
@@ -183,10 +185,10 @@ class DamageEndTest {
     DamageEnd built = build(damage);
     on.log().truncateTo(end - 2);
 
-    assertThat(on.log().endDamage(damage, built)).isFalse();
+    assertThat(on.log().repairs().endDamage(damage, built)).isFalse();
     on.refused(batch().by(IDEMPOTENT, 0, 4).of(2));
 
-    assertThat(on.log().endDamage(damage, build(damage))).isTrue();
+    assertThat(on.log().repairs().endDamage(damage, build(damage))).isTrue();
     assertThat(on.log().damage()).isEmpty();
     assertThat(on.appended(batch().by(IDEMPOTENT, 0, 4).of(2)).firstOffset()).isEqualTo(end - 2);
     assertThat(state().aborted()).isEqualTo(before.aborted());

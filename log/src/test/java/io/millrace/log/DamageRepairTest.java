@@ -78,11 +78,12 @@ class DamageRepairTest {
 
   private RepairOutcome repair(CorruptRange range, byte[] from, int position, int length)
       throws IOException {
-    RepairOutcome outcome = on.log().repair(range, ByteBuffer.wrap(from), position, length);
+    RepairOutcome outcome =
+        on.log().repairs().repair(range, ByteBuffer.wrap(from), position, length);
     if (outcome instanceof RepairOutcome.Whole whole) {
       whole.file().sync();
       whole.file().release();
-      on.log().onRepairSynced(range);
+      on.log().repairs().onSynced(range);
     }
     return outcome;
   }
@@ -125,7 +126,7 @@ class DamageRepairTest {
     CorruptRange damage = openDamaged(NEW_EPOCH_AT, 1);
 
     RepairOutcome outcome =
-        on.log().repair(damage, ByteBuffer.wrap(sound), damage.position(), size);
+        on.log().repairs().repair(damage, ByteBuffer.wrap(sound), damage.position(), size);
 
     assertThat(outcome).isInstanceOf(RepairOutcome.Whole.class);
     assertThat(on.readAll(0)).isEqualTo(before);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.DamagedBatchException;
+import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.shutdown.LastStop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -78,11 +79,11 @@ class DamageTest extends DamagedLog {
 
     CorruptRange corrupt = Objects.requireNonNull(on.log().firstDamage());
     ByteBuffer batch = ByteBuffer.allocateDirect(size).put(whole, 9 * size, size).flip();
-    assertThat(on.log().fit(corrupt, batch, 0, size).fits()).isTrue();
-    RepairOutcome outcome = on.log().repair(corrupt, batch, 0, size);
+    assertThat(on.log().repairs().fit(corrupt, batch, 0, size).fits()).isTrue();
+    RepairOutcome outcome = on.log().repairs().repair(corrupt, batch, 0, size);
     ((RepairOutcome.Whole) outcome).file().release();
 
-    on.log().onRepairSynced(corrupt);
+    on.log().repairs().onSynced(corrupt);
     assertThat(on.log().firstDamage()).isNull();
     assertThat(on.readAll(0)).isEqualTo(before);
     assertThat(on.log().producers().activeProducers().getFirst().lastSequence()).isEqualTo(19);

@@ -18,8 +18,8 @@ class IndexRepairTest extends DamagedLog {
     log.roll();
     on.append(batch().by(4, 0, 20).of(2));
     Files.write(file(".index"), flipped(Files.readAllBytes(file(".index")), 10));
-    ScrubView view = Objects.requireNonNull(log.scrubView(0));
-    StoredIndexes stored = Objects.requireNonNull(log.storedIndexes(view));
+    ScrubView view = Objects.requireNonNull(log.repairs().scrubView(0));
+    StoredIndexes stored = Objects.requireNonNull(log.repairs().storedIndexes(view));
     assertThat(stored.areSound()).isFalse();
     stored.close();
     return view;
@@ -28,7 +28,7 @@ class IndexRepairTest extends DamagedLog {
   @Test
   void appendsGoOnMeanwhile() throws IOException {
     ScrubView view = rotten();
-    IndexRepair repair = Objects.requireNonNull(on.log().beginIndexRepair(view));
+    IndexRepair repair = Objects.requireNonNull(on.log().repairs().beginIndexRepair(view));
     on.append(batch().by(4, 0, 22).of(2));
     repair.build(view.file());
     on.append(batch().by(4, 0, 24).of(2));
@@ -38,7 +38,7 @@ class IndexRepairTest extends DamagedLog {
     view.file().release();
     assertThat(on.readAll(0).subList(0, 20)).isEqualTo(before);
     assertThat(on.log().searchTimestamp(StagedWorld.START_MS + 5).offset()).isEqualTo(10);
-    StoredIndexes stored = Objects.requireNonNull(on.log().storedIndexes(view));
+    StoredIndexes stored = Objects.requireNonNull(on.log().repairs().storedIndexes(view));
     assertThat(stored.areSound()).isTrue();
     assertThat(stored.offsets().entries()).isGreaterThan(3);
     stored.close();
@@ -48,7 +48,7 @@ class IndexRepairTest extends DamagedLog {
   @Test
   void whatWasCutMeanwhileIsNotIndexed() throws IOException {
     ScrubView view = rotten();
-    IndexRepair repair = Objects.requireNonNull(on.log().beginIndexRepair(view));
+    IndexRepair repair = Objects.requireNonNull(on.log().repairs().beginIndexRepair(view));
     repair.build(view.file());
     on.log().truncateTo(10);
 

@@ -13,6 +13,7 @@ import io.millrace.log.inspect.DirectoryReport;
 import io.millrace.log.inspect.Finding;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.journal.JournalSettings;
+import io.millrace.log.shutdown.Integrity;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.file.Files;

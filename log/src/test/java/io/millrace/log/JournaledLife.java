@@ -7,6 +7,7 @@ import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.journal.JournalSettings;
+import io.millrace.log.shutdown.Integrity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

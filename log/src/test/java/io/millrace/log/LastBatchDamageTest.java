@@ -41,10 +41,10 @@ class LastBatchDamageTest extends DamagedLog {
 
   private RepairOutcome repair(CorruptRange range, int length) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(sound);
-    RepairOutcome outcome = on.log().repair(range, bytes, range.position(), length);
+    RepairOutcome outcome = on.log().repairs().repair(range, bytes, range.position(), length);
     if (outcome instanceof RepairOutcome.Whole whole) {
       whole.file().release();
-      on.log().onRepairSynced(range);
+      on.log().repairs().onSynced(range);
     }
     return outcome;
   }
@@ -106,7 +106,7 @@ class LastBatchDamageTest extends DamagedLog {
   @Test
   void goesOnBehindWhatNobodyHas() throws IOException {
     CorruptRange range = openWithJunk(LAST, 0, size, LastStop.UNKNOWN);
-    on.log().markLost(range, true);
+    on.log().repairs().markLost(range, true);
     assertThat(on.log().knownEnd()).isEqualTo(on.log().logEndOffset());
 
     on.log().incrementLogStartOffset(on.log().logEndOffset());

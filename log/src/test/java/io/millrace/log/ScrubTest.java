@@ -123,7 +123,7 @@ class ScrubTest {
   private RepairOutcome repair(CorruptRange range, byte[] from, int at) {
     RepairOutcome[] outcome = new RepairOutcome[1];
     on.run(() -> {
-      outcome[0] = log().repair(range, ByteBuffer.wrap(from), at, range.length());
+      outcome[0] = log().repairs().repair(range, ByteBuffer.wrap(from), at, range.length());
       if (outcome[0] instanceof RepairOutcome.Whole whole) {
         whole.file().sync();
         whole.file().release();
@@ -223,7 +223,8 @@ class ScrubTest {
 
     on.run(() -> {
       byte[] piece = Arrays.copyOfRange(sound, 4 * batchBytes, 5 * batchBytes + 100);
-      RepairOutcome outcome = log().repair(three, ByteBuffer.wrap(piece), 0, piece.length);
+      RepairOutcome outcome =
+          log().repairs().repair(three, ByteBuffer.wrap(piece), 0, piece.length);
       assertThat(outcome).isEqualTo(new RepairOutcome.Smaller(three.from(50, 5 * batchBytes)));
     });
     assertThat(errorAt(45)).isEqualTo(Errors.NONE);

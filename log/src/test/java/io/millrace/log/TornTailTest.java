@@ -4,6 +4,7 @@ import static io.millrace.log.Batches.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.journal.JournalReplay;
+import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.shutdown.LastStop;
 import java.io.IOException;
 import java.nio.file.Files;

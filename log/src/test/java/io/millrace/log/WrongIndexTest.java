@@ -75,7 +75,7 @@ class WrongIndexTest {
     write();
     long[] end = new long[1];
     on.run(() -> {
-      ScrubView first = Objects.requireNonNull(log().scrubView(0));
+      ScrubView first = Objects.requireNonNull(log().repairs().scrubView(0));
       end[0] = first.limitOffset();
       first.file().release();
     });

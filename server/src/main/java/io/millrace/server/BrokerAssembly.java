@@ -1,9 +1,9 @@
 package io.millrace.server;
 
-import io.millrace.log.Integrity;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.shutdown.Integrity;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.peer.ClusterPeers;

@@ -1,11 +1,11 @@
 package io.millrace.log.compact;
 
 import io.millrace.log.Compactable.Workshop;
-import io.millrace.log.CompactionSource;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.log.segment.CompactionSource;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.Segment;
 import io.millrace.runtime.DiskFile;

@@ -29,7 +29,7 @@ final class IndexMending {
         // Appends go on in the next one.
         log.roll();
       }
-      taken[0] = log.scrubView(segmentOffset);
+      taken[0] = log.repairs().scrubView(segmentOffset);
     });
     ScrubView view = taken[0];
     if (view == null) {
@@ -44,7 +44,7 @@ final class IndexMending {
 
   private static boolean replace(OwnedLog target, ScrubView view) throws IOException {
     @Nullable IndexRepair[] begun = new IndexRepair[1];
-    target.guarded(log -> begun[0] = log.beginIndexRepair(view));
+    target.guarded(log -> begun[0] = log.repairs().beginIndexRepair(view));
     IndexRepair repair = begun[0];
     if (repair == null) {
       return false;
@@ -57,7 +57,7 @@ final class IndexMending {
 
   private static boolean areSound(OwnedLog target, ScrubView view) throws IOException {
     @Nullable StoredIndexes[] opened = new StoredIndexes[1];
-    target.guarded(log -> opened[0] = log.storedIndexes(view));
+    target.guarded(log -> opened[0] = log.repairs().storedIndexes(view));
     StoredIndexes stored = opened[0];
     if (stored == null) {
       return true;

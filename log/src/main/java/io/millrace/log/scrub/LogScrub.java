@@ -78,7 +78,8 @@ final class LogScrub {
 
   private @Nullable ScrubView view() throws IOException {
     ScrubView[] taken = new ScrubView[1];
-    target.guarded(log -> taken[0] = log.scrubView(Math.max(segment, log.firstSegmentOffset())));
+    target.guarded(
+        log -> taken[0] = log.repairs().scrubView(Math.max(segment, log.firstSegmentOffset())));
     return taken[0];
   }
 
@@ -157,7 +158,7 @@ final class LogScrub {
     boolean[] news = new boolean[1];
     target.guarded(log -> {
       int before = log.corruption().size();
-      known[0] = log.noteCorruption(view, range);
+      known[0] = log.repairs().note(view, range);
       news[0] = log.corruption().size() > before;
     });
     if (news[0]) {

@@ -185,11 +185,11 @@ public sealed interface CutPoint {
     public void cut(PartitionLog log, long target, int leaderEpoch) throws IOException {
       CorruptRange corrupt = log.firstDamage();
       if (corrupt != null
-          && log.repair(corrupt, batches, 0, batches.limit())
+          && log.repairs().repair(corrupt, batches, 0, batches.limit())
               instanceof RepairOutcome.Whole whole) {
         try {
           whole.file().sync();
-          log.onRepairSynced(corrupt);
+          log.repairs().onSynced(corrupt);
         } finally {
           whole.file().release();
         }

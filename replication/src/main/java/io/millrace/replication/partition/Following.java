@@ -1,10 +1,10 @@
 package io.millrace.replication.partition;
 
-import io.millrace.log.RangeFit;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.DamagedBatchException;
+import io.millrace.log.segment.RangeFit;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedOutcome;
 import io.millrace.replication.follower.FetchedPartition;
@@ -84,7 +84,8 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       FollowerReplica follower, FetchedPartition fetched, ByteBuffer bytes) {
     CorruptRange corrupt = replica.log.firstDamage();
     if (corrupt != null) {
-      RangeFit fit = replica.log.fit(corrupt, bytes, fetched.recordsAt, fetched.recordsLength);
+      RangeFit fit =
+          replica.log.repairs().fit(corrupt, bytes, fetched.recordsAt, fetched.recordsLength);
       if (fit.fits()) {
         return FetchedOutcome.REFILLS;
       }

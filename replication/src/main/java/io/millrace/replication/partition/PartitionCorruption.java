@@ -44,7 +44,7 @@ public final class PartitionCorruption {
     }
   }
 
-  /// Writes another replica's bytes over a corrupt range ([io.millrace.log.PartitionLog#repair]).
+  /// Writes another replica's bytes over a corrupt range ([io.millrace.log.RangeRepair#repair]).
   /// Blocks.
   public RepairOutcome repair(CorruptRange range, ByteBuffer bytes, int position, int length) {
     RepairOutcome[] outcome = {RepairOutcome.GONE};
@@ -52,7 +52,7 @@ public final class PartitionCorruption {
       replica.host.maintain(
           partition,
           () -> {
-            maintained(log -> outcome[0] = log.beginRepair(range, bytes, position, length));
+            maintained(log -> outcome[0] = log.repairs().begin(range, bytes, position, length));
             if (outcome[0] instanceof RepairOutcome.Fits(var write)) {
               outcome[0] = write(write);
             }
@@ -162,7 +162,7 @@ public final class PartitionCorruption {
 
   private boolean tryToEndDamage(CorruptRange range) throws IOException {
     @Nullable DamageEnd[] begun = new DamageEnd[1];
-    maintained(log -> begun[0] = log.beginDamageEnd(range));
+    maintained(log -> begun[0] = log.repairs().beginDamageEnd(range));
     DamageEnd end = begun[0];
     if (end == null) {
       return true;
@@ -170,7 +170,7 @@ public final class PartitionCorruption {
     end.build();
     boolean[] over = {true};
     maintained(log -> {
-      over[0] = log.endDamage(range, end);
+      over[0] = log.repairs().endDamage(range, end);
       log.producers().onHighWatermark(replica.highWatermark());
     });
     return over[0];
@@ -198,7 +198,7 @@ public final class PartitionCorruption {
       if (!replica.isUsable()) {
         return range;
       }
-      replica.log.markLost(range, true);
+      replica.log.repairs().markLost(range, true);
       return range.asLost(true);
     }
   }

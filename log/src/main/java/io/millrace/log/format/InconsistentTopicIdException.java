@@ -1,4 +1,4 @@
-package io.millrace.log;
+package io.millrace.log.format;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,7 +9,7 @@ import org.apache.kafka.common.Uuid;
 public final class InconsistentTopicIdException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  InconsistentTopicIdException(Path dir, Uuid expected, Uuid found) {
+  public InconsistentTopicIdException(Path dir, Uuid expected, Uuid found) {
     super(dir + ": belongs to topic id " + found + ", not " + expected);
   }
 }

@@ -1,4 +1,4 @@
-package io.millrace.log;
+package io.millrace.log.segment;
 
 /// A segment as compaction plans with it.
 ///

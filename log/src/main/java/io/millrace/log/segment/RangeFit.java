@@ -1,4 +1,4 @@
-package io.millrace.log;
+package io.millrace.log.segment;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 /// @param nextOffset behind these
 public record RangeFit(@Nullable String misfit, boolean sound, int length, long nextOffset) {
 
-  static RangeFit unsound(String why) {
+  public static RangeFit unsound(String why) {
     return new RangeFit(why, false, 0, 0);
   }
 
-  static RangeFit other(String why) {
+  public static RangeFit other(String why) {
     return new RangeFit(why, true, 0, 0);
   }
 
-  static RangeFit upTo(int length, long nextOffset) {
+  public static RangeFit upTo(int length, long nextOffset) {
     return new RangeFit(null, true, length, nextOffset);
   }
 

@@ -1,4 +1,4 @@
-package io.millrace.log;
+package io.millrace.log.shutdown;
 
 /// What there is of all that a log had promised before the process that opened it.
 public enum Integrity {
