@@ -1,0 +1,167 @@
+package io.millrace.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.producer.ActiveProducer;
+import io.millrace.log.tier.LogPrefix;
+import io.millrace.log.tier.SealedSegment;
+import io.millrace.log.tier.SegmentExport;
+import io.millrace.runtime.virtual.Crash;
+import io.millrace.runtime.virtual.VirtualNode;
+import io.millrace.runtime.virtual.VirtualWorld;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A log whose start lies before its first segment.
+class TieredLogTest {
+
+  @TempDir Path temp;
+  private LogFixture on;
+
+  /// Three sealed segments of ten records, each in an epoch of its own, by one producer.
+  @BeforeEach
+  void write() throws IOException {
+    on = new LogFixture(temp).with("remote.storage.enable", true).with("local.retention.bytes", 1);
+    for (int segment = 0; segment < 3; segment++) {
+      on.leaderEpoch = segment;
+      on.appended(Batches.batch().by(7, 0, 10 * segment).of(10));
+      on.log().roll();
+    }
+    on.appended(Batches.batch().of(1));
+  }
+
+  @AfterEach
+  void close() {
+    on.close();
+  }
+
+  private long localStartAfterRetention(long copiedBelow) throws IOException {
+    on.log().tierable().onCopied(copiedBelow, 0);
+    on.log().applyRetention(StagedWorld.START_MS, on.log().logEndOffset());
+    return on.log().localStartOffset();
+  }
+
+  private PartitionLog offloaded() throws IOException {
+    on.flush(true);
+    assertThat(localStartAfterRetention(30)).isEqualTo(30);
+    return on.log();
+  }
+
+  @Test
+  void onlyWholeCopiedSegmentsLeaveTheDiskAndTheStartStays() throws IOException {
+    on.flush(true);
+
+    assertThat(localStartAfterRetention(0)).isZero();
+    assertThat(localStartAfterRetention(25)).isEqualTo(20);
+    assertThat(on.log().logStartOffset()).isZero();
+    assertThat(((LogRead.Refused) on.log().read(19, 100, 31, true)).error())
+        .isEqualTo(Errors.OFFSET_MOVED_TO_TIERED_STORAGE);
+  }
+
+  @Test
+  void aSegmentStaysUntilItsEpochsAndProducersAreDurable() throws IOException {
+    assertThat(localStartAfterRetention(30)).isZero();
+  }
+
+  @Test
+  void aCrashBeforeAnyCheckpointKeepsStartEpochsAndProducers() throws IOException {
+    offloaded().abandon();
+
+    assertKnowsThePrefix(on.open(LogOpenState.unknown(Uuid.ZERO_UUID)));
+  }
+
+  @Test
+  void anActiveSegmentBeyondTheLocalRetentionIsSealedToBeCopied() throws IOException {
+    on.with("local.retention.ms", 1_000).log().applyRetention(StagedWorld.START_MS + 60_000, 31);
+
+    assertThat(on.log().tierable().sealed(0, 31))
+        .extracting(SealedSegment::endOffset)
+        .containsExactly(10L, 20L, 30L, 31L);
+  }
+
+  @Test
+  void aLogThatIsNoLongerTieredBeginsWithItsFirstSegment() throws IOException {
+    offloaded();
+
+    on.with("remote.storage.enable", false).log().applyRetention(StagedWorld.START_MS, 31);
+
+    assertThat(on.log().logStartOffset()).isEqualTo(30);
+  }
+
+  @Test
+  void aCutIntoRemoteOffsetsEmptiesTheLogAndKeepsItsStart() throws IOException {
+    assertThat(offloaded().truncateTo(15)).isZero();
+    assertThat(on.log().logStartOffset()).isZero();
+  }
+
+  @Test
+  void aDamagedSnapshotIsMadeAnewForTheCopy() throws IOException {
+    Path snapshot = LogFiles.file(on.dir, 20, LogFiles.SNAPSHOT);
+    byte[] sound = Files.readAllBytes(snapshot);
+    Files.write(snapshot, new byte[sound.length]);
+
+    SegmentExport export =
+        Objects.requireNonNull(
+            on.log().tierable().export(on.log().tierable().sealed(10, 20).getFirst()));
+    export.batches().release();
+
+    assertThat(export.producers().snapshot()).isEqualTo(sound);
+  }
+
+  @Test
+  void aPowerFailureLeavesANewReplicaEmptyOrWithTheWholePrefix() throws IOException {
+    LogPrefix prefix = Objects.requireNonNull(offloaded().tierable().prefix());
+    Set<Long> ends = new TreeSet<>();
+    for (int seed = 0; seed < 400; seed++) {
+      VirtualWorld world = VirtualWorld.builder(seed).epochMs(StagedWorld.START_MS).build();
+      VirtualNode node = world.node("follower");
+      PartitionLog empty = open(node);
+      node.disk().syncDirectory(Path.of("/"));
+      node.disk().faults().crashAfter(1 + seed % 80, Crash.POWER);
+      try {
+        empty.tierable().beginBehind(prefix);
+        node.disk().faults().calm();
+        node.powerOff();
+      } catch (Error crash) {
+        assertThat(node.alive()).as("%s", crash).isFalse();
+      }
+
+      PartitionLog found = open(world.node("follower"));
+      ends.add(found.logEndOffset());
+      if (found.logEndOffset() > 0) {
+        assertKnowsThePrefix(found);
+      } else {
+        assertThat(found.producers().count() + found.epochs().size()).isZero();
+      }
+    }
+    assertThat(ends).containsExactly(0L, 30L);
+  }
+
+  private PartitionLog open(VirtualNode node) throws IOException {
+    return PartitionLog.open(
+        new LogEnvironment(node, LogReports.NONE),
+        Path.of("/orders-0"),
+        on.config,
+        LogOpenState.unknown(Uuid.ZERO_UUID));
+  }
+
+  private static void assertKnowsThePrefix(PartitionLog log) {
+    assertThat(log.logStartOffset()).isZero();
+    assertThat(log.localStartOffset()).isEqualTo(30);
+    assertThat(log.epochs().epochForOffset(15)).isEqualTo(1);
+    assertThat(log.producers().activeProducers())
+        .extracting(ActiveProducer::lastSequence)
+        .containsExactly(29);
+  }
+}
