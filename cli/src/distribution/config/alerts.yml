@@ -89,6 +89,13 @@ groups:
         annotations:
           summary: 'Node {{ $labels.instance }} found stored records that are corrupt, and not repaired yet.'
 
+      - alert: KafkaRemoteStorageFails
+        expr: millrace_tier_failing_partitions > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Node {{ $labels.instance }} cannot copy or delete remote segments of {{ $value }} partitions.'
+
       - alert: KafkaNodeBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent < 0.2
         for: 15m

@@ -33,6 +33,7 @@ import io.millrace.benchmark.secure.ComingRow;
 import io.millrace.benchmark.secure.EncryptedRow;
 import io.millrace.benchmark.secure.IdleConnectionsRow;
 import io.millrace.benchmark.tier.BacklogRow;
+import io.millrace.benchmark.tier.CatalogRow;
 import io.millrace.benchmark.tier.ColdScanRow;
 import io.millrace.benchmark.tier.NewReplicaRow;
 import io.millrace.benchmark.tier.UploadRow;
@@ -200,6 +201,7 @@ public final class Rows {
         new BacklogRow(),
         new ColdScanRow(),
         new NewReplicaRow(),
+        new CatalogRow(),
         new ControllerRow(),
         new TakeoverRow(),
         new ClusterStartRow(true),

@@ -36,16 +36,21 @@ public final class IdleRow implements Row {
   public Measurement run(Trial trial) throws IOException {
     trial.broker().stop();
     trial.broker().start();
-    rest(trial.scale().calmSeconds());
-    Meter meter = trial.meter();
-    rest(trial.scale().idleSeconds());
-    Usage usage = trial.stop(meter);
+    Usage usage = watch(trial);
     Map<Metric, Double> values = new EnumMap<>(Metric.class);
     values.put(Metric.RSS_MB, Trial.megabytesOfKb(usage.rssKb()));
     values.put(Metric.CPU_PERCENT, 100 * usage.brokerCpuSeconds() / usage.seconds());
     values.put(Metric.SWITCHES_PER_SECOND, usage.switches() / usage.seconds());
     return new Measurement(
         values, usage.foreign(), "watched for %.0f s".formatted(usage.seconds()));
+  }
+
+  /// What the broker spends when it has come to rest.
+  public static Usage watch(Trial trial) throws IOException {
+    rest(trial.scale().calmSeconds());
+    Meter meter = trial.meter();
+    rest(trial.scale().idleSeconds());
+    return trial.stop(meter);
   }
 
   private static void rest(double seconds) throws IOException {

@@ -52,6 +52,9 @@ final class Disposal {
   }
 
   Duty.@Nullable Task decideDeletion(TierView view) {
+    if (view.segments().all().size() == view.chain().links().size()) {
+      return null;
+    }
     long nowMs = reign.host().nowMs();
     List<RemoteSegment> due =
         view.segments().all().stream()

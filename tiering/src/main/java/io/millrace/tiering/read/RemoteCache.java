@@ -1,6 +1,7 @@
 package io.millrace.tiering.read;
 
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.DiskFullException;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TierLane;
@@ -107,7 +108,7 @@ public final class RemoteCache {
     pieces.finish(order(segment, layout, number));
   }
 
-  /// A file of the cache cannot be read. Its disk may have failed, so all pieces are fetched again.
+  /// The cache's disk is full or has failed: all pieces go, and are fetched again when needed.
   void onDiskFailure() {
     pieces.dropIdle(0);
   }
@@ -142,6 +143,9 @@ public final class RemoteCache {
                 then::onDone,
                 failure -> {
                   host.scratch().drop(file);
+                  if (failure instanceof DiskFullException) {
+                    onDiskFailure();
+                  }
                   then.onFailed(failure);
                 }));
     host.store()

@@ -23,9 +23,9 @@ public final class TierFigures implements MetricSource {
     this.tiering = tiering;
   }
 
-  /// @param tiering null where the broker has no store, and nothing to tell
+  /// @param tiering null where the broker has no store: then only alerts find their metric
   public static MetricSource of(@Nullable Tiering tiering) {
-    return tiering == null ? _ -> {} : new TierFigures(tiering);
+    return tiering == null ? out -> failing(out, List.of()) : new TierFigures(tiering);
   }
 
   @Override
@@ -88,16 +88,20 @@ public final class TierFigures implements MetricSource {
         PREFIX + "remotedeletelagsegments",
         "Remote segments that wait for their deletion.",
         TierStatus::deleteLagSegments);
-    gauge(
-        out,
-        "millrace_tier_failing_partitions",
-        "Led partitions whose last upload or deletion has failed.",
-        status -> status.failing() ? 1 : 0);
+    failing(out, led);
     out.single(
         "millrace_tier_cache_bytes",
         Exposition.Kind.GAUGE,
         "How much of tier.cache.bytes is taken.",
         tiering.cacheBytes());
+  }
+
+  private static void failing(Exposition out, List<TierStatus> led) {
+    out.single(
+        "millrace_tier_failing_partitions",
+        Exposition.Kind.GAUGE,
+        "Led partitions whose last upload or deletion has failed.",
+        led.stream().filter(TierStatus::failing).count());
   }
 
   private void calls(Exposition out, TierTraffic.Call call, String name, String what) {
