@@ -42,6 +42,11 @@ public final class CatalogRow extends TierRow {
   /// unfinished.
   private static final int SEGMENTS_A_BATCH = 2_000;
 
+  private final Map<BrokerUnderTest, Filling> fillings = new HashMap<>();
+
+  /// @param idleKb the node's memory before
+  private record Filling(Topic topic, long idleKb) {}
+
   @Override
   public String name() {
     return "tier-catalog";
@@ -58,37 +63,42 @@ public final class CatalogRow extends TierRow {
   }
 
   @Override
-  public int mostRuns() {
-    return 1;
-  }
-
-  @Override
   Measurement run(Trial trial, Admin admin, Path store) throws IOException {
     BrokerUnderTest node = trial.broker();
+    Filling filled = fillings.get(node);
+    if (filled == null) {
+      filled = fill(trial, admin);
+      fillings.put(node, filled);
+    }
+
+    node.stop();
+
+    long begin = System.nanoTime();
+    Map<Metric, Double> values = new EnumMap<>(Metric.class);
+    values.put(Metric.METADATA_SECONDS, node.start().seconds());
+    awaitKnown(filled.topic);
+    values.put(Metric.SECONDS, (System.nanoTime() - begin) / 1e9);
+    Usage idle = IdleRow.watch(trial);
+    values.put(Metric.ADDED_MB, Trial.megabytesOfKb(idle.rssKb() - filled.idleKb));
+    values.put(Metric.CPU_PERCENT, 100 * idle.brokerCpuSeconds() / idle.seconds());
+    return new Measurement(values, idle.foreign(), "each partition names its last remote offset");
+  }
+
+  private static Filling fill(Trial trial, Admin admin) throws IOException {
     long idleKb = trial.stop(trial.meter()).rssKb();
     NewTopic tiered =
         new NewTopic(TOPIC, PARTITIONS, (short) 1).configs(Map.of("remote.storage.enable", "true"));
     Topic topic =
         new Topic(
-            node.address(),
+            trial.broker().address(),
             TOPIC,
             Backlog.get(admin.createTopics(List.of(tiered)).topicId(TOPIC)),
             PARTITIONS);
     topic.awaitServing();
     Topology.awaitTrue(
         Catalog.TOPIC, () -> Backlog.get(admin.listTopics().names()).contains(Catalog.TOPIC));
-    fill(topic);
-    node.stop();
-
-    long begin = System.nanoTime();
-    Map<Metric, Double> values = new EnumMap<>(Metric.class);
-    values.put(Metric.METADATA_SECONDS, node.start().seconds());
-    awaitKnown(topic);
-    values.put(Metric.SECONDS, (System.nanoTime() - begin) / 1e9);
-    Usage idle = IdleRow.watch(trial);
-    values.put(Metric.ADDED_MB, Trial.megabytesOfKb(idle.rssKb() - idleKb));
-    values.put(Metric.CPU_PERCENT, 100 * idle.brokerCpuSeconds() / idle.seconds());
-    return new Measurement(values, idle.foreign(), "each partition names its last remote offset");
+    write(topic);
+    return new Filling(topic, idleKb);
   }
 
   private static Map<String, Object> settings(Topic topic) {
@@ -103,7 +113,7 @@ public final class CatalogRow extends TierRow {
         1_000_000);
   }
 
-  private static void fill(Topic topic) {
+  private static void write(Topic topic) {
     RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
     long nowMs = System.currentTimeMillis();
     try (var producer =

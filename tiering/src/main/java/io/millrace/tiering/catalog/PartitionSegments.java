@@ -1,9 +1,6 @@
 package io.millrace.tiering.catalog;
 
 import java.util.Collection;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
@@ -16,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionSegments {
 
   private final TopicIdPartition partition;
-  private final Map<Uuid, RemoteSegment> segments = new LinkedHashMap<>();
+  private final SegmentTable segments = new SegmentTable();
 
   // Offsets of the last two batches about the partition, whether they counted or not.
   private long lastBatch = -1;
@@ -35,7 +32,7 @@ public final class PartitionSegments {
 
   /// In the order of their first records.
   public Collection<RemoteSegment> all() {
-    return Collections.unmodifiableCollection(segments.values());
+    return segments;
   }
 
   public @Nullable RemoteSegment get(Uuid id) {
@@ -84,9 +81,9 @@ public final class PartitionSegments {
     if (change.record() instanceof RemoteLogSegmentMetadataUpdate update) {
       update(update, change.compacted());
     } else if (change.record() instanceof RemoteLogSegmentMetadata begun
-        && begun.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED) {
-      RemoteSegment segment = RemoteSegment.of(partition, begun, batchOffset);
-      segments.putIfAbsent(segment.id(), segment);
+        && begun.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED
+        && segments.get(begun.remoteLogSegmentId().id()) == null) {
+      segments.put(RemoteSegment.of(partition, begun, batchOffset));
     }
   }
 
@@ -97,9 +94,9 @@ public final class PartitionSegments {
       return;
     }
     if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
-      segments.remove(segment.id());
+      segments.drop(segment);
     } else {
-      segments.put(segment.id(), segment.with(update, compacted));
+      segments.put(segment.with(update, compacted));
     }
   }
 }

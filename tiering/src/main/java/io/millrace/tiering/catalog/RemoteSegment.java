@@ -18,17 +18,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param endOffset the first offset behind it
 /// @param timestampMs the largest of its records
-/// @param epochs leader epochs and their first offsets in turn, ascending; never changed
+/// @param lastEpoch leader epoch of its last offset
+/// @param epochs leader epochs and their first offsets in turn; empty where one epoch has all
+///   offsets
 /// @param custom what the store wants to be told with each call
 /// @param changedMs when it came into its state
 /// @param recordOffset of its first record in `__remote_log_metadata`
 public record RemoteSegment(
     TopicIdPartition partition,
-    Uuid id,
+    long idHigh,
+    long idLow,
     long startOffset,
     long endOffset,
     int size,
     long timestampMs,
+    int lastEpoch,
     long[] epochs,
     boolean hasAborted,
     @Nullable CustomMetadata custom,
@@ -37,6 +41,8 @@ public record RemoteSegment(
     int brokerId,
     long changedMs,
     long recordOffset) {
+
+  private static final long[] ONE_EPOCH = {};
 
   /// @param partition equal to the record's, and shared by all its segments
   public static RemoteSegment of(
@@ -47,14 +53,17 @@ public record RemoteSegment(
       epochs[i++] = epoch.getKey();
       epochs[i++] = epoch.getValue();
     }
+    Uuid id = record.remoteLogSegmentId().id();
     return new RemoteSegment(
         partition,
-        record.remoteLogSegmentId().id(),
+        id.getMostSignificantBits(),
+        id.getLeastSignificantBits(),
         record.startOffset(),
         record.endOffset() + 1,
         record.segmentSizeInBytes(),
         record.maxTimestampMs(),
-        epochs,
+        (int) epochs[i - 2],
+        i == 2 && epochs[1] == record.startOffset() ? ONE_EPOCH : epochs,
         !record.isTxnIdxEmpty(),
         record.customMetadata().orElse(null),
         null,
@@ -67,11 +76,13 @@ public record RemoteSegment(
   RemoteSegment with(RemoteLogSegmentMetadataUpdate update, @Nullable Compacted now) {
     return new RemoteSegment(
         partition,
-        id,
+        idHigh,
+        idLow,
         startOffset,
         endOffset,
         size,
         timestampMs,
+        lastEpoch,
         epochs,
         hasAborted,
         update.customMetadata().orElse(custom),
@@ -92,25 +103,25 @@ public record RemoteSegment(
     return state == RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
   }
 
-  /// Leader epoch of its last offset.
-  public int lastEpoch() {
-    return (int) epochs[epochs.length - 2];
+  public Uuid id() {
+    return new Uuid(idHigh, idLow);
   }
 
   /// Whether it holds the records of a log with these epochs. Two logs with the same epoch at an
   /// offset are equal up to there, so the last offset decides.
   public boolean belongsTo(LeaderEpochs history) {
-    return Math.max(0, history.epochForOffset(endOffset - 1)) == lastEpoch();
+    return Math.max(0, history.epochForOffset(endOffset - 1)) == lastEpoch;
   }
 
   /// As stores take it.
   public RemoteLogSegmentMetadata metadata() {
     Map<Integer, Long> starts = new TreeMap<>();
+    starts.put(lastEpoch, startOffset);
     for (int i = 0; i < epochs.length; i += 2) {
       starts.put((int) epochs[i], epochs[i + 1]);
     }
     return new RemoteLogSegmentMetadata(
-        new RemoteLogSegmentId(partition, id),
+        new RemoteLogSegmentId(partition, id()),
         startOffset,
         endOffset - 1,
         timestampMs,
@@ -126,7 +137,7 @@ public record RemoteSegment(
   @Override
   public String toString() {
     return "remote segment "
-        + id
+        + id()
         + " of "
         + partition.topicPartition()
         + " (offsets "

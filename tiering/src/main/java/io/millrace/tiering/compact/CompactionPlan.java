@@ -59,7 +59,7 @@ public record CompactionPlan(List<Chain.Link> links, long dirtyFrom, LogConfig c
   List<Chain.Link> group(long offset, long mappedBelow) {
     List<Chain.Link> group = new ArrayList<>();
     long bytes = 0;
-    for (Chain.Link link : new Chain(links, true).from(offset)) {
+    for (Chain.Link link : Chain.from(links, offset)) {
       bytes += link.segment().size();
       boolean fits =
           group.isEmpty()

@@ -1,11 +1,8 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.tier.SealedSegment;
-import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.TierView;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.stream.Stream;
 
 /// `retention.ms` and `retention.bytes` of a tiered log. They raise its start; [Disposal] and local
 /// retention remove what lies below. An offset that is both remote and local counts once.
@@ -21,34 +18,30 @@ final class Expiry {
     long start = view.log().logStartOffset();
 
     if (config.delete() && config.tier().enabled() && view.isWhole()) {
-      List<Span> spans = spans(view);
-      long rest = view.localBytesFrom(spans.isEmpty() ? 0 : spans.getLast().endOffset);
-      start = Math.max(start, decideStart(spans, rest, config, nowMs));
+      long bytes = view.chain().bytes() + view.localBytesFrom(view.copiedBelow());
+      start = Math.max(start, decideStart(() -> spans(view).iterator(), bytes, config, nowMs));
     }
     if (start > view.log().logStartOffset() || !view.isStartSettled()) {
       view.partition().tier().raiseStart(start);
     }
   }
 
-  private static List<Span> spans(TierView view) {
-    List<Span> spans = new ArrayList<>();
-    for (Chain.Link link : view.chain().links()) {
-      spans.add(new Span(link.to(), link.bytes(), link.segment().timestampMs()));
-    }
-    for (SealedSegment local : view.uncopied()) {
-      spans.add(
-          new Span(
-              local.endOffset(),
-              local.baseOffset() < view.copiedBelow() ? 0 : local.size(),
-              local.timestampMs()));
-    }
-    return spans;
+  private static Stream<Span> spans(TierView view) {
+    return Stream.concat(
+        view.chain().links().stream()
+            .map(link -> new Span(link.to(), link.bytes(), link.segment().timestampMs())),
+        view.uncopied().stream()
+            .map(local ->
+                new Span(
+                    local.endOffset(),
+                    local.baseOffset() < view.copiedBelow() ? 0 : local.size(),
+                    local.timestampMs())));
   }
 
-  /// @param restBytes of what follows the spans
+  /// @param logBytes of the spans and all that follows them
   /// @return 0 where nothing expires
-  static long decideStart(List<Span> spans, long restBytes, LogConfig config, long nowMs) {
-    long bytes = restBytes + spans.stream().mapToLong(Span::bytes).sum();
+  static long decideStart(Iterable<Span> spans, long logBytes, LogConfig config, long nowMs) {
+    long bytes = logBytes;
     long start = 0;
     for (Span span : spans) {
       bytes -= span.bytes;

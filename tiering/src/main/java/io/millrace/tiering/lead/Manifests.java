@@ -19,7 +19,11 @@ import org.jspecify.annotations.Nullable;
 /// Keeps the partition's manifest in the store up with the catalog, for a restore.
 final class Manifests implements Duty {
 
+  /// A manifest names all segments, so a long one is written less often.
+  private static final long PAUSE_NANOS_A_SEGMENT = 1_000_000;
+
   private final Reign reign;
+  private long writtenNanos;
 
   /// What the store has; null where this leader does not know.
   private @Nullable Content written;
@@ -38,10 +42,9 @@ final class Manifests implements Duty {
   /// Whether the stored manifest is known not to name the segment.
   boolean lacks(RemoteSegment segment) {
     return written != null
-        && new Chain(written.links, false)
-            .from(segment.startOffset()).stream()
-                .takeWhile(link -> link.from() < segment.endOffset())
-                .noneMatch(link -> link.segment().id().equals(segment.id()));
+        && Chain.from(written.links, segment.startOffset()).stream()
+            .takeWhile(link -> link.from() < segment.endOffset())
+            .noneMatch(link -> link.segment().id().equals(segment.id()));
   }
 
   @Override
@@ -62,7 +65,10 @@ final class Manifests implements Duty {
                 .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, id.topic())),
             view.log().logStartOffset(),
             view.chain().links());
-    return now.equals(written) ? null : then -> write(id, now, then);
+    boolean early =
+        written != null
+            && reign.host().nanos() - writtenNanos < written.links.size() * PAUSE_NANOS_A_SEGMENT;
+    return early || now.equals(written) ? null : then -> write(id, now, then);
   }
 
   private void write(TopicIdPartition id, Content content, Completion<Done> then) {
@@ -84,6 +90,7 @@ final class Manifests implements Duty {
             reign.then(
                 done -> {
                   written = content;
+                  writtenNanos = reign.host().nanos();
                   then.onDone(done);
                 },
                 then));

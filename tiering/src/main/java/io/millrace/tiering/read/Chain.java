@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// @param links ascending. They have no gap from the replica's local start on
 /// @param gapsAreLost whether readers skip offsets without a segment: the catalog is sure to have
 ///   none
-public record Chain(List<Link> links, boolean gapsAreLost) {
+/// @param bytes of all links
+/// @param missing how many offsets before the local start have no segment
+public record Chain(List<Link> links, boolean gapsAreLost, long bytes, long missing) {
 
   /// The offsets `[from, to)` are read from this segment.
   public record Link(RemoteSegment segment, long from, long to) {
@@ -75,7 +77,12 @@ public record Chain(List<Link> links, boolean gapsAreLost) {
       } else if (next < live.size() && live.get(next).startOffset() <= log.localStartOffset) {
         at = live.get(next).startOffset();
       } else {
-        return new Chain(List.copyOf(links), false);
+        long served = links.stream().mapToLong(one -> one.to - one.from).sum();
+        return new Chain(
+            List.copyOf(links),
+            false,
+            links.stream().mapToLong(Link::bytes).sum(),
+            Math.max(at, log.localStartOffset) - log.logStartOffset - served);
       }
     }
   }
@@ -84,11 +91,12 @@ public record Chain(List<Link> links, boolean gapsAreLost) {
   /// segment serves: the replica may lag, or have lost its older epochs.
   private static @Nullable Link linkAt(long at, List<RemoteSegment> begun, Extent log) {
     begun.removeIf(segment -> segment.endOffset() <= at);
-    RemoteSegment own =
-        begun.stream()
-            .filter(log::has)
-            .max(Comparator.comparingLong(RemoteSegment::endOffset))
-            .orElse(null);
+    RemoteSegment own = null;
+    for (RemoteSegment segment : begun) {
+      if (log.has(segment) && (own == null || segment.endOffset() > own.endOffset())) {
+        own = segment;
+      }
+    }
     if (own != null) {
       return new Link(own, at, own.endOffset());
     }
@@ -105,17 +113,8 @@ public record Chain(List<Link> links, boolean gapsAreLost) {
     return links.isEmpty() ? 0 : links.getLast().to;
   }
 
-  public long bytes() {
-    return links.stream().mapToLong(Link::bytes).sum();
-  }
-
-  /// How many offsets of `[from, to)` have no segment.
-  public long missing(long from, long to) {
-    return to
-        - from
-        - links.stream()
-            .mapToLong(link -> Math.max(0, Math.min(to, link.to) - Math.max(from, link.from)))
-            .sum();
+  Chain withGapsLost(boolean lost) {
+    return new Chain(links, lost, bytes, missing);
   }
 
   /// Up to where compaction has come; 0 where it never ran.
@@ -130,6 +129,11 @@ public record Chain(List<Link> links, boolean gapsAreLost) {
 
   /// The links that end above the offset.
   public List<Link> from(long offset) {
+    return from(links, offset);
+  }
+
+  /// The same of a part of a chain.
+  public static List<Link> from(List<Link> links, long offset) {
     int low = 0;
     for (int high = links.size(); low < high; ) {
       int middle = (low + high) >>> 1;

@@ -56,14 +56,17 @@ public final class ChainKeeper {
     if (segments == null) {
       return null;
     }
+    if (basis == null || basis.version != segments.version()) {
+      furthest = segments.all().stream().mapToLong(RemoteSegment::endOffset).max().orElse(0);
+    }
     Glance now = TierView.ask(partition, log -> glance(log, segments));
     if (now == null) {
       return null;
     }
     Chain current = chain;
     if (current == null || !now.basis.equals(basis)) {
-      furthest = segments.all().stream().mapToLong(RemoteSegment::endOffset).max().orElse(0);
-      current = new Chain(Chain.of(segments.all(), now.extent).links(), now.basis.gapsAreLost);
+
+      current = Chain.of(segments.all(), now.extent).withGapsLost(now.basis.gapsAreLost);
       basis = now.basis;
       chain = current;
       partition.tier().wakeReaders();

@@ -25,7 +25,7 @@ public record TierView(
 
   /// How many offsets before the local start have no remote segment.
   public long missing() {
-    return chain.missing(log.logStartOffset(), log.localStartOffset());
+    return chain.missing();
   }
 
   /// Whether all is known that lies before the local start. The catalog may lag behind the log.

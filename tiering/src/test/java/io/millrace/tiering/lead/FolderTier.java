@@ -66,6 +66,7 @@ final class FolderTier implements AutoCloseable {
   final TierHost host;
   final RemoteCache cache;
   final List<RemoteSegment> segments = new CopyOnWriteArrayList<>();
+  private int uploads;
 
   /// The map of compaction holds 192 keys.
   FolderTier(Path directory) throws IOException {
@@ -146,12 +147,14 @@ final class FolderTier implements AutoCloseable {
     RemoteSegment segment =
         new RemoteSegment(
             ORDERS,
-            Uuid.randomUuid(),
+            1,
+            ++uploads,
             packed.baseOffset(),
             packed.endOffset(),
             packed.size(),
             packed.timestampMs(),
-            new long[] {0, packed.baseOffset()},
+            0,
+            new long[0],
             !export.aborted().isEmpty(),
             null,
             compacted,

@@ -60,7 +60,7 @@ class WhenToCopyAndExpireTest {
 
     assertThat(
             Expiry.decideStart(
-                spans, 50, TIERED.with("retention.ms", ms).with("retention.bytes", bytes), 1_000))
+                spans, 350, TIERED.with("retention.ms", ms).with("retention.bytes", bytes), 1_000))
         .isEqualTo(start);
   }
 }

@@ -17,12 +17,14 @@ class ChainTest {
   private static RemoteSegment segment(long start, long end, int lastEpoch) {
     return new RemoteSegment(
         new TopicIdPartition(new Uuid(1, 2), 0, "orders"),
-        new Uuid(start, end),
+        start,
+        end,
         start,
         end,
         (int) (end - start),
         0,
-        new long[] {lastEpoch, start},
+        lastEpoch,
+        new long[0],
         false,
         null,
         null,
@@ -71,6 +73,6 @@ class ChainTest {
     Chain chain = chain(0, 90, segment(0, 50, 0), segment(60, 90, 0));
 
     assertThat(chain.endOffset()).isEqualTo(90);
-    assertThat(chain.missing(0, 90)).isEqualTo(10);
+    assertThat(chain.missing()).isEqualTo(10);
   }
 }
