@@ -1,5 +1,8 @@
 package io.millrace.benchmark.load;
 
+import io.millrace.benchmark.wire.ControlConnection;
+import io.millrace.benchmark.wire.Frames;
+import io.millrace.benchmark.wire.Link;
 import io.millrace.benchmark.wire.Payload;
 import io.millrace.benchmark.wire.PlainLink;
 import io.millrace.benchmark.wire.ProduceAnswer;
@@ -7,7 +10,6 @@ import io.millrace.benchmark.wire.ProduceFrame;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -16,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// An open loop: producers that send at a fixed rate and consumers that read everything, a
@@ -136,8 +140,15 @@ public final class PacedLoad implements AutoCloseable {
   }
 
   private static SocketChannel connect(InetSocketAddress address) throws IOException {
-    SocketChannel channel = SocketChannel.open(address);
-    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    SocketChannel channel = Link.connected(address);
+    // As clients do. Thousands that did not wait for an answer would overrun the listener's
+    // backlog.
+    new ControlConnection(new PlainLink(channel))
+        .ask(
+            ApiKeys.API_VERSIONS,
+            new ApiVersionsRequestData()
+                .setClientSoftwareName(Frames.CLIENT_ID)
+                .setClientSoftwareVersion("1"));
     channel.configureBlocking(false);
     return channel;
   }
