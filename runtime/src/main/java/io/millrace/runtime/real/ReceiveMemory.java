@@ -20,7 +20,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
   private static final int LEAST_ROOM = LoopMemory.STANDARD_BYTES / 8;
 
   /// Reads of one connection before the others of its loop get their turn.
-  private static final int READS_IN_A_ROW = 8;
+  private static final int READS_IN_A_ROW = 2;
 
   private final LoopMemory memory;
   private @Nullable Block block;
