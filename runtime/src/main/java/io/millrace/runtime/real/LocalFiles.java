@@ -1,6 +1,7 @@
 package io.millrace.runtime.real;
 
 import io.millrace.runtime.Disk;
+import io.millrace.runtime.real.file.NioDisk;
 
 /// The machine's file systems alone, for tools that look at a stopped node's files and need neither
 /// loops nor a network.

@@ -3,6 +3,7 @@ package io.millrace.runtime.real;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.FaultHandler;
 import io.millrace.runtime.Timer;
+import io.millrace.runtime.real.tls.HandshakeTurns;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 

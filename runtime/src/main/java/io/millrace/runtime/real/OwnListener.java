@@ -2,6 +2,8 @@ package io.millrace.runtime.real;
 
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.TlsSettings.ClientCertificate;
+import io.millrace.runtime.real.tls.CurrentTls;
+import io.millrace.runtime.real.tls.TlsChannels;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -10,6 +10,8 @@ import io.millrace.runtime.MemoryLimits;
 import io.millrace.runtime.Network;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
+import io.millrace.runtime.real.file.ColdReads;
+import io.millrace.runtime.real.file.NioDisk;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.PlatformDependent;

@@ -3,6 +3,7 @@ package io.millrace.runtime.real;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.FaultHandler;
 import io.millrace.runtime.Timer;
+import io.millrace.runtime.real.kernel.TimeSlice;
 import java.util.ArrayDeque;
 import java.util.PriorityQueue;
 import java.util.concurrent.locks.Condition;

@@ -5,6 +5,7 @@ import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.ReceiveBuffer;
+import io.millrace.runtime.real.file.NioDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;

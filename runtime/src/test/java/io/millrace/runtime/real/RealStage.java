@@ -2,6 +2,7 @@ package io.millrace.runtime.real;
 
 import io.millrace.runtime.Stage;
 import io.millrace.runtime.World;
+import io.millrace.runtime.real.file.NioDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.file;
 
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -7,6 +7,7 @@ import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ShortageException;
+import io.millrace.runtime.real.kernel.LibC;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// A direct buffer is written with `pwrite` through [RawFile]: the channel's write costs 0.3 µs a
 /// small and 2.5 µs a bulk request more. What `pwrite` does not take, the channel writes, and
 /// throws what there is to throw.
-final class NioFile implements DiskFile {
+public final class NioFile implements DiskFile {
 
   /// What was appended through this handle counts as cached: up to so many bytes, for so long.
   private static final long RECENT_BYTES = 16L << 20;

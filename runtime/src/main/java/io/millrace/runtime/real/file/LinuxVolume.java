@@ -1,6 +1,7 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.file;
 
 import io.millrace.runtime.Volume;
+import io.millrace.runtime.real.kernel.LibC;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.file;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.tls;
 
 import io.millrace.runtime.TlsSettings;
 import java.util.function.Supplier;
@@ -8,13 +8,13 @@ import org.slf4j.LoggerFactory;
 
 /// Encrypts new connections as the settings are at that moment. Connections that are open keep what
 /// they began with. Any thread.
-final class CurrentTls {
+public final class CurrentTls {
 
   private static final Logger LOG = LoggerFactory.getLogger(CurrentTls.class);
 
   /// Makes what encrypts. That takes long, so that it is done once for the same settings.
   @FunctionalInterface
-  interface Maker {
+  public interface Maker {
     TlsChannels make(TlsSettings settings) throws SSLException;
   }
 
@@ -25,7 +25,7 @@ final class CurrentTls {
   private volatile Made made;
 
   /// @throws SSLException when the present settings cannot be used
-  CurrentTls(Supplier<TlsSettings> source, Maker maker) throws SSLException {
+  public CurrentTls(Supplier<TlsSettings> source, Maker maker) throws SSLException {
     this.source = source;
     this.maker = maker;
     TlsSettings settings = source.get();
@@ -33,7 +33,7 @@ final class CurrentTls {
   }
 
   @SuppressWarnings("ReferenceEquality")
-  TlsChannels channels() {
+  public TlsChannels channels() {
     TlsSettings now = source.get();
     Made last = made;
     return last.settings == now ? last.channels : renewed(now);

@@ -1,5 +1,6 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.file;
 
+import io.millrace.runtime.real.kernel.LibC;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

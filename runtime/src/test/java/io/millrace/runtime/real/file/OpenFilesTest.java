@@ -1,9 +1,10 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.runtime.FileLimitException;
+import io.millrace.runtime.real.kernel.LibC;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;

@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.kernel;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Linking the calls takes some 50 ms of a start that is to take less than 500, and they pay only
 /// under load. So it is done in the background once they have been wanted often enough; until
 /// [#ready] callers do without them.
-final class LibC {
+public final class LibC {
 
   private static final boolean SUPPORTED =
       System.getProperty("os.name").equals("Linux")
@@ -28,15 +28,15 @@ final class LibC {
 
   private static final int WANTED_OFTEN = 256;
 
-  static final int O_RDONLY = 0;
-  static final int O_WRONLY = 1;
+  public static final int O_RDONLY = 0;
+  public static final int O_WRONLY = 1;
   private static final int O_CLOEXEC = 0x80000;
 
   /// No space left on the volume.
-  static final int ENOSPC = 28;
+  public static final int ENOSPC = 28;
 
   /// The user's quota is used up.
-  static final int EDQUOT = 122;
+  public static final int EDQUOT = 122;
 
   private static final int MOST_TEXT_BYTES = 1024;
 
@@ -58,12 +58,12 @@ final class LibC {
   private LibC() {}
 
   /// Whether this system has them, sooner or later.
-  static boolean supported() {
+  public static boolean supported() {
     return SUPPORTED;
   }
 
   /// Whether the calls below may be made now. Asking is what gets them linked.
-  static boolean ready() {
+  public static boolean ready() {
     if (!linked && SUPPORTED && wanted.incrementAndGet() == WANTED_OFTEN) {
       Thread.ofPlatform().name("link-libc").daemon().start(LibC::link);
     }
@@ -76,14 +76,14 @@ final class LibC {
   }
 
   /// Links them at once. Only where [#supported].
-  static void link() {
+  public static void link() {
     if (pageBytes() > 0) {
       linked = true;
     }
   }
 
   /// Opens an existing file. Returns the descriptor, or -1.
-  static int open(Path path, int mode) {
+  public static int open(Path path, int mode) {
     try (Arena arena = Arena.ofConfined()) {
       return (int) Handles.OPEN.invokeExact(arena.allocateFrom(path.toString()), mode | O_CLOEXEC);
     } catch (Throwable e) {
@@ -92,7 +92,7 @@ final class LibC {
   }
 
   /// Writes at a position. Returns the bytes written, or -1.
-  static long pwrite(int descriptor, long address, long length, long position) {
+  public static long pwrite(int descriptor, long address, long length, long position) {
     try {
       return (long) Handles.PWRITE.invokeExact(descriptor, address, length, position);
     } catch (Throwable e) {
@@ -101,7 +101,7 @@ final class LibC {
   }
 
   /// Maps a file from its beginning for reading, also beyond its end. Returns the address, or -1.
-  static long map(int descriptor, long bytes) {
+  public static long map(int descriptor, long bytes) {
     try {
       return (long) Handles.MMAP.invokeExact(0L, bytes, PROT_READ, MAP_SHARED, descriptor, 0L);
     } catch (Throwable e) {
@@ -109,7 +109,7 @@ final class LibC {
     }
   }
 
-  static void unmap(long address, long bytes) {
+  public static void unmap(long address, long bytes) {
     try {
       int ignored = (int) Handles.MUNMAP.invokeExact(address, bytes);
     } catch (Throwable e) {
@@ -119,7 +119,7 @@ final class LibC {
 
   /// Asks which pages of a mapping are in the page cache: one byte a page, its lowest bit set if
   /// so. Returns 0, or -1.
-  static int mincore(long address, long bytes, MemorySegment pages) {
+  public static int mincore(long address, long bytes, MemorySegment pages) {
     try {
       return (int) Handles.MINCORE.invokeExact(address, bytes, pages);
     } catch (Throwable e) {
@@ -131,7 +131,8 @@ final class LibC {
   /// where `mincore` takes 18. Returns -1 where the kernel, or what guards it, does not tell.
   ///
   /// @param scratch 56 bytes of the caller for the call
-  static long cachedPages(int descriptor, long position, long length, MemorySegment scratch) {
+  public static long cachedPages(
+      int descriptor, long position, long length, MemorySegment scratch) {
     if (lacksCachestat) {
       return -1;
     }
@@ -154,7 +155,7 @@ final class LibC {
   }
 
   /// Syncs the file system of a descriptor. Returns 0, or -1.
-  static int syncfs(int descriptor) {
+  public static int syncfs(int descriptor) {
     try {
       return (int) Handles.SYNCFS.invokeExact(descriptor);
     } catch (Throwable e) {
@@ -163,7 +164,7 @@ final class LibC {
   }
 
   /// Sends the dirty pages of a range to the device, and does not wait for it.
-  static void beginWriteBack(int descriptor, long position, long length) {
+  public static void beginWriteBack(int descriptor, long position, long length) {
     try {
       int ignored =
           (int)
@@ -174,7 +175,7 @@ final class LibC {
     }
   }
 
-  static int pageBytes() {
+  public static int pageBytes() {
     try {
       return (int) Handles.GETPAGESIZE.invokeExact();
     } catch (Throwable e) {
@@ -184,7 +185,7 @@ final class LibC {
 
   /// What the system says of an error, in the language of this process, as Java's exceptions do.
   @SuppressWarnings("restricted")
-  static String errorText(int number) {
+  public static String errorText(int number) {
     try {
       MemorySegment text = (MemorySegment) Handles.STRERROR.invokeExact(number);
       return text.reinterpret(MOST_TEXT_BYTES).getString(0, NATIVE_CHARSET);
@@ -193,7 +194,7 @@ final class LibC {
     }
   }
 
-  static void close(int descriptor) {
+  public static void close(int descriptor) {
     try {
       int ignored = (int) Handles.CLOSE.invokeExact(descriptor);
     } catch (Throwable e) {

@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.file;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
@@ -11,6 +11,7 @@ import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.FileLimitException;
 import io.millrace.runtime.OpenFileShares;
 import io.millrace.runtime.Volume;
+import io.millrace.runtime.real.kernel.LibC;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The machine's file systems.
-final class NioDisk implements Disk {
+public final class NioDisk implements Disk {
 
   private static final @Nullable String BOOT_ID = readBootId();
   private static final Volumes VOLUMES = new Volumes(Path.of("/sys"));
@@ -46,7 +47,7 @@ final class NioDisk implements Disk {
   /// Lock files that this process holds.
   private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
-  NioDisk() {
+  public NioDisk() {
     this(new OpenFileShares(OPEN_FILE_LIMIT).files());
   }
 

@@ -1,5 +1,6 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.file;
 
+import io.millrace.runtime.real.kernel.LibC;
 import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;

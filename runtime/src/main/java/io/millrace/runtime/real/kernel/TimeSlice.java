@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.kernel;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -7,7 +7,7 @@ import java.lang.foreign.ValueLayout;
 /// Asks Linux for a short time slice for the thread that owns this. When such a thread wakes, it
 /// gets a core before those that compute. Its share of the CPU stays the same, so this needs no
 /// privilege. Kernels before 6.12 ignore it.
-final class TimeSlice {
+public final class TimeSlice {
 
   private static final long SLICE_NANOS = 100_000;
 
@@ -28,7 +28,7 @@ final class TimeSlice {
   private boolean asked = SET < 0;
 
   /// Does it once, when the node has had enough to do for system calls to be linked.
-  void maybeShorten() {
+  public void maybeShorten() {
     if (!asked && LibC.isLinked()) {
       asked = true;
       shorten();

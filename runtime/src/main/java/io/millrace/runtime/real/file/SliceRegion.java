@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.file;
 
 import io.netty.channel.DefaultFileRegion;
 import java.io.IOException;
@@ -6,12 +6,12 @@ import java.io.IOException;
 /// A part of a file for `sendfile`. Only [DefaultFileRegion] gets there; any other region would be
 /// copied. Gives its reference to the file back when it was sent or dropped, instead of closing the
 /// channel as its parent does.
-final class SliceRegion extends DefaultFileRegion {
+public final class SliceRegion extends DefaultFileRegion {
 
   private final NioFile file;
   private final Descriptor descriptor;
 
-  SliceRegion(NioFile file, long position, int length) throws IOException {
+  public SliceRegion(NioFile file, long position, int length) throws IOException {
     Descriptor open = file.enter();
     super(open.channel(), position, length);
     this.descriptor = open;

@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.tls;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 /// signs it, and strangers can ask for any number. So all steps together may take [#BURST_NANOS] at
 /// once, as when clients come back after a failover, and one part in [#SHARE] of the loop's time
 /// from then on. Belongs to one loop.
-final class HandshakeTurns {
+public final class HandshakeTurns {
 
   static final long BURST_NANOS = 50_000_000L;
   static final int SHARE = 4;
@@ -27,7 +27,7 @@ final class HandshakeTurns {
   private long countedNanos;
 
   /// @param nanos a clock that only goes forward
-  HandshakeTurns(EventLoop loop, LongSupplier nanos) {
+  public HandshakeTurns(EventLoop loop, LongSupplier nanos) {
     this.loop = loop;
     this.nanos = nanos;
     this.countedNanos = nanos.getAsLong();

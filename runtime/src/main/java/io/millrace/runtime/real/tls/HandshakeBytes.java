@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.tls;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// What a client sends until its TLS handshake is over: counted, since Netty keeps records that are
 /// not complete, and BoringSSL messages that are not, and handed on when it is this client's turn.
 /// Stands in the channel's pipeline until then.
-final class HandshakeBytes extends ChannelInboundHandlerAdapter {
+public final class HandshakeBytes extends ChannelInboundHandlerAdapter {
 
   /// Memory for what comes in pieces grows by doubling.
   private static final int ROOM = 2;
@@ -25,7 +25,7 @@ final class HandshakeBytes extends ChannelInboundHandlerAdapter {
   }
 
   /// Memory that the handshake may hold.
-  long heldBytes() {
+  public long heldBytes() {
     return ROOM * received;
   }
 

@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.tls;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Remembers how a client began where a TLS handshake was due, to name what came instead. Stands in
 /// the channel's pipeline until the first bytes come.
-final class FirstBytes extends ChannelInboundHandlerAdapter {
+public final class FirstBytes extends ChannelInboundHandlerAdapter {
 
   private static final AttributeKey<byte[]> HEAD = AttributeKey.valueOf("first-bytes");
   private static final int LENGTH = 4;
 
   /// Whether nothing has come so far. Who says nothing at all is no client that fails: health
   /// checks and other nodes hold such connections.
-  static boolean areDue(Channel channel) {
+  public static boolean areDue(Channel channel) {
     return channel.pipeline().get(FirstBytes.class) != null;
   }
 
   /// Says what has come, which was no handshake.
-  static SSLException describe(Channel channel) {
+  public static SSLException describe(Channel channel) {
     return new SSLException(
         what(channel.attr(HEAD).get())
             + " has come instead of a handshake; Kafka's clients need security.protocol=SSL or"

@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.tls;
 
 import io.millrace.runtime.TlsSettings;
 import io.netty.channel.Channel;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /// Encrypts channels: with BoringSSL where its library loads, which takes a fraction of the CPU of
 /// the JDK's own TLS, else with that.
-final class TlsChannels {
+public final class TlsChannels {
 
   private static final Logger LOG = LoggerFactory.getLogger(TlsChannels.class);
 
@@ -31,7 +31,7 @@ final class TlsChannels {
   /// For connections that are accepted.
   ///
   /// @throws SSLException when the settings cannot be used
-  static TlsChannels accepting(TlsSettings settings) throws SSLException {
+  public static TlsChannels accepting(TlsSettings settings) throws SSLException {
     KeyManagerFactory keys = settings.keys();
     if (keys == null) {
       throw new SSLException("there is no certificate");
@@ -50,7 +50,7 @@ final class TlsChannels {
   /// For connections that are made.
   ///
   /// @throws SSLException when the settings cannot be used
-  static TlsChannels connecting(TlsSettings settings) throws SSLException {
+  public static TlsChannels connecting(TlsSettings settings) throws SSLException {
     SslContextBuilder builder =
         SslContextBuilder.forClient()
             .endpointIdentificationAlgorithm(settings.checksHostName() ? "HTTPS" : "");
@@ -81,7 +81,7 @@ final class TlsChannels {
   /// Has each write encrypted into one buffer, where Netty would cut and copy it for each record.
   /// Only where no handshake can come any more: Netty spins on a large write that the engine does
   /// not take.
-  static void encryptWhole(SslHandler established) {
+  public static void encryptWhole(SslHandler established) {
     if (isNative() && established.engine().getSession().getProtocol().equals("TLSv1.3")) {
       established.setWrapDataSize(0);
     }
@@ -99,7 +99,7 @@ final class TlsChannels {
   /// Encrypts a channel that is accepted, before anything else is in its pipeline.
   ///
   /// @param turns of the channel's loop
-  SslHandler encrypt(Channel channel, HandshakeTurns turns) {
+  public SslHandler encrypt(Channel channel, HandshakeTurns turns) {
     SslHandler handler = context.newHandler(channel.alloc());
     channel.pipeline().addLast(new FirstBytes(), new HandshakeBytes(turns), handler);
     return handler;
@@ -107,14 +107,14 @@ final class TlsChannels {
 
   /// Encrypts a channel that is accepted on a loop where no client of the node waits for
   /// handshakes.
-  void encrypt(Channel channel) {
+  public void encrypt(Channel channel) {
     channel.pipeline().addLast(context.newHandler(channel.alloc()));
   }
 
   /// Encrypts a channel that is made to this host, before anything else is in its pipeline.
   ///
   /// @param host null for a channel that is accepted
-  SslHandler encrypt(Channel channel, @Nullable String host, int port) {
+  public SslHandler encrypt(Channel channel, @Nullable String host, int port) {
     SslHandler handler = context.newHandler(channel.alloc(), host, port);
     channel.pipeline().addLast(handler);
     return handler;

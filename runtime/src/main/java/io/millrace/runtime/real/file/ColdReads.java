@@ -1,4 +1,4 @@
-package io.millrace.runtime.real;
+package io.millrace.runtime.real.file;
 
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.Workers;
@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 
 /// Brings file ranges into the page cache on a small pool, so that `sendfile` on a loop does not
 /// wait for the device. Reads them for real: `readahead` returns before the pages are there.
-final class ColdReads {
+public final class ColdReads {
 
   private static final int STEP_BYTES = 256 * 1024;
 
@@ -15,13 +15,13 @@ final class ColdReads {
   private final ThreadLocal<ByteBuffer> scratch =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(STEP_BYTES));
 
-  ColdReads(Workers workers) {
+  public ColdReads(Workers workers) {
     this.workers = workers;
   }
 
   /// Reads the range on a worker, then runs `then` there. A range that cannot be read counts as
   /// done: sending it will fail and say why. Holds a reference to the file meanwhile.
-  void warm(DiskFile file, long position, int length, Runnable then) {
+  public void warm(DiskFile file, long position, int length, Runnable then) {
     file.retain();
     workers.execute(() -> {
       try {
