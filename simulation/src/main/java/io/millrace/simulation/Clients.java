@@ -113,6 +113,7 @@ final class Clients {
       case DELETE_RECORDS -> {
         clients.add(new RecordDeleter(world, bootstrap, TOPIC, ledger));
       }
+      case TIERED -> {} // Its clients need the store, and join later.
       case TRANSACTIONS -> transfers(scenario);
       case HOSTILE -> {
         topics.add(new TopicSetUp(world, open, BAIT, PARTITIONS, scenario.replicas()));
@@ -180,6 +181,10 @@ final class Clients {
     return name.equals(Ledger.AUDITOR) || world.entropy().stream("isolation " + name).nextBoolean()
         ? IsolationLevel.READ_UNCOMMITTED
         : IsolationLevel.READ_COMMITTED;
+  }
+
+  void join(List<SimulatedClient> more) {
+    clients.addAll(more);
   }
 
   ReaderClient auditor() {

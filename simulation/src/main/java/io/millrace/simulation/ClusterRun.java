@@ -36,9 +36,11 @@ import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultSchedule;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.tier.TieredWork;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +83,7 @@ public final class ClusterRun {
   private final VirtualNode clientMachine;
   private final EveryRequestAnswered answers;
   private final Clients clients;
+  private final Optional<TieredWork> tiered;
   private final MinimumContent content;
   private int scheduledFaults;
   private boolean chaos;
@@ -94,8 +97,14 @@ public final class ClusterRun {
     this.content = new MinimumContent(scenario);
     this.timeline = new Timeline(world::nanos);
     this.leaders = new LeaderStory(timeline);
-    this.agenda = new Agenda(world, seed % SEEDS_A_CLOSE_LOOK == 0 ? this::glance : () -> {});
-    this.cluster = new SimulatedCluster(world, scenario, timeline, this::mayFail);
+    this.agenda = new Agenda(world, this::afterEvent);
+    this.cluster =
+        new SimulatedCluster(
+            world,
+            scenario,
+            timeline,
+            this::mayFail,
+            scenario.isTiered() ? TieredWork.SETTINGS : Map.of());
     this.clientMachine = world.node(SimulatedCluster.CLIENTS);
     this.clocks = new WallClocks(clientMachine.clock());
     this.answers = new EveryRequestAnswered(world::nanos, new Reach());
@@ -115,6 +124,13 @@ public final class ClusterRun {
             new Acts(world::nanos),
             new AnsweredSoon(world::nanos, probe::committedSinceNanos, this::isQuick));
     this.clients = new Clients(audited, cluster, scenario, ledger, quotas, () -> mayBeCorrupt);
+    var circumstances = new TieredWork.Circumstances(this::isQuick, () -> mayBeCorrupt, clocks);
+    this.tiered =
+        scenario.isTiered()
+            ? Optional.of(
+                new TieredWork(world, cluster, audited, scenario, timeline, circumstances))
+            : Optional.empty();
+    tiered.ifPresent(work -> clients.join(work.clients()));
   }
 
   private boolean mayFail(SimulatedNode node) {
@@ -190,6 +206,7 @@ public final class ClusterRun {
     figures.put("fetch", clients.fetchRequests());
     figures.put("elections", probe.elections());
     clients.figures().forEach(figures::put);
+    tiered.ifPresent(work -> work.tell(figures));
     return figures;
   }
 
@@ -199,6 +216,7 @@ public final class ClusterRun {
     within(FORMING_NANOS, cluster::allReady, "the cluster forms");
     clients.setUp();
     within(FORMING_NANOS, clients::isSetUp, "the topic is created");
+    tiered.ifPresent(work -> work.begin(this::eventually));
     clients.start();
     long from = world.nanos();
     long to = from + scenario.seconds() * SECOND;
@@ -211,6 +229,7 @@ public final class ClusterRun {
     agenda.runUntil(to);
     chaos = false;
     injector.heal();
+    tiered.ifPresent(TieredWork::heal);
     within(
         HEALING_NANOS,
         () -> injector.isSettled() && cluster.isWhole(),
@@ -246,6 +265,7 @@ public final class ClusterRun {
         clients::transactionsAreThrough,
         "every transaction has ended");
     clients.check();
+    tiered.ifPresent(work -> work.audit(this::eventually));
     within(HEALING_NANOS, cluster::isWhole, "the cluster stays whole");
     // Groups are members still: one may have committed just now, and a follower is a fetch behind.
     until(QUIET_NANOS, () -> LogMatching.endsAreEqual(cluster.nodes()));
@@ -263,7 +283,15 @@ public final class ClusterRun {
     agenda.runUntil(world.nanos() + QUIET_NANOS);
     NothingLeaks leaks = NothingLeaks.since(cluster.nodes());
     agenda.runUntil(world.nanos() + QUIET_NANOS);
+    tiered.ifPresent(work -> work.awaitRest(this::eventually));
     leaks.check();
+  }
+
+  private void afterEvent() {
+    tiered.ifPresent(TieredWork::glance);
+    if (world.seed() % SEEDS_A_CLOSE_LOOK == 0) {
+      glance();
+    }
   }
 
   /// What can be seen of leaders at little cost: after every event in some seeds.
@@ -284,6 +312,7 @@ public final class ClusterRun {
       synced.look(cluster.nodes());
     }
     leaders.look(cluster.nodes());
+    tiered.ifPresent(TieredWork::look);
     if (scenario.possibleFaults().isEmpty()) {
       NoHandlerFails.check(cluster.nodes());
     }
@@ -306,6 +335,10 @@ public final class ClusterRun {
               + quorum);
     }
     timeline.tell("run", what);
+  }
+
+  private boolean eventually(BooleanSupplier condition) {
+    return until(HEALING_NANOS + clocks.apartNanos(), condition);
   }
 
   /// Whether it came true in that time.

@@ -71,7 +71,10 @@ class ClusterSimulationTest {
   /// begins, and did not say that it had understood, without which it may not join.
   @Test
   void aFollowerAcknowledgesDeletionsWithoutRecords() throws Exception {
-    check(720004, "nodes=3 workloads=all");
+    check(
+        720004,
+        "nodes=3 workloads=idempotent,at-least-once,unsafe,reader,classic-group,consumer-group,admin,"
+            + "delete-records,transactions,hostile,stranger,quotas");
   }
 
   /// 20010083 killed a node with a new disk as soon as it had written down who leads: Kafka's raft
@@ -121,6 +124,12 @@ class ClusterSimulationTest {
   @Test
   void whatLiesBesideTheBatchesIsMadeAnew() throws Exception {
     check(1, "nodes=3 seconds=20 faults=read-error,index-flip workloads=idempotent,reader");
+  }
+
+  /// The store has faults of its own.
+  @Test
+  void tieredTopicsKeepTheirRecords() throws Exception {
+    check(2, "nodes=3 seconds=20 workloads=tiered,delete-records");
   }
 
   @Test

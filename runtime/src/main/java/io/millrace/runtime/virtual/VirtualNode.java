@@ -4,10 +4,14 @@ import io.millrace.runtime.Clock;
 import io.millrace.runtime.Entropy;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Network;
+import io.millrace.runtime.ObjectStore;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// One incarnation of a process on a virtual machine, as the [World] of the code that runs in it.
 public final class VirtualNode implements World {
@@ -19,6 +23,7 @@ public final class VirtualNode implements World {
   private final List<EventLoop> loops;
   private final Workers workers;
   private final NodeNetwork network;
+  private @Nullable Function<VirtualNode, ObjectStore> stores;
   private boolean alive = true;
   private long pausedUntil;
   private long starvedSince;
@@ -91,6 +96,16 @@ public final class VirtualNode implements World {
   @Override
   public Workers workers() {
     return workers;
+  }
+
+  @Override
+  public Optional<ObjectStore> objectStore() {
+    return Optional.ofNullable(stores).map(connect -> connect.apply(this));
+  }
+
+  VirtualNode reaching(@Nullable Function<VirtualNode, ObjectStore> objectStores) {
+    stores = objectStores;
+    return this;
   }
 
   /// Ends the process as `kill -9` does. Its machine closes its sockets and keeps the page cache.

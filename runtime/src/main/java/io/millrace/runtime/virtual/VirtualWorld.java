@@ -2,11 +2,13 @@ package io.millrace.runtime.virtual;
 
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.FaultHandler;
+import io.millrace.runtime.ObjectStore;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A seeded world of virtual machines, run by the thread that calls [#step], [#runFor], [#runUntil]
@@ -20,6 +22,7 @@ public final class VirtualWorld {
   private final VirtualNetwork network;
   private final Clock clock;
   private final Map<String, Machine> machines = new LinkedHashMap<>();
+  private @Nullable Function<VirtualNode, ObjectStore> stores;
 
   private VirtualWorld(Builder options) {
     seed = options.seed;
@@ -44,7 +47,12 @@ public final class VirtualWorld {
     Machine machine =
         machines.computeIfAbsent(
             name, n -> new Machine(n, machines.size() + 1, seed, epochMs, scheduler, network));
-    return machine.boot(loops);
+    return machine.boot(loops).reaching(stores);
+  }
+
+  /// Gives an object store to the processes that [#node] returns from now on.
+  public void objectStores(Function<VirtualNode, ObjectStore> connect) {
+    stores = connect;
   }
 
   /// The node whose step runs now, null between steps.

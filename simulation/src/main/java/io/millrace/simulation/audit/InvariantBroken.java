@@ -17,7 +17,7 @@ public final class InvariantBroken extends AssertionError {
   }
 
   /// The same, with the offsets in question, so that the run's story tells what became of them.
-  InvariantBroken at(TopicPartition of, long... inQuestion) {
+  public InvariantBroken at(TopicPartition of, long... inQuestion) {
     partition = of;
     offsets = inQuestion.clone();
     return this;

@@ -2,11 +2,15 @@ package io.millrace.simulation.client;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +47,28 @@ public final class Requests {
                                 .setPartitionIndex(partition.partition())
                                 .setCurrentLeaderEpoch(leaderEpoch)
                                 .setTimestamp(timestamp)))));
+  }
+
+  /// Fetches one partition without a session, in the leader epoch that the client knows.
+  public static FetchRequestData fetch(
+      ClusterClient cluster,
+      TopicPartition partition,
+      long offset,
+      int maxBytes,
+      int maxWaitMs,
+      IsolationLevel isolation) {
+    FetchRequest.PartitionData what =
+        new FetchRequest.PartitionData(
+            cluster.topicId(partition.topic()),
+            offset,
+            FetchRequest.INVALID_LOG_START_OFFSET,
+            maxBytes,
+            epoch(cluster.leaderEpoch(partition)));
+    short version = ApiKeys.FETCH.latestVersion();
+    return FetchRequest.Builder.forConsumer(version, maxWaitMs, 1, Map.of(partition, what))
+        .isolationLevel(isolation)
+        .build(version)
+        .data();
   }
 
   public static Optional<Integer> epoch(int leaderEpoch) {

@@ -145,13 +145,16 @@ public final class SimulatedCluster {
     return new Uuid(0x4d696c6c72616365L, 0).toString();
   }
 
-  /// One log directory, or two where one may die: the metadata log in the first of them, or in a
-  /// place of its own. Of the runs in which much else happens one in four has a single one, too.
+  /// One log directory, or two where one may die or replicas move: the metadata log in the first of
+  /// them, or in a place of its own. Of the runs in which much else happens one in four has a
+  /// single one, too.
   private static Map<String, String> directories(long seed, Scenario scenario) {
     long choice = Math.floorMod(seed / 2, 4);
     boolean much = scenario.faults().size() > 3;
     String first = SimulatedNode.METADATA_DIRECTORY.toString();
-    if (!scenario.possibleFaults().contains(FaultKind.DEAD_DIRECTORY) || (much && choice == 0)) {
+    boolean two =
+        scenario.isTiered() || scenario.possibleFaults().contains(FaultKind.DEAD_DIRECTORY);
+    if (!two || (much && choice == 0)) {
       return Map.of("log.dirs", first);
     }
     return choice == 1
@@ -201,6 +204,9 @@ public final class SimulatedCluster {
     }
     if (scenario.durability() == Durability.FSYNC) {
       properties.put("log.flush.interval.messages", "1");
+    }
+    // The catalog of remote segments is always synced.
+    if (scenario.durability() == Durability.FSYNC || scenario.isTiered()) {
       // Rings that are reused every few syncs, or hardly ever; and none.
       int[] journalKib = {256, 64, 1024, 64, 0};
       int kib = journalKib[Math.floorMod(world.seed(), journalKib.length)];

@@ -18,8 +18,9 @@ import java.util.SplittableRandom;
 /// @param faultsVary whether one seed in four has one kind of fault only, and another the long
 ///   ones, too
 /// @param workloadsVary whether all kinds of clients work in one seed of four only. In another one
-///   is missing; in the two others half of them are, but there are producers and readers always:
-///   what one kind does hides the bugs of another (*swarm testing*), and takes time
+///   is missing, and so is tiered storage; in the two others half of them are, but there are
+///   producers and readers always: what one kind does hides the bugs of another (*swarm testing*),
+///   and takes time
 public record ScenarioMatrix(
     Scenario base,
     boolean nodesVary,
@@ -67,6 +68,7 @@ public record ScenarioMatrix(
     }
     if (share == 0) {
       working.remove(missing);
+      working.remove(Workload.TIERED);
     } else if (share > 1) {
       working.removeIf(kind -> left[kind.ordinal()]);
       working.add(Workload.IDEMPOTENT);

@@ -29,6 +29,14 @@ public enum CoverageMark {
   /// Many logs are flushed by a sync of their volume.
   VOLUME_IS_SYNCED("io.millrace.log.VolumeFlush", "complete"),
 
+  /// A follower, or a copy on another disk, begins behind remote segments.
+  REPLICA_BEGINS_BEHIND_TIER("io.millrace.log.Tierable", "beginBehind"),
+  /// A consumer or the compactor gets batches of a remote segment.
+  REMOTE_SEGMENT_IS_READ("io.millrace.tiering.read.ChainReader", "batches"),
+  /// Compaction replaces remote segments.
+  REMOTE_SEGMENTS_ARE_COMPACTED("io.millrace.tiering.lead.Compactions", "upload"),
+  /// An upload ends after its leader was deposed, or its segment discarded.
+  UPLOAD_IS_OVERTAKEN("io.millrace.tiering.lead.Upload", "commit", "overtaken"),
   /// A fetch session makes room for another.
   FETCH_SESSION_IS_EVICTED("io.millrace.replication.session.FetchSessions", "evict", "remove"),
   /// A batch comes again that is stored already, and gets the first answer.

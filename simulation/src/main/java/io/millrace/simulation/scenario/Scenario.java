@@ -37,7 +37,8 @@ public record Scenario(
                   Workload.TRANSACTIONS,
                   Workload.HOSTILE,
                   Workload.STRANGER,
-                  Workload.QUOTAS)),
+                  Workload.QUOTAS,
+                  Workload.TIERED)),
           Set.of());
 
   /// Of chaos, a virtual day: what a run remembers of every record grows with it. There are no more
@@ -68,6 +69,11 @@ public record Scenario(
   /// Whether the nodes have an authorizer, and a listener where clients sign in.
   public boolean hasRights() {
     return workloads.contains(Workload.STRANGER);
+  }
+
+  /// Whether the nodes have an object store.
+  public boolean isTiered() {
+    return workloads.contains(Workload.TIERED);
   }
 
   /// Whether enough clients write and read for the run to have its least content.

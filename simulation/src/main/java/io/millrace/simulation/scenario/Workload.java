@@ -28,5 +28,8 @@ public enum Workload {
   /// nodes have Kafka's authorizer then.
   STRANGER,
   /// A producer and a reader with quotas, and an administrator who changes these.
-  QUOTAS
+  QUOTAS,
+  /// Producers, cold readers and an operator of tiered topics. The nodes have an object store then,
+  /// with faults of its own.
+  TIERED
 }

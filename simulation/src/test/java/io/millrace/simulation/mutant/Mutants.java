@@ -14,6 +14,8 @@ final class Mutants {
           "serves consumers beyond the high watermark",
           "stores a repeated batch again",
           "forgets producers at a start",
+          "tiering counts twice what is both local and remote",
+          "tiering misses aborts whose markers lie in later segments",
           "a connection keeps a right that was taken");
 
   private Mutants() {}
@@ -28,6 +30,7 @@ final class Mutants {
             LateMutants.all(),
             RightsMutants.all(),
             SceneMutants.all(),
+            TierMutants.all(),
             TransactionMutants.all())
         .flatMap(List::stream)
         .toList();

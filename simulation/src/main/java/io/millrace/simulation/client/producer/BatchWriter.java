@@ -37,7 +37,7 @@ public final class BatchWriter {
   /// @param transactionalId null outside of transactions
   public record Identity(@Nullable String transactionalId, long producerId, short epoch) {}
 
-  private record Batch(TopicPartition partition, int sequence, List<Transferred> records) {}
+  private record Batch(TopicPartition partition, int sequence, Supplier<SimpleRecord[]> records) {}
 
   private final ClusterClient cluster;
   private final Clock clock;
@@ -70,7 +70,7 @@ public final class BatchWriter {
   }
 
   /// Asks for a producer id outside of transactions, until it is given one.
-  static void identify(ClusterClient cluster, Consumer<Identity> then) {
+  public static void identify(ClusterClient cluster, Consumer<Identity> then) {
     cluster.toAny(
         ApiKeys.INIT_PRODUCER_ID,
         new InitProducerIdRequestData().setTransactionalId(null),
@@ -83,9 +83,26 @@ public final class BatchWriter {
         });
   }
 
+  /// Each attempt gives the records its own time.
   public void add(int partition, List<Transferred> records) {
+    add(
+        partition,
+        records.size(),
+        () -> records.stream().map(this::stamp).toArray(SimpleRecord[]::new));
+  }
+
+  public void add(int partition, SimpleRecord... records) {
+    add(partition, records.length, () -> records);
+  }
+
+  private SimpleRecord stamp(Transferred record) {
+    return new SimpleRecord(
+        clock.wallMs(), null, record.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void add(int partition, int count, Supplier<SimpleRecord[]> records) {
     int sequence = sequences.getOrDefault(partition, 0);
-    sequences.put(partition, sequence + records.size());
+    sequences.put(partition, sequence + count);
     batches.add(new Batch(new TopicPartition(topic, partition), sequence, records));
   }
 
@@ -126,12 +143,7 @@ public final class BatchWriter {
   }
 
   private ProduceRequestData encode(Batch batch) {
-    SimpleRecord[] records =
-        batch.records().stream()
-            .map(record ->
-                new SimpleRecord(
-                    clock.wallMs(), null, record.toString().getBytes(StandardCharsets.UTF_8)))
-            .toArray(SimpleRecord[]::new);
+    SimpleRecord[] records = batch.records().get();
     long id = identity.producerId();
     short epoch = identity.epoch();
     int sequence = batch.sequence();

@@ -1,20 +1,16 @@
 package io.millrace.simulation.client.transaction;
 
 import io.millrace.simulation.audit.AcknowledgedStays;
-import io.millrace.simulation.audit.OffsetsAgree;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.FetchRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Polls single partitions with an isolation level, without a fetch session.
@@ -41,22 +37,11 @@ final class IsolatedFetch {
       refresh(partition, then);
       return;
     }
-    FetchRequest.PartitionData what =
-        new FetchRequest.PartitionData(
-            cluster.topicId(partition.topic()),
-            from,
-            FetchRequest.INVALID_LOG_START_OFFSET,
-            MAX_BYTES,
-            Requests.epoch(cluster.leaderEpoch(partition)));
-    short version = ApiKeys.FETCH.latestVersion();
     cluster
         .coordinator(leader)
         .send(
             ApiKeys.FETCH,
-            FetchRequest.Builder.forConsumer(version, MAX_WAIT_MS, 1, Map.of(partition, what))
-                .isolationLevel(isolation)
-                .build(version)
-                .data(),
+            Requests.fetch(cluster, partition, from, MAX_BYTES, MAX_WAIT_MS, isolation),
             answer -> {
               Poll poll =
                   answer instanceof FetchResponseData data ? read(partition, from, data) : null;
@@ -82,17 +67,8 @@ final class IsolatedFetch {
       throw AcknowledgedStays.outOfRange(
           cluster.name(), partition, from, cluster.leaderEpoch(partition));
     }
-    if (error != Errors.NONE) {
-      return null;
-    }
-    try {
-      poll.ensureValid();
-    } catch (CorruptRecordException e) {
-      if (!damageAllowed.getAsBoolean()) {
-        throw OffsetsAgree.damaged(cluster.name(), partition, e);
-      }
-      return null;
-    }
-    return poll;
+    return error == Errors.NONE && poll.isSound(cluster.name(), damageAllowed.getAsBoolean())
+        ? poll
+        : null;
   }
 }

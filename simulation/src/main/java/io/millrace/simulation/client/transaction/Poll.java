@@ -1,5 +1,6 @@
 package io.millrace.simulation.client.transaction;
 
+import io.millrace.simulation.audit.OffsetsAgree;
 import io.millrace.simulation.audit.transaction.PrecommittedRead;
 import io.millrace.simulation.audit.transaction.Transferred;
 import java.util.ArrayDeque;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -19,7 +21,7 @@ import org.apache.kafka.common.record.internal.Records;
 /// What a leader has given of a partition with transactions.
 ///
 /// @param from the offset that was asked for; the first batch may begin before it
-record Poll(TopicPartition partition, long from, FetchResponseData.PartitionData data) {
+public record Poll(TopicPartition partition, long from, FetchResponseData.PartitionData data) {
 
   /// A record at its offset.
   record Read(long offset, Transferred record) {}
@@ -28,13 +30,21 @@ record Poll(TopicPartition partition, long from, FetchResponseData.PartitionData
     return data.records() instanceof Records records ? records.batches() : List.of();
   }
 
-  /// @throws org.apache.kafka.common.errors.CorruptRecordException when a checksum is wrong
-  void ensureValid() {
-    batches().forEach(RecordBatch::ensureValid);
+  /// Whether all checksums hold. A wrong one fails the run, unless damage is allowed.
+  public boolean isSound(String reader, boolean damageAllowed) {
+    try {
+      batches().forEach(RecordBatch::ensureValid);
+      return true;
+    } catch (CorruptRecordException e) {
+      if (!damageAllowed) {
+        throw OffsetsAgree.damaged(reader, partition, e);
+      }
+      return false;
+    }
   }
 
   /// Where the following poll begins.
-  long next() {
+  public long next() {
     long next = from;
     for (RecordBatch batch : batches()) {
       next = Math.max(next, batch.nextOffset());
@@ -43,12 +53,12 @@ record Poll(TopicPartition partition, long from, FetchResponseData.PartitionData
   }
 
   /// Whether nothing is behind it, and no transaction is open.
-  boolean isAtEnd() {
+  public boolean isAtEnd() {
     return next() >= data.highWatermark() && data.lastStableOffset() == data.highWatermark();
   }
 
   /// Everything, with markers and what was aborted.
-  List<RecordBatch> all() {
+  public List<RecordBatch> all() {
     List<RecordBatch> all = new ArrayList<>();
     for (RecordBatch batch : batches()) {
       if (batch.lastOffset() >= from) {
@@ -60,14 +70,14 @@ record Poll(TopicPartition partition, long from, FetchResponseData.PartitionData
 
   /// What a consumer with `isolation.level=read_committed` gives to its application: not what the
   /// answer names as aborted.
-  List<Read> committed() {
+  public List<Record> committedRecords() {
     ArrayDeque<AbortedTransaction> ahead = new ArrayDeque<>();
     if (data.abortedTransactions() != null) {
       data.abortedTransactions().stream()
           .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
           .forEach(ahead::add);
     }
-    List<Read> found = new ArrayList<>();
+    List<Record> found = new ArrayList<>();
     Set<Long> aborted = new TreeSet<>();
     for (RecordBatch batch : batches()) {
       PrecommittedRead.check(partition, batch.lastOffset(), data.lastStableOffset());
@@ -75,18 +85,25 @@ record Poll(TopicPartition partition, long from, FetchResponseData.PartitionData
         aborted.add(ahead.removeFirst().producerId());
       }
       if (batch.isControlBatch()) {
-        if (!isCommit(batch)) {
+        // Compaction may leave the header of a marker.
+        if (batch.iterator().hasNext() && !isCommit(batch)) {
           aborted.remove(batch.producerId());
         }
       } else if (!batch.isTransactional() || !aborted.contains(batch.producerId())) {
         for (Record record : batch) {
           if (record.offset() >= from) {
-            found.add(new Read(record.offset(), Transferred.of(record)));
+            found.add(record);
           }
         }
       }
     }
     return found;
+  }
+
+  List<Read> committed() {
+    return committedRecords().stream()
+        .map(record -> new Read(record.offset(), Transferred.of(record)))
+        .toList();
   }
 
   /// @param marker a batch that ends a transaction

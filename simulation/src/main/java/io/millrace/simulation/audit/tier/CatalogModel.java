@@ -1,0 +1,97 @@
+package io.millrace.simulation.audit.tier;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+
+/// The remote segments by the committed batches of `__remote_log_metadata`. Shares no code with the
+/// brokers' catalog.
+public final class CatalogModel {
+  private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
+  private final Map<Uuid, RemoteLogSegmentMetadata> segments = new LinkedHashMap<>();
+  private final Map<TopicIdPartition, Long> lastBatches = new HashMap<>();
+
+  /// @return the segments whose state the batch has changed, as they were before
+  public List<RemoteLogSegmentMetadata> replay(RecordBatch batch) {
+    List<RemoteLogSegmentMetadata> changed = new ArrayList<>();
+    Record first = batch.iterator().next();
+    Long before = lastBatches.put(decode(first).topicIdPartition(), batch.baseOffset());
+    long readBelow = ByteBuffer.wrap(first.headers()[0].value()).getLong();
+    if (before != null && readBelow <= before) {
+      return changed;
+    }
+    for (Record record : batch) {
+      RemoteLogMetadata change = decode(record);
+      if (change instanceof RemoteLogSegmentMetadata begun) {
+        segments.put(begun.remoteLogSegmentId().id(), begun);
+      } else if (change instanceof RemoteLogSegmentMetadataUpdate update
+          && segments.get(update.remoteLogSegmentId().id()) instanceof RemoteLogSegmentMetadata old
+          && old.state() != update.state()
+          && RemoteLogSegmentState.isValidTransition(old.state(), update.state())) {
+        segments.put(update.remoteLogSegmentId().id(), old.createWithUpdates(update));
+        changed.add(old);
+      }
+    }
+    segments
+        .values()
+        .removeIf(segment -> segment.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED);
+    return changed;
+  }
+
+  private RemoteLogMetadata decode(Record record) {
+    return serde.deserialize(Utils.toArray(record.value()));
+  }
+
+  Collection<RemoteLogSegmentMetadata> all() {
+    return segments.values();
+  }
+
+  /// Whether it serves readers now.
+  public boolean isLive(RemoteLogSegmentMetadata segment) {
+    RemoteLogSegmentMetadata now = segments.get(segment.remoteLogSegmentId().id());
+    return now != null && now.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
+  }
+
+  /// Whether the catalog has ever named the topic that an object belongs to.
+  boolean knowsTopicOf(String key) {
+    return lastBatches.keySet().stream()
+        .anyMatch(partition -> key.contains(partition.topicId().toString()));
+  }
+
+  /// The live segment that an object belongs to.
+  public Optional<RemoteLogSegmentMetadata> ownerOf(String key) {
+    return all().stream()
+        .filter(segment ->
+            isLive(segment) && key.contains(segment.remoteLogSegmentId().id().toString()))
+        .findFirst();
+  }
+
+  /// The first offset from the partition's start on that no live segment has.
+  long copiedBelow(History partition) {
+    long end = partition.startOffset();
+    for (RemoteLogSegmentMetadata segment :
+        all().stream()
+            .filter(one -> one.topicIdPartition().equals(partition.id()) && isLive(one))
+            .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
+            .toList()) {
+      end = segment.startOffset() <= end ? Math.max(end, segment.endOffset() + 1) : end;
+    }
+    return end;
+  }
+}

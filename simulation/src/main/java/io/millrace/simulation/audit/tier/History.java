@@ -1,0 +1,118 @@
+package io.millrace.simulation.audit.tier;
+
+import io.millrace.simulation.audit.InvariantBroken;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/// All that was ever committed to one partition, and how far its start has come.
+public final class History {
+  private final TopicIdPartition id;
+  private final NavigableMap<Long, RecordBatch> batches = new TreeMap<>();
+
+  /// What a `read_committed` consumer gets, by offset.
+  private final NavigableMap<Long, Record> visible = new TreeMap<>();
+
+  /// By key, the offset of its last visible record.
+  private final Map<ByteBuffer, Long> latest = new HashMap<>();
+
+  /// By producer, the records of its open transaction.
+  private final Map<Long, List<Record>> open = new HashMap<>();
+
+  private long startOffset;
+  private long endOffset;
+  private long deletableBelow;
+
+  public History(TopicIdPartition id) {
+    this.id = id;
+  }
+
+  public TopicIdPartition id() {
+    return id;
+  }
+
+  boolean isOf(TieredTopic topic) {
+    return id.topic().equals(topic.topic());
+  }
+
+  /// The highest log start that any replica has had.
+  public long startOffset() {
+    return startOffset;
+  }
+
+  public long endOffset() {
+    return endOffset;
+  }
+
+  /// The batch at [#endOffset] is committed.
+  public void add(RecordBatch batch) {
+    batches.put(batch.lastOffset(), batch);
+    endOffset = batch.nextOffset();
+    if (batch.isControlBatch()) {
+      List<Record> decided = open.remove(batch.producerId());
+      if (decided != null
+          && ControlRecordType.parse(batch.iterator().next().key()) == ControlRecordType.COMMIT) {
+        decided.forEach(this::show);
+      }
+    } else if (batch.isTransactional()) {
+      batch.forEach(open.computeIfAbsent(batch.producerId(), _ -> new ArrayList<>())::add);
+    } else {
+      batch.forEach(this::show);
+    }
+  }
+
+  private void show(Record record) {
+    visible.put(record.offset(), record);
+    latest.merge(record.key(), record.offset(), Math::max);
+  }
+
+  /// A DeleteRecords request leaves.
+  public void onDeleting(long offset) {
+    deletableBelow = Math.max(deletableBelow, offset);
+  }
+
+  long deletableBelow() {
+    return deletableBelow;
+  }
+
+  void onStart(long offset) {
+    startOffset = offset;
+  }
+
+  /// The batches that reach the offset.
+  Collection<RecordBatch> batchesFrom(long offset) {
+    return batches.tailMap(offset).values();
+  }
+
+  /// The visible records of `[from, to)`, by offset.
+  Map<Long, Record> visible(long from, long to) {
+    return visible.subMap(from, Math.max(from, to));
+  }
+
+  /// Whether compaction may drop the record for a later one of its key.
+  boolean isSuperseded(Record record) {
+    return isOf(TieredTopic.LATEST) && latest.getOrDefault(record.key(), -1L) > record.offset();
+  }
+
+  InvariantBroken broken(Class<?> invariant, String what) {
+    return new InvariantBroken(
+            invariant,
+            id.topicPartition()
+                + ", with offsets "
+                + startOffset
+                + " to "
+                + endOffset
+                + ": "
+                + what)
+        .at(id.topicPartition());
+  }
+}

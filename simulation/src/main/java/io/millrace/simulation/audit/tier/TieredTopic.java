@@ -1,0 +1,48 @@
+package io.millrace.simulation.audit.tier;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+
+/// The tiered topics of a run. Each has one partition.
+public enum TieredTopic {
+  /// Has transactions, and keeps all that DeleteRecords leaves.
+  ARCHIVE,
+  /// Has transactions and tombstones, and is compacted.
+  LATEST,
+  /// Has retention by size and by age. Half of it stays on disk, too.
+  WINDOW,
+  /// Is deleted and created again.
+  DOOMED;
+
+  static final long RETENTION_BYTES = 6_000;
+  static final long RETENTION_MS = 15_000;
+  static final long TOMBSTONE_MS = 4_000;
+
+  public String topic() {
+    return "tiered-" + name().toLowerCase(Locale.ROOT);
+  }
+
+  public TopicPartition partition() {
+    return new TopicPartition(topic(), 0);
+  }
+
+  public Map<String, String> settings(int segmentMs) {
+    Map<String, String> all = new TreeMap<>();
+    all.put("remote.storage.enable", "true");
+    all.put("segment.ms", Integer.toString(segmentMs));
+    // Replicas begin their segments at different offsets, so the copies of two leaders overlap.
+    all.put("segment.jitter.ms", Integer.toString(segmentMs / 2));
+    all.put("file.delete.delay.ms", "1000");
+    all.put("local.retention.bytes", Long.toString(this == WINDOW ? RETENTION_BYTES / 2 : 1));
+    if (this == WINDOW) {
+      all.put("retention.bytes", Long.toString(RETENTION_BYTES));
+      all.put("retention.ms", Long.toString(RETENTION_MS));
+    } else if (this == LATEST) {
+      all.put("cleanup.policy", "compact");
+      all.put("delete.retention.ms", Long.toString(TOMBSTONE_MS));
+    }
+    return all;
+  }
+}

@@ -1,0 +1,73 @@
+package io.millrace.simulation.bucket;
+
+import io.millrace.runtime.ObjectStore;
+import io.millrace.runtime.virtual.VirtualNode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The objects of a cluster. They outlive every node.
+public final class Bucket {
+  /// @param whole false for half an upload
+  /// @param writer the process that has sent it
+  public record Stored(
+      ByteBuffer content, boolean whole, VirtualNode writer, long sentNanos, long arrivedNanos) {}
+
+  private record Gone(String key, Stored object, long nanos) {}
+
+  private final NavigableMap<String, Stored> objects = new TreeMap<>();
+  private final List<Gone> gone = new ArrayList<>();
+  private final Consumer<String> onLoss;
+  private long changedNanos;
+
+  /// @param onLoss gets the key of each object that is deleted or overwritten
+  public Bucket(Consumer<String> onLoss) {
+    this.onLoss = onLoss;
+  }
+
+  void put(String key, Stored object) {
+    delete(key, object.arrivedNanos);
+    objects.put(key, object);
+  }
+
+  @Nullable Stored get(String key) {
+    return objects.get(key);
+  }
+
+  void delete(String key, long nanos) {
+    changedNanos = nanos;
+    Stored object = objects.remove(key);
+    if (object != null) {
+      gone.add(new Gone(key, object, nanos));
+      onLoss.accept(key);
+    }
+  }
+
+  /// The objects in a folder, by key.
+  public Map<String, Stored> below(String folder) {
+    return objects.subMap(folder, folder + Character.MAX_VALUE);
+  }
+
+  /// What the folder held at that time.
+  List<ObjectStore.Entry> list(String folder, long nanos) {
+    Map<String, Stored> then = new TreeMap<>(below(folder));
+    gone.reversed().stream()
+        .takeWhile(old -> old.nanos > nanos)
+        .filter(old -> old.key.startsWith(folder))
+        .forEach(old -> then.put(old.key, old.object));
+    return then.entrySet().stream()
+        .filter(entry -> entry.getValue().arrivedNanos <= nanos)
+        .map(entry -> new ObjectStore.Entry(entry.getKey(), entry.getValue().content.limit()))
+        .toList();
+  }
+
+  /// When the last upload or deletion arrived.
+  public long changedNanos() {
+    return changedNanos;
+  }
+}

@@ -1,0 +1,106 @@
+package io.millrace.simulation.mutant;
+
+import static io.millrace.simulation.mutant.Edit.in;
+
+import java.util.List;
+import java.util.Set;
+
+/// Bugs of tiered storage. The first ten are of the kinds that Kafka has had.
+final class TierMutants {
+  private static final String CALM = "nodes=1 seconds=20 workloads=tiered faults=none";
+  private static final String KILLS = "nodes=1 seconds=20 workloads=tiered faults=kill";
+  private static final String ELECTIONS = "nodes=3 workloads=tiered faults=kill,restart";
+
+  private TierMutants() {}
+
+  private static Mutant of(String name, String scenario, long seed, String by, Edit... edits) {
+    return Mutant.of("tiering " + name, scenario, edits).caught(seed, Set.of(by));
+  }
+
+  static List<Mutant> all() {
+    return List.of(
+        of(
+            "counts twice what is both local and remote",
+            CALM,
+            1,
+            "StartMovesByRight",
+            in("tiering.lead.Expiry", "apply").passes(0L, "localBytesFrom")),
+        of(
+            "takes the first local segment for the start after a restart",
+            KILLS,
+            1,
+            "StartMovesByRight",
+            in("log.LogRecovery", "findStart").takes("enabled", false)),
+        of(
+            "keeps failed uploads",
+            CALM,
+            1,
+            "ObjectsMatchCatalog",
+            in("tiering.lead.Disposal", "decideDiscard").takes("isLive", true),
+            in("tiering.lead.Disposal", "isSpare").takes("Chain.endOffset", 0L)),
+        of(
+            "counts twice what two leaders have copied",
+            ELECTIONS,
+            1,
+            "StartMovesByRight",
+            in("tiering.read.Chain$Link", "bytes").asksItself("from", "startOffset")),
+        of(
+            "takes a catalog that is not read for an empty one",
+            KILLS,
+            1,
+            "StartMovesByRight",
+            in("tiering.catalog.Catalog", "shardOf").takes("isLoaded", true),
+            in("tiering.lead.Gaps", "look").asksItself("onConfirmed", "confirm")),
+        of(
+            "forgets a download that outlasts its fetch",
+            CALM,
+            1,
+            "EveryOffsetReadable",
+            in("tiering.read.Shelf", "entryFor").calls("remove", "Map.get")),
+        of(
+            "misses aborts whose markers lie in later segments",
+            CALM,
+            1,
+            "SameCommittedRecords",
+            in("tiering.read.ChainReader", "aborted").confuses(5, 3)),
+        of(
+            "leaves the segments of a deleted topic",
+            CALM,
+            2,
+            "ObjectsMatchCatalog",
+            in("tiering.lead.Sweeper", "isLeftOver").returns(false)),
+        of(
+            "lets a compacted segment begin behind its first offset",
+            CALM,
+            1,
+            "RemoteDataStays",
+            in("tiering.compact.GroupWriter", "finish").isOff("Link.from", 1)),
+        of(
+            "trims the catalog's records of live segments",
+            KILLS,
+            3,
+            "StartMovesByRight",
+            in("tiering.catalog.Shard", "firstNeededOffset").takes("isEmpty", true),
+            in("tiering.Tiering", "maybeTrim").isOff("logStartOffset", -10_000)),
+        of(
+            "drops segments that are not copied",
+            CALM,
+            1,
+            "CopiedBeforeDropped",
+            in("log.Retention", "copiedAmong").misreads("copiedBelow", Long.MAX_VALUE)),
+        of(
+            "calls remote offsets out of range",
+            CALM,
+            1,
+            "NeverOutOfRange",
+            in("replication.partition.Reads", "remote").doesNotCall("PartitionTier.remote"),
+            in("replication.partition.Reads", "remote")
+                .says("OFFSET_OUT_OF_RANGE", "KAFKA_STORAGE_ERROR")),
+        of(
+            "takes tombstones at once",
+            CALM,
+            1,
+            "LatestValuesStay",
+            in("tiering.compact.RemoteCompaction", "onMapped").takes("tombstoneMs", 0L)));
+  }
+}
