@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -32,6 +33,9 @@ public final class Catalog {
 
   /// So many changes fit into a batch that every broker takes.
   public static final int MOST_CHANGES = 1_000;
+
+  /// An older [Leftover] has had its second deletion. Else each start would repeat them all.
+  private static final long LEFTOVER_MS = 3_600_000;
 
   private final TierHost host;
   private final CatalogWire wire;
@@ -74,7 +78,8 @@ public final class Catalog {
       shard.partitions().forEach(segments -> segments.onImage(image));
       shard
           .partitions()
-          .removeIf(segments -> segments.all().isEmpty() && segments.isDeletedIn(image));
+          .removeIf(segments -> segments.handOn(shard.leftovers, image, host.nanos()));
+      shard.leftovers.removeIf(leftover -> host.nowMs() - leftover.writtenMs() > LEFTOVER_MS);
     }
   }
 
@@ -87,6 +92,18 @@ public final class Catalog {
   /// The partitions in the shards that this broker leads.
   public List<PartitionSegments> keptHere() {
     return ledHere().flatMap(shard -> shard.partitions().stream()).toList();
+  }
+
+  /// Takes the leftovers that are known for so long out of the shards that this broker leads.
+  public List<Leftover> takeLeftovers(long ageMs) {
+    long seenBy = host.nanos() - TimeUnit.MILLISECONDS.toNanos(Math.min(ageMs, LEFTOVER_MS / 2));
+    List<Leftover> due = new ArrayList<>();
+    for (Shard shard : ledHere().toList()) {
+      while (!shard.leftovers.isEmpty() && shard.leftovers.element().seenNanos() <= seenBy) {
+        due.add(shard.leftovers.remove());
+      }
+    }
+    return due;
   }
 
   /// For each shard that this broker leads, the offset below which all records are of no use.

@@ -1,6 +1,8 @@
 package io.millrace.tiering.catalog;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
@@ -21,6 +23,10 @@ public final class PartitionSegments {
 
   private int leaderEpoch = -1;
   private long createdBy = Long.MAX_VALUE;
+  private long writtenMs;
+
+  /// Discarded before they were live, and not handed on yet.
+  private final List<RemoteSegment> abandoned = new ArrayList<>();
 
   PartitionSegments(TopicIdPartition partition) {
     this.partition = partition;
@@ -67,6 +73,20 @@ public final class PartitionSegments {
     }
   }
 
+  /// Hands on what is to be deleted once more.
+  ///
+  /// @return whether the topic is deleted, and no segment is left
+  boolean handOn(Collection<Leftover> leftovers, MetadataImage image, long nanos) {
+    abandoned.forEach(
+        segment -> leftovers.add(new Leftover(partition, segment, segment.changedMs(), nanos)));
+    abandoned.clear();
+    boolean over = segments.isEmpty() && isDeletedIn(image);
+    if (over) {
+      leftovers.add(new Leftover(partition, null, writtenMs, nanos));
+    }
+    return over;
+  }
+
   /// @param batchOffset where the record's batch begins
   void replay(Change change, SegmentRecords.Writer writer, long batchOffset) {
     if (batchOffset != lastBatch) {
@@ -78,6 +98,7 @@ public final class PartitionSegments {
       return;
     }
     createdBy = writer.imageOffset();
+    writtenMs = change.record().eventTimestampMs();
     if (change.record() instanceof RemoteLogSegmentMetadataUpdate update) {
       update(update, change.compacted());
     } else if (change.record() instanceof RemoteLogSegmentMetadata begun
@@ -92,6 +113,10 @@ public final class PartitionSegments {
     if (segment == null
         || !RemoteLogSegmentState.isValidTransition(segment.state(), update.state())) {
       return;
+    }
+    if (segment.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED
+        && update.state() == RemoteLogSegmentState.DELETE_SEGMENT_STARTED) {
+      abandoned.add(segment.with(update, null));
     }
     if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
       segments.drop(segment);

@@ -3,6 +3,7 @@ package io.millrace.tiering.catalog;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore.Done;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -26,6 +27,10 @@ final class Shard {
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
 
   final int index;
+
+  /// Oldest first. Every broker keeps them, since it may come to lead the shard.
+  final ArrayDeque<Leftover> leftovers = new ArrayDeque<>();
+
   private final SegmentRecords format = new SegmentRecords();
   private final Map<TopicIdPartition, PartitionSegments> partitions = new LinkedHashMap<>();
   private final List<Wait> waits = new ArrayList<>();

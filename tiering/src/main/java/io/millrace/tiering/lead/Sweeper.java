@@ -2,7 +2,9 @@ package io.millrace.tiering.lead;
 
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.Change;
+import io.millrace.tiering.catalog.Leftover;
 import io.millrace.tiering.catalog.PartitionSegments;
+import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore.Done;
@@ -17,10 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Removes what deleted topics have left in the store. Such a partition has no leader, so the
-/// leader of its shard does it, and goes on after any crash.
+/// leader of its shard does it, and goes on after any crash. It also deletes each [Leftover].
 public final class Sweeper {
 
   private static final Logger LOG = LoggerFactory.getLogger(Sweeper.class);
+
+  /// An upload that is still under way after so many of the longest pauses is not reckoned with.
+  private static final int LEFTOVER_PAUSES = 20;
 
   private final TierHost host;
   private final Catalog catalog;
@@ -34,11 +39,24 @@ public final class Sweeper {
   }
 
   public void look() {
+    catalog
+        .takeLeftovers(LEFTOVER_PAUSES * host.settings().longestBackoffMs())
+        .forEach(this::deleteAgain);
     for (PartitionSegments segments : catalog.keptHere()) {
       TopicIdPartition partition = segments.partition();
       if (isLeftOver(segments) && sweeping.add(partition)) {
         inTurn(partition, then -> sweep(partition, then), () -> sweeping.contains(partition));
       }
+    }
+  }
+
+  private void deleteAgain(Leftover leftover) {
+    TopicIdPartition partition = leftover.partition();
+    if (leftover.segment() instanceof RemoteSegment segment) {
+      inTurn(partition, then -> host.store().delete(segment.metadata(), then), () -> false);
+    } else if (catalog.segmentsOf(partition) instanceof PartitionSegments restored
+        && restored.all().isEmpty()) {
+      forget(partition);
     }
   }
 
@@ -72,7 +90,7 @@ public final class Sweeper {
                 failure -> {
                   turns.giveBack();
                   LOG.warn(
-                      "The deleted partition {} stays in remote storage for now: {}",
+                      "What was deleted of {} stays in remote storage for now: {}",
                       partition,
                       failure.getMessage());
                   host.control().after(host.settings().longestBackoffMs(), again);
