@@ -98,7 +98,7 @@ public final class Rows {
             small,
             64),
         ProduceRow.durable(
-            "durable-1",
+            "lone-durable",
             "flush.messages=1: one record of 100 B a request, one connection",
             small,
             1),

@@ -39,11 +39,6 @@ final class JournalMutants {
                 in("log.journal.Claim", "create").isEmpty())
             .caught(1, Mutant.LOST),
         Mutant.of(
-                "the journal brings back what was truncated",
-                THREE + "kill,cut,pause",
-                in("log.journal.Coverage", "withdraw").doesNotCall("Claim.delete"))
-            .caught(1, Mutant.APART),
-        Mutant.of(
                 "a start believes pages that a failed sync has lost",
                 THREE + "disk-error",
                 in("log.PartitionLog", "rewriteTail").isEmpty())

@@ -67,6 +67,10 @@ final class SceneMutants {
             "ReplicaScenes.aRefusedJoinIsAskedForAgain",
             in("replication.report.IsrReports", "settled").doesNotCall("onRejected")),
         of(
+            "the journal brings back what was truncated",
+            "LogScenes.theJournalBringsNothingBackThatWasTruncated",
+            in("log.journal.Coverage", "withdraw").doesNotCall("Claim.delete")),
+        of(
             "takes what a former leader has sent",
             "ReplicaScenes.anAnswerOfAFormerEpochIsNotTaken",
             in("replication.partition.Following", "onFetched").passes(3, "Replica.follower")),

@@ -82,6 +82,21 @@ public final class LogScenes {
     findsEachByItsTime(stage, 50);
   }
 
+  /// The process dies right after a truncation of records that only the journal had made durable.
+  public static void theJournalBringsNothingBackThatWasTruncated() {
+    Stage stage = new Stage(LogConfig.DEFAULTS.with("flush.messages", 1));
+    for (int i = 0; i < 4; i++) {
+      fill(stage, 1);
+      stage.flush();
+    }
+    stage.with(log -> {
+      check(log.durableEnd() == 4 && log.recoveryPoint() < 3, "the journal was not used");
+      log.truncateTo(3);
+    });
+    stage.killAndStart();
+    stage.with(log -> check(log.logEndOffset() == 3, "the log ends at " + log.logEndOffset()));
+  }
+
   /// `retention.bytes` keeps at least so much, and no segment more than that needs.
   public static void retentionKeepsTheSizeAskedFor() {
     int kept = 3 * SEGMENT_BYTES;
