@@ -32,7 +32,7 @@ export function Overview() {
             </section>
             <section>
               <h2>Groups that are behind</h2>
-              <BehindTable groups={now.groups} />
+              {now.groups ? <BehindTable groups={now.groups} /> : <p class="soft">Their coordinators are being asked…</p>}
             </section>
           </div>
           <h2>Changed today</h2>

@@ -7,6 +7,7 @@ import { bytes, count } from '../words/numbers';
 import { localTime, minutes } from '../words/time';
 import { useStore } from '../store';
 
+const HALF_LABEL = 18;
 const HEIGHT = 104;
 
 export interface FlowProps {
@@ -57,7 +58,7 @@ function Plot({ flow, above, below, state = false }: FlowProps) {
             space: 96,
             grid: { show: false },
             ticks: { show: false },
-            values: (_, splits) => splits.map((second) => minutes(second * 1000)),
+            values: (u, splits) => splits.map((second) => (isCutOff(u, second) ? '' : minutes(second * 1000))),
           },
           { show: false },
         ],
@@ -105,6 +106,12 @@ function Plot({ flow, above, below, state = false }: FlowProps) {
       <div ref={box} />
     </figure>
   );
+}
+
+/** Whether the label of this time would reach over an edge. */
+function isCutOff(plot: uPlot, second: number): boolean {
+  const { min, max } = plot.scales.x!;
+  return (Math.min(second - min!, max! - second) / (max! - min!)) * plot.width < HALF_LABEL;
 }
 
 function said(value: number | null | undefined, unit: Hour['unit'], rate: boolean): string {

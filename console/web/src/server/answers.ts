@@ -79,7 +79,7 @@ export interface Overview {
   troubles: Trouble[];
   flow: Flow;
   brokers: Broker[];
-  groups: GroupRow[];
+  groups?: GroupRow[];
   changes: Change[];
 }
 

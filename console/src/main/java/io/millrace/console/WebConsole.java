@@ -10,6 +10,7 @@ import io.millrace.console.change.Plans;
 import io.millrace.console.change.TopicPlanners;
 import io.millrace.console.cluster.ClusterCalls;
 import io.millrace.console.cluster.SessionCall;
+import io.millrace.console.figures.Cluster;
 import io.millrace.console.group.GroupCalls;
 import io.millrace.console.group.GroupWatch;
 import io.millrace.console.group.ResetPlanner;
@@ -169,8 +170,17 @@ public final class WebConsole implements AutoCloseable {
   /// All calls, one line for each kind.
   static Routes routes(
       NodeView node, NodeClients clients, RecordSettings records, String version, String signIn) {
-    Routes routes = new Routes().get("session", new SessionCall(node, version, signIn));
     Reports reports = new Reports(clients);
+    Cluster cluster = new Cluster(node, clients, reports);
+    SessionCall session = new SessionCall(node, version, signIn);
+    Routes routes = new Routes();
+    routes.get(
+        "session",
+        call -> {
+          // A page is being opened, and its figures are asked for next.
+          cluster.prefetch();
+          session.handle(call);
+        });
     GroupWatch watch = new GroupWatch(node, clients, reports);
     GroupCalls groups = new GroupCalls(watch);
     groups.addTo(routes);
@@ -182,7 +192,7 @@ public final class WebConsole implements AutoCloseable {
     routes.plan("reset-group", new ResetPlanner(node, clients, watch));
     ChangeLog changes = new ChangeLog(node, clients, reports);
     routes.get("changes", changes::answer);
-    ClusterCalls.addTo(routes, node, clients, reports, groups, changes::today);
+    ClusterCalls.addTo(routes, node, clients, reports, cluster, groups, changes::today);
     new RecordCalls(
             clients,
             records,

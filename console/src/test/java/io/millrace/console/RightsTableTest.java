@@ -141,6 +141,8 @@ class RightsTableTest {
         awaitText(audit, "CreateAcls");
         Routes routes =
             WebConsole.routes(node.view(), clients, RecordSettings.of(Map.of()), "1", "password");
+        // The overview does not wait for the first look at the groups.
+        ask(node, routes, "all", "groups");
         List<String> faults = new ArrayList<>();
         String[] lines = TABLE.split("\n");
         for (String line : List.of(lines).subList(1, lines.length)) {

@@ -5,20 +5,17 @@ import io.millrace.console.call.Routes;
 import io.millrace.console.cluster.BrokerRow.Disk;
 import io.millrace.console.figures.Cluster;
 import io.millrace.console.figures.Rates;
+import io.millrace.console.figures.TopicShapes.Tally;
 import io.millrace.console.health.QuorumView;
 import io.millrace.server.NodeView;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.Endpoint;
-import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
-import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /// The call `brokers`: who is there, with their disks, and the quorum.
@@ -57,25 +54,15 @@ final class BrokerRows {
                     view.voters().stream().map(it -> new Voter(it.id(), it.lag())).toList())));
   }
 
-  private static final class Tally {
-    int leads;
-    int replicas;
-    int notInSync;
-  }
-
   List<BrokerRow> rows(Sight sight) throws InterruptedException {
     boolean wide = sight.cluster();
-    Map<Integer, Tally> tallies = new HashMap<>();
-    for (TopicImage topic : node.image().topics().topicsByName().values()) {
-      if (wide || sight.topic(topic.name())) {
-        topic.partitions().values().forEach(partition -> count(partition, tallies));
-      }
-    }
+    Map<Integer, Tally> tallies =
+        wide ? cluster.topics().ofBrokers() : cluster.topics().ofBrokers(sight::topic);
     Map<Integer, Map<String, LogDirDescription>> disks = cluster.disks();
     int controller = cluster.quorum().map(QuorumView::leader).orElse(-1);
     List<BrokerRow> rows = new ArrayList<>();
     for (BrokerRegistration broker : new TreeMap<>(node.image().cluster().brokers()).values()) {
-      Tally tally = tallies.getOrDefault(broker.id(), new Tally());
+      Tally tally = tallies.getOrDefault(broker.id(), Tally.NONE);
       Map<String, LogDirDescription> dirs = disks.get(broker.id());
       Rates rates = wide ? cluster.traffic().ofBroker(broker.id()) : null;
       boolean self = broker.id() == node.config().nodeId();
@@ -86,23 +73,14 @@ final class BrokerRows {
               broker.rack().orElse(null),
               state(broker, dirs != null || self),
               broker.id() == controller,
-              tally.leads,
-              tally.replicas,
-              tally.notInSync,
+              tally.leads(),
+              tally.replicas(),
+              tally.notInSync(),
               dirs == null || !wide ? null : disks(broker.id(), dirs),
               rates == null ? null : rates.in(),
               rates == null ? null : rates.out()));
     }
     return rows;
-  }
-
-  private static void count(PartitionRegistration partition, Map<Integer, Tally> tallies) {
-    for (int replica : partition.replicas) {
-      Tally tally = tallies.computeIfAbsent(replica, _ -> new Tally());
-      tally.replicas++;
-      tally.leads += partition.leader == replica ? 1 : 0;
-      tally.notInSync += Arrays.stream(partition.isr).anyMatch(it -> it == replica) ? 0 : 1;
-    }
   }
 
   private static String state(BrokerRegistration broker, boolean answers) {

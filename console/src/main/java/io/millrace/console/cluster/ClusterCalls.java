@@ -18,15 +18,16 @@ public final class ClusterCalls {
       NodeView node,
       ClusterClients clients,
       Reports reports,
+      Cluster cluster,
       GroupCalls groups,
       Today today) {
-    Cluster cluster = new Cluster(node, clients, reports);
+
     BrokerRows brokers = new BrokerRows(node, cluster);
     brokers.addTo(routes);
     new TopicCalls(node, cluster, new PartitionWatch(reports), groups).addTo(routes);
     routes
         .get("overview", new Overview(node, cluster, brokers, groups, today))
         .get("topic/settings", new SettingsCall(node, clients))
-        .get("find", new FindCall(node, groups));
+        .get("find", new FindCall(node, cluster, groups));
   }
 }

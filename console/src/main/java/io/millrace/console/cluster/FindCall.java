@@ -2,6 +2,7 @@ package io.millrace.console.cluster;
 
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
+import io.millrace.console.figures.Cluster;
 import io.millrace.console.group.GroupCalls;
 import io.millrace.console.group.GroupRow;
 import io.millrace.server.NodeView;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,10 +23,12 @@ final class FindCall implements CallHandler {
   private static final int MOST_CHARACTERS = 200;
 
   private final NodeView node;
+  private final Cluster cluster;
   private final GroupCalls groups;
 
-  FindCall(NodeView node, GroupCalls groups) {
+  FindCall(NodeView node, Cluster cluster, GroupCalls groups) {
     this.node = node;
+    this.cluster = cluster;
     this.groups = groups;
   }
 
@@ -74,10 +76,9 @@ final class FindCall implements CallHandler {
 
   /// The shortest names first: they are the nearest to what was typed.
   private List<String> topics(Sight sight, String words) {
-    return node.image().topics().topicsByName().keySet().stream()
+    return cluster.topics().names().stream()
         .filter(name -> name.toLowerCase(Locale.ROOT).contains(words))
         .filter(name -> !Topic.isInternal(name) || !words.isEmpty())
-        .sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
         .filter(sight::topic)
         .limit(OF_EACH)
         .toList();

@@ -13,8 +13,10 @@ import io.millrace.server.NodeView;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// The call `overview`: is anything wrong, since when, and what to do.
@@ -22,6 +24,9 @@ final class Overview implements CallHandler {
 
   private static final int SLOWEST = 5;
   private static final int MOST_TROUBLES = 50;
+
+  /// The verdict on brokers does not wait longer for the first look at all groups.
+  private static final Duration PATIENCE = Duration.ofMillis(150);
 
   private final NodeView node;
   private final Cluster cluster;
@@ -43,19 +48,19 @@ final class Overview implements CallHandler {
   record Trouble(
       String level, String what, @Nullable Long since, String next, @Nullable String link) {}
 
+  /// @param groups null while their coordinators are still being asked
   record All(
       Verdict verdict,
       List<Trouble> troubles,
       Flow flow,
       List<BrokerRow> brokers,
-      List<GroupRow> groups,
+      @Nullable List<GroupRow> groups,
       List<?> changes) {}
 
   @Override
   public void handle(Call call) throws IOException, InterruptedException {
     Sight sight = Sight.of(call.visitor(), node);
     cluster.prefetch();
-    groups.prefetch();
     Diagnosis diagnosis = cluster.diagnosis(sight::topic);
     List<Trouble> troubles = new ArrayList<>();
     for (Problem problem : diagnosis.problems()) {
@@ -63,20 +68,34 @@ final class Overview implements CallHandler {
         troubles.add(trouble(problem));
       }
     }
+    boolean complete = groups.areKnownWithin(PATIENCE);
     List<GroupRow> slow =
-        groups.visible(call.visitor()).stream().filter(GroupCalls::isBehind).toList();
-    slow.stream().filter(it -> it.reason() != null).map(Overview::trouble).forEach(troubles::add);
+        complete
+            ? groups.visible(call.visitor()).stream().filter(GroupCalls::isBehind).toList()
+            : List.of();
+    List<GroupRow> stuck = slow.stream().filter(it -> it.reason() != null).toList();
+    int count = troubles.size() + stuck.size();
+    stuck.stream().limit(SLOWEST).map(Overview::trouble).forEach(troubles::add);
+    if (stuck.size() > SLOWEST) {
+      troubles.add(
+          new Trouble(
+              "warn",
+              String.format(Locale.ROOT, "%,d groups in all do not keep up.", stuck.size()),
+              null,
+              "See them",
+              "/groups?only=behind"));
+    }
     call.answer(
         new All(
-            verdict(diagnosis, troubles.size()),
+            verdict(diagnosis, count, complete),
             troubles.stream().limit(MOST_TROUBLES).toList(),
             sight.cluster() ? cluster.traffic().flow() : Traffic.unknown(),
             brokers.rows(sight),
-            slow.stream().limit(SLOWEST).toList(),
+            complete ? slow.stream().limit(SLOWEST).toList() : null,
             sight.cluster() ? today.changes(call.visitor()) : List.of()));
   }
 
-  private static Verdict verdict(Diagnosis diagnosis, int troubles) {
+  private static Verdict verdict(Diagnosis diagnosis, int troubles, boolean complete) {
     int unwritable = diagnosis.unwritable().size();
     if (!diagnosis.healthy()) {
       return new Verdict(
@@ -86,13 +105,20 @@ final class Overview implements CallHandler {
                   .formatted(unwritable, diagnosis.partitions())
               : "Everything is served still, but not for long.");
     }
+    if (troubles == 0 && !complete) {
+      return new Verdict("ok", "Everything is served.");
+    }
     return switch (troubles) {
       case 0 ->
           new Verdict(
               "ok",
               diagnosis.partitions() == 0 ? "All is well. There is no topic yet." : "All is well.");
       case 1 -> new Verdict("warn", "Everything is served. One thing needs a look.");
-      default -> new Verdict("warn", "Everything is served. " + troubles + " things need a look.");
+      default ->
+          new Verdict(
+              "warn",
+              String.format(
+                  Locale.ROOT, "Everything is served. %,d things need a look.", troubles));
     };
   }
 

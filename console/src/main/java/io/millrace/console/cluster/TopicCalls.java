@@ -8,6 +8,7 @@ import io.millrace.console.figures.Cluster;
 import io.millrace.console.figures.Flow;
 import io.millrace.console.figures.PartitionWatch;
 import io.millrace.console.figures.Rates;
+import io.millrace.console.figures.TopicShapes;
 import io.millrace.console.figures.TopicSizes;
 import io.millrace.console.figures.Traffic;
 import io.millrace.console.group.GroupCalls;
@@ -87,12 +88,12 @@ final class TopicCalls {
     Traffic traffic = cluster.traffic();
     int total = 0;
     List<TopicRow> matching = new ArrayList<>();
-    for (TopicImage topic : node.image().topics().topicsByName().values()) {
+    for (TopicShapes.Shape topic : cluster.topics().byName()) {
       if (!sight.topic(topic.name())) {
         continue;
       }
       total++;
-      if (!topic.name().toLowerCase(Locale.ROOT).contains(words)) {
+      if (!words.isEmpty() && !topic.name().toLowerCase(Locale.ROOT).contains(words)) {
         continue;
       }
       TopicRow row = row(topic, slowest.get(topic.name()), sizes, traffic);
@@ -102,9 +103,8 @@ final class TopicCalls {
       }
     }
     Comparator<TopicRow> order = order(call.parameter("by"));
-    matching.sort(
-        ("1".equals(call.parameter("desc")) ? order.reversed() : order)
-            .thenComparing(TopicRow::name));
+    // The sort is stable, so equal rows stay in the order of their names.
+    matching.sort("1".equals(call.parameter("desc")) ? order.reversed() : order);
     int from = Math.min(matching.size(), after(call.parameter("after")));
     int to = Math.min(matching.size(), from + PAGE);
     call.answer(
@@ -141,28 +141,20 @@ final class TopicCalls {
   }
 
   private static TopicRow row(
-      TopicImage topic, @Nullable GroupRow slowest, TopicSizes sizes, Traffic traffic) {
+      TopicShapes.Shape topic, @Nullable GroupRow slowest, TopicSizes sizes, Traffic traffic) {
     Rates rates = traffic.ofTopic(topic.name());
-    int notInSync = 0;
-    for (PartitionRegistration partition : topic.partitions().values()) {
-      notInSync += partition.isr.length < partition.replicas.length ? 1 : 0;
-    }
     return new TopicRow(
         topic.name(),
         Topic.isInternal(topic.name()),
-        topic.partitions().size(),
-        replicas(topic),
+        topic.partitions(),
+        topic.replicas(),
         rates == null ? null : rates.records(),
         rates == null ? null : rates.in(),
         rates == null ? null : rates.out(),
         sizes.bytes(topic.name()),
         sizes.bytesPerDay(topic.name()),
         slowest,
-        notInSync);
-  }
-
-  private static int replicas(TopicImage topic) {
-    return topic.partitions().values().stream().mapToInt(it -> it.replicas.length).max().orElse(0);
+        topic.notInSync());
   }
 
   /// The topic, where the visitor may know of it.
@@ -184,7 +176,7 @@ final class TopicCalls {
     groups.prefetch();
     Map<Integer, PartitionWatch.Seen> seen = watch.of(name);
     Traffic traffic = cluster.traffic();
-    TopicRow row = row(topic, null, cluster.sizes(), traffic);
+    TopicRow row = row(TopicShapes.Shape.of(topic), null, cluster.sizes(), traffic);
     List<Partition> partitions = new ArrayList<>();
     new TreeMap<>(topic.partitions())
         .forEach(

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicsImage;
 
 /// Brokers, disks, traffic and quorum, and what is wrong with them. Any thread that may block.
 public final class Cluster {
@@ -32,13 +33,13 @@ public final class Cluster {
   private final NodeView node;
   private final ClusterClients clients;
   private final Kept<Optional<QuorumView>> quorum = new Kept<>(2_000, this::askQuorum);
-  private final Kept<Map<Integer, Map<String, LogDirDescription>>> disks =
-      new Kept<>(5_000, this::askDisks);
+  private final Kept<Map<Integer, Map<String, LogDirDescription>>> disks;
   private final Kept<List<Problem>> hot =
       new Kept<>(20_000, () -> HotHealth.problemsWithoutKeys(admin()));
-  private final Kept<Diagnosis> whole = new Kept<>(2_000, () -> diagnose(_ -> true));
+  private final Kept<Diagnosis> whole;
 
   private final Kept<Traffic> traffic;
+  private volatile TopicShapes topics = TopicShapes.of(TopicsImage.EMPTY);
   private volatile TopicSizes sizes = TopicSizes.UNKNOWN;
 
   /// When each problem was seen first; those that are gone are forgotten.
@@ -47,14 +48,16 @@ public final class Cluster {
   public Cluster(NodeView node, ClusterClients clients, Reports reports) {
     this.node = node;
     this.clients = clients;
+    this.disks = Kept.ofAllTopics(node, 5_000, this::askDisks);
+    this.whole = Kept.ofAllTopics(node, 2_000, () -> diagnose(_ -> true));
     Traffic all = new Traffic();
     this.traffic =
-        new Kept<>(
+        Kept.ofAllTopics(
+            node,
             2_000,
             () -> {
               Map<Integer, TrafficReport> told = reports.traffic();
-              all.onReports(
-                  System.currentTimeMillis(), told, node.image().topics().topicsByName().keySet());
+              all.onReports(System.currentTimeMillis(), told, topics().names());
               return all;
             });
   }
@@ -63,6 +66,17 @@ public final class Cluster {
   public void prefetch() {
     disks.prefetch();
     traffic.prefetch();
+  }
+
+  /// As the metadata has them now.
+  public TopicShapes topics() {
+    TopicsImage now = node.image().topics();
+    TopicShapes known = topics;
+    if (!known.isOf(now)) {
+      known = TopicShapes.of(now);
+      topics = known;
+    }
+    return known;
   }
 
   public Traffic traffic() throws InterruptedException {
@@ -94,9 +108,7 @@ public final class Cluster {
     hot.prefetch();
     Diagnosis found = whole.get();
     note(found);
-    return node.image().topics().topicsByName().keySet().stream().allMatch(seen)
-        ? found
-        : diagnose(seen);
+    return topics().byName().stream().allMatch(it -> seen.test(it.name())) ? found : diagnose(seen);
   }
 
   private Diagnosis diagnose(Predicate<String> seen) throws InterruptedException {

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Two rates over the last hour, one point a minute. A point takes 16 bits, of which 8 are the
-/// number: three digits, whatever its size. Belongs to one guard.
+/// number: three digits, whatever its size. A monitor.
 public final class History {
 
   static final int POINTS = 60;
@@ -30,7 +30,7 @@ public final class History {
 
   /// Notes the average rates of a time that follows the one before. What is older than an hour is
   /// dropped.
-  public void add(long fromMs, long toMs, double inRate, double outRate) {
+  public synchronized void add(long fromMs, long toMs, double inRate, double outRate) {
     long from = Math.max(fromMs, toMs - POINTS * STEP_MS);
     while (from < toMs) {
       long until = Math.min(toMs, (Math.floorDiv(from, STEP_MS) + 1) * STEP_MS);
@@ -59,7 +59,7 @@ public final class History {
   }
 
   /// The hour that ends now.
-  public Flow flow(long nowMs, String unit) {
+  public synchronized Flow flow(long nowMs, String unit) {
     long last = Math.floorDiv(nowMs, STEP_MS);
     List<@Nullable Double> ins = new ArrayList<>(POINTS);
     List<@Nullable Double> outs = new ArrayList<>(POINTS);

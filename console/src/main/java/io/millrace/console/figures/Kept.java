@@ -1,8 +1,11 @@
 package io.millrace.console.figures;
 
+import io.millrace.server.NodeView;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +25,7 @@ public final class Kept<T> {
   private static final int PAUSE = 10;
 
   /// A source that takes longer mostly waits for a broker in trouble. Figures must stay new then.
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(8);
+  private static final long LONGEST_PAUSE_MS = 8_000;
 
   /// Browsers ask every two seconds. What is older by so much was left alone for a while.
   private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -31,7 +34,7 @@ public final class Kept<T> {
 
   private static final Logger LOG = LoggerFactory.getLogger(Kept.class);
 
-  private final long freshNanos;
+  private final LongSupplier freshMs;
   private final Source<T> source;
   private final ReentrantLock finding = new ReentrantLock();
 
@@ -42,16 +45,25 @@ public final class Kept<T> {
 
   /// @param freshMs a value is given away for so long
   public Kept(long freshMs, Source<T> source) {
-    this.freshNanos = TimeUnit.MILLISECONDS.toNanos(freshMs);
+    this(() -> freshMs, source);
+  }
+
+  private Kept(LongSupplier freshMs, Source<T> source) {
+    this.freshMs = freshMs;
     this.source = source;
+  }
+
+  /// For what takes a pass over all topics. It stays fresh for a millisecond a topic, up to eight
+  /// seconds.
+  public static <T> Kept<T> ofAllTopics(NodeView node, long leastMs, Source<T> source) {
+    return new Kept<>(
+        () -> Math.clamp(node.image().topics().topicsById().size(), leastMs, LONGEST_PAUSE_MS),
+        source);
   }
 
   public T get() throws InterruptedException {
     Found<T> found = last;
-    if (found != null && isFresh(found)) {
-      return found.value;
-    }
-    if (found != null && System.nanoTime() - found.nanos < freshNanos(found) + STALE_NANOS) {
+    if (found != null && isUsable(found)) {
       prefetch();
       return found.value;
     }
@@ -68,8 +80,26 @@ public final class Kept<T> {
   public void prefetch() {
     Found<T> found = last;
     if ((found == null || !isFresh(found)) && !finding.isLocked()) {
-      Thread.ofVirtual().name("console-figures").start(this::renew);
+      renewAside();
     }
+  }
+
+  /// Whether [#get] would answer at once, after waiting for so long at most. The search goes on.
+  public boolean isThereWithin(Duration patience) throws InterruptedException {
+    if (!isUsable(last)) {
+      renewAside().join(patience);
+    }
+    return isUsable(last);
+  }
+
+  private boolean isUsable(@Nullable Found<T> found) {
+    // A slow source gets the time to renew it.
+    return found != null
+        && System.nanoTime() - found.nanos < freshNanos(found) + STALE_NANOS + 2 * found.tookNanos;
+  }
+
+  private Thread renewAside() {
+    return Thread.ofVirtual().name("console-figures").start(this::renew);
   }
 
   private void renew() {
@@ -77,8 +107,7 @@ public final class Kept<T> {
       try {
         find();
       } catch (InterruptedException | RuntimeException e) {
-        // Who asks when the old one is too old waits, and gets the reason.
-        LOG.debug("figures are not renewed", e);
+        LOG.warn("The console's figures are not renewed: {}", e.toString());
       } finally {
         finding.unlock();
       }
@@ -102,7 +131,9 @@ public final class Kept<T> {
   }
 
   private long freshNanos(Found<T> found) {
-    return Math.max(freshNanos, Math.min(LONGEST_PAUSE_NANOS, PAUSE * found.tookNanos));
+    long pauseMs =
+        Math.min(LONGEST_PAUSE_MS, TimeUnit.NANOSECONDS.toMillis(PAUSE * found.tookNanos));
+    return TimeUnit.MILLISECONDS.toNanos(Math.max(freshMs.getAsLong(), pauseMs));
   }
 
   /// After a change: the next who wants it finds it anew.

@@ -52,19 +52,19 @@ public final class PartitionWatch {
 
     @Override
     public Map<Integer, Seen> find() throws InterruptedException {
-      Map<Integer, List<LedPartition>> answers = reports.partitions(topic);
+      Map<Integer, List<LedPartition>> answers = reports.partitions(List.of(topic));
       long nowNanos = System.nanoTime();
       Map<Integer, Seen> found = new HashMap<>();
       answers.forEach((leader, led) -> {
         for (LedPartition log : led) {
-          Seen before = last.get(log.partition());
+          Seen before = last.get(log.id().partition());
           Double in =
               before == null || before.leader != leader
                   ? null
                   : Math.max(0, log.bytesIn() - before.log.bytesIn())
                       * 1e9
                       / (nowNanos - lastNanos);
-          found.put(log.partition(), new Seen(leader, log, in));
+          found.put(log.id().partition(), new Seen(leader, log, in));
         }
       });
       last = found;

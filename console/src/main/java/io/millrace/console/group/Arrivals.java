@@ -1,8 +1,13 @@
 package io.millrace.console.group;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -32,6 +37,7 @@ public final class Arrivals {
   }
 
   private Map<Waiting, Long> known = new HashMap<>();
+  private Set<Waiting> waitedBefore = Set.of();
 
   /// The time index of the brokers that an admin client knows.
   public static TimeIndex index(Admin admin, int timeoutMs) {
@@ -44,6 +50,20 @@ public final class Arrivals {
 
   /// A record that has not been read.
   public record Waiting(TopicPartition partition, long offset) {}
+
+  /// Those that are dated already, and so many more. Records that waited at the last choice, too,
+  /// come first: busy groups must not keep one that stands still from being noticed.
+  List<Waiting> choose(List<Waiting> waiting, int more) {
+    Set<Waiting> before = waitedBefore;
+    waitedBefore = new HashSet<>(waiting);
+    return Stream.concat(
+            waiting.stream().filter(known::containsKey),
+            waiting.stream()
+                .filter(each -> !known.containsKey(each))
+                .sorted(Comparator.comparing(each -> !before.contains(each)))
+                .limit(more))
+        .toList();
+  }
 
   /// Its time, within some 6 % of its age; missing where nobody knows.
   public Map<Waiting, Long> of(Collection<Waiting> wanted, TimeIndex index)

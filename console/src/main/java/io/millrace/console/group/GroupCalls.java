@@ -7,6 +7,7 @@ import io.millrace.console.call.Visitor;
 import io.millrace.console.figures.Flow;
 import io.millrace.console.figures.History;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -47,6 +48,11 @@ public final class GroupCalls {
   /// Begins to ask for the groups, and does not wait.
   public void prefetch() {
     watch.prefetch();
+  }
+
+  /// Whether [#visible] would answer at once, after waiting for so long at most.
+  public boolean areKnownWithin(Duration patience) throws InterruptedException {
+    return watch.isThereWithin(patience);
   }
 
   /// Those that the visitor may describe, the slowest first.
@@ -102,7 +108,7 @@ public final class GroupCalls {
             null,
             null,
             row.members()),
-        new History().flow(System.currentTimeMillis(), "records"),
+        new History(),
         view.members().stream().map(member -> member.within(places)).toList(),
         places);
   }
@@ -142,7 +148,7 @@ public final class GroupCalls {
             headline(row),
             row.reason(),
             row.since(),
-            view.flow(),
+            view.history().flow(System.currentTimeMillis(), "records"),
             view.members(),
             view.partitions()));
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -21,10 +22,13 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
-/// Asks the coordinators for groups, all of them in few requests.
+/// Asks the coordinators for groups.
 final class GroupQuestions {
 
   private static final int TIMEOUT_MS = 5_000;
+
+  /// Groups in one request. A coordinator answers on a loop that producers use, too.
+  private static final int AT_A_TIME = 50;
 
   private final ClusterClients clients;
 
@@ -43,7 +47,16 @@ final class GroupQuestions {
         names.add(listing.groupId());
       }
     }
-    return of(names);
+    List<GroupFacts> found = new ArrayList<>();
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+    int from = 0;
+    // A coordinator that has died must not cost a timeout for each request.
+    while (from + AT_A_TIME < names.size() && deadlineNanos - System.nanoTime() > 0) {
+      found.addAll(of(names.subList(from, from + AT_A_TIME)));
+      from += AT_A_TIME;
+    }
+    found.addAll(of(names.subList(from, names.size())));
+    return found;
   }
 
   private Iterable<GroupListing> listed() throws InterruptedException {

@@ -1,13 +1,13 @@
 package io.millrace.console.group;
 
-import io.millrace.console.figures.Flow;
+import io.millrace.console.figures.History;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// All that is known of a group.
 ///
-/// @param flow records committed a second, and records behind
-record GroupView(GroupRow row, Flow flow, List<Member> members, List<Place> partitions) {
+/// @param history records committed a second, and records behind
+record GroupView(GroupRow row, History history, List<Member> members, List<Place> partitions) {
 
   record Member(int n, String id, String client, String host, int partitions) {
 

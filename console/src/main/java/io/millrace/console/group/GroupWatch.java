@@ -5,11 +5,12 @@ import io.millrace.console.figures.History;
 import io.millrace.console.figures.Kept;
 import io.millrace.console.group.Arrivals.Waiting;
 import io.millrace.console.group.Ends.Extent;
+import io.millrace.console.report.LedPartition;
 import io.millrace.console.report.ReaderPlace;
 import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// stands still. Any thread that may block.
 public final class GroupWatch {
 
-  /// So many records are dated at a time, those of the largest lags first.
+  /// So many records are dated anew in one look.
   private static final int DATED = 500;
 
   private final Reports reports;
   private final GroupQuestions questions;
   private final Ends ends;
   private final Arrivals arrivals = new Arrivals();
-  private final Kept<Map<String, GroupView>> views = new Kept<>(2_500, this::look);
+  private final Kept<Map<String, GroupView>> views;
 
   private final Map<String, Progress> progress = new HashMap<>();
   private final Map<String, History> histories = new HashMap<>();
@@ -40,6 +41,7 @@ public final class GroupWatch {
 
   public GroupWatch(NodeView node, ClusterClients clients, Reports reports) {
     this.reports = reports;
+    this.views = Kept.ofAllTopics(node, 2_500, this::look);
     this.questions = new GroupQuestions(clients);
     this.ends = new Ends(node, clients);
   }
@@ -53,6 +55,10 @@ public final class GroupWatch {
     views.prefetch();
   }
 
+  boolean isThereWithin(Duration patience) throws InterruptedException {
+    return views.isThereWithin(patience);
+  }
+
   /// After a change.
   public void forget() {
     views.forget();
@@ -63,8 +69,9 @@ public final class GroupWatch {
     List<GroupFacts> groups = questions.all();
     Set<TopicPartition> partitions = new HashSet<>();
     groups.forEach(group -> partitions.addAll(group.committed().keySet()));
-    Map<TopicPartition, Extent> extents = ends.extents(partitions);
-    Map<Waiting, Long> times = arrivals.of(waiting(groups, extents), ends.times());
+    Map<TopicPartition, Extent> extents = extents(partitions);
+    Map<Waiting, Long> times =
+        arrivals.of(arrivals.choose(waiting(groups, extents), DATED), ends.times());
     Map<TopicPartition, List<ReaderPlace>> readers = readers(times);
     long nowMs = System.currentTimeMillis();
     Map<String, GroupView> found = new TreeMap<>();
@@ -80,12 +87,24 @@ public final class GroupWatch {
       }
       found.put(
           group.id(),
-          new Judgement(nowMs, group, seen, extents, times, readers, ends)
-              .view(behind, history.flow(nowMs, "records")));
+          new Judgement(nowMs, group, seen, extents, times, readers, ends).view(behind, history));
     }
     progress.keySet().retainAll(found.keySet());
     histories.keySet().retainAll(found.keySet());
     lookedMs = nowMs;
+    return found;
+  }
+
+  /// One report of each leader, which keeps its connections' loops free. ListOffsets finds the
+  /// rest.
+  private Map<TopicPartition, Extent> extents(Set<TopicPartition> partitions)
+      throws InterruptedException {
+    Map<TopicPartition, Extent> found = new HashMap<>();
+    List<String> topics = partitions.stream().map(TopicPartition::topic).distinct().toList();
+    for (List<LedPartition> led : reports.partitions(topics).values()) {
+      led.forEach(it -> found.put(it.id(), new Extent(it.start(), it.end())));
+    }
+    found.putAll(ends.extents(partitions.stream().filter(it -> !found.containsKey(it)).toList()));
     return found;
   }
 
@@ -101,7 +120,8 @@ public final class GroupWatch {
     return extent == null ? 0 : Math.max(0, extent.end() - Math.max(committed, extent.start()));
   }
 
-  private static Collection<Waiting> waiting(
+  /// Those of the largest lags first.
+  private static List<Waiting> waiting(
       List<GroupFacts> groups, Map<TopicPartition, Extent> extents) {
     record Lag(Waiting next, long records) {}
     List<Lag> lags = new ArrayList<>();
@@ -119,7 +139,6 @@ public final class GroupWatch {
         .sorted(Comparator.comparingLong(Lag::records).reversed())
         .map(Lag::next)
         .distinct()
-        .limit(DATED)
         .toList();
   }
 

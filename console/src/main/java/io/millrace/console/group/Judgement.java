@@ -1,6 +1,6 @@
 package io.millrace.console.group;
 
-import io.millrace.console.figures.Flow;
+import io.millrace.console.figures.History;
 import io.millrace.console.group.Arrivals.Waiting;
 import io.millrace.console.group.Ends.Extent;
 import io.millrace.console.report.ReaderPlace;
@@ -24,7 +24,7 @@ record Judgement(
     Map<TopicPartition, List<ReaderPlace>> readers,
     Ends ends) {
 
-  GroupView view(long behind, Flow flow) throws InterruptedException {
+  GroupView view(long behind, History history) throws InterruptedException {
     TopicPartition worst = worst();
     String reason = worst == null ? null : reason(worst);
     TreeSet<String> topics = new TreeSet<>();
@@ -43,7 +43,7 @@ record Judgement(
             group.members().size());
     return new GroupView(
         row,
-        flow,
+        history,
         group.members().stream()
             .map(member ->
                 new GroupView.Member(

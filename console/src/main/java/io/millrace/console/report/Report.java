@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 enum Report {
   /// A [TrafficReport].
   TRAFFIC,
-  /// [LedPartition]s of the topic that the argument names.
+  /// [LedPartition]s of the topics that the arguments name.
   PARTITIONS,
   /// [ReaderPlace]s of the topics that the arguments name.
   READERS,

@@ -93,24 +93,25 @@ public final class Reporter implements Addition {
     return switch (report) {
       case TRAFFIC -> traffic(node.traffic()).lines();
       case PARTITIONS ->
-          LedPartition.of(node.hosted().topic(only(arguments, ".+", "a topic"))).stream()
+          arguments.stream()
+              .distinct()
+              .flatMap(topic -> LedPartition.of(node.hosted().topic(topic)).stream())
               .map(LedPartition::line)
               .toList();
       case READERS ->
           ReaderPlace.of(node, new HashSet<>(arguments)).stream().map(ReaderPlace::line).toList();
       case CHANGES ->
           AuditTail.read(
-                  AuditSettings.of(node.config().values().originals()).file(),
-                  Long.parseLong(only(arguments, "\\d{1,18}", "a position")))
+                  AuditSettings.of(node.config().values().originals()).file(), position(arguments))
               .lines();
     };
   }
 
-  private static String only(List<String> arguments, String pattern, String what) {
-    if (arguments.size() != 1 || !arguments.getFirst().matches(pattern)) {
-      throw new InvalidRequestException("This report takes one key: " + what + ".");
+  private static long position(List<String> arguments) {
+    if (arguments.size() != 1 || !arguments.getFirst().matches("\\d{1,18}")) {
+      throw new InvalidRequestException("The only key must be a position in the audit file.");
     }
-    return arguments.getFirst();
+    return Long.parseLong(arguments.getFirst());
   }
 
   /// Passes on every request that asks for no report.

@@ -29,11 +29,10 @@ public final class Reports {
     return ask(Report.TRAFFIC, _ -> List.of(), TrafficReport::parse);
   }
 
-  public Map<Integer, List<LedPartition>> partitions(String topic) throws InterruptedException {
+  public Map<Integer, List<LedPartition>> partitions(List<String> topics)
+      throws InterruptedException {
     return ask(
-        Report.PARTITIONS,
-        _ -> List.of(topic),
-        lines -> lines.stream().map(LedPartition::parse).toList());
+        Report.PARTITIONS, _ -> topics, lines -> lines.stream().map(LedPartition::parse).toList());
   }
 
   public Map<Integer, List<ReaderPlace>> readers(List<String> topics) throws InterruptedException {

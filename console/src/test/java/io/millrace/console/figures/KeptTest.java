@@ -2,12 +2,31 @@ package io.millrace.console.figures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class KeptTest {
+
+  @Test
+  void whoHasNoTimeLeavesTheSearchRunning() throws InterruptedException {
+    Semaphore answers = new Semaphore(0);
+    Kept<String> kept =
+        new Kept<>(
+            60_000,
+            () -> {
+              answers.acquire();
+              return "found";
+            });
+    assertThat(kept.isThereWithin(Duration.ofMillis(1))).isFalse();
+
+    answers.release();
+    assertThat(kept.get()).isEqualTo("found");
+    assertThat(kept.isThereWithin(Duration.ZERO)).isTrue();
+  }
 
   @Test
   void whatIsFreshIsFoundOnce() throws InterruptedException {

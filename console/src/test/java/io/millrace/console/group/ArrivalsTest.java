@@ -30,6 +30,20 @@ class ArrivalsTest {
   }
 
   @Test
+  void aGroupThatStandsGetsItsTurnBesideBusyOnes() throws InterruptedException {
+    Arrivals arrivals = new Arrivals();
+    TopicPartition orders = new TopicPartition("orders", 0);
+    Waiting stands = new Waiting(orders, 0);
+    for (int look = 1; look <= 2; look++) {
+      arrivals.of(
+          arrivals.choose(List.of(new Waiting(orders, look), stands), 1), _ -> Map.of(orders, 0L));
+    }
+
+    Waiting busy = new Waiting(orders, 3);
+    assertThat(arrivals.choose(List.of(busy, stands), 1)).containsExactly(stands, busy);
+  }
+
+  @Test
   void groupsThatWaitInOnePartitionHaveEachItsOwnTime() throws InterruptedException {
     List<Waiting> waiting =
         List.of(
