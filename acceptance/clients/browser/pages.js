@@ -30,6 +30,15 @@ export async function canBeReadByAll(user) {
   }
 }
 
+export async function comesBack(user) {
+  await user.opens('/changes');
+  await user.sees('Created topic flights');
+  await user.click('Brokers');
+  await user.sees('Controllers');
+  await user.click('Changes');
+  await user.sees('Created topic flights');
+}
+
 export async function hasContrastInTheDark(user) {
   await user.sits({ colorScheme: 'dark' });
   for (const path of PAGES) {

@@ -36,6 +36,7 @@ export function usePolled<T>(path: string | null, everyMs = EVERY_MS): Polled<T>
     if (known) {
       state.data = known.data as T;
       state.of = path;
+      draw((n) => n + 1);
     }
     state.error = undefined;
 
