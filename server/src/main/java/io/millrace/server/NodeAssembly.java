@@ -180,7 +180,10 @@ public final class NodeAssembly {
               onFault);
       assemble(identity, logs, quorumNode, peers, users, rights, onReady);
       observe(observed);
-    } catch (IOException | ConfigException e) {
+    } catch (ConfigException e) {
+      abandon();
+      throw new NodeStartException(String.valueOf(e.getMessage()), e);
+    } catch (IOException e) {
       abandon();
       throw new NodeStartException("The node cannot start: " + e.getMessage(), e);
     } catch (NodeStartException | RuntimeException e) {

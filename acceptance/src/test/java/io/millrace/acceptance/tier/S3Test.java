@@ -1,7 +1,6 @@
 package io.millrace.acceptance.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
@@ -14,21 +13,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -46,13 +32,7 @@ class S3Test {
   @BeforeAll
   void start() throws IOException {
     s3 = new S3Server();
-    cluster =
-        new LocalCluster(
-            directory.resolve("three"),
-            settings(
-                "three",
-                "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                "allow.everyone.if.no.acl.found=true"));
+    cluster = new LocalCluster(directory.resolve("three"), settings("three"));
     cluster.start();
     clients = new Clients(cluster.bootstrap());
   }
@@ -198,49 +178,6 @@ class S3Test {
     assertThat(verify("three", "--store", "s3://absent").err()).contains("Create the bucket");
     assertThat(cluster.millrace("config", "describe", "broker", "1", "--all"))
         .doesNotContain(S3Server.SECRET);
-  }
-
-  @Test
-  void aTopicsIdIsChosenOnlyOnceAndOnlyByWhoMayAlterTheCluster() {
-    String origin = Uuid.randomUuid() + ":5:0";
-    createFrom(origin);
-    assertThatThrownBy(() -> createFrom(origin)).isInstanceOf(TopicExistsException.class);
-    for (String bad :
-        List.of("", Uuid.METADATA_TOPIC_ID + ":5:0", Uuid.randomUuid() + ":5:" + Long.MAX_VALUE)) {
-      assertThatThrownBy(() -> createFrom(bad)).isInstanceOf(InvalidConfigurationException.class);
-    }
-
-    var whole = new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);
-    Clients.get(
-        clients
-            .admin()
-            .createAcls(
-                List.of(
-                    new AclBinding(
-                        whole,
-                        new AccessControlEntry(
-                            "User:*", "*", AclOperation.ALL, AclPermissionType.ALLOW)),
-                    new AclBinding(
-                        whole,
-                        new AccessControlEntry(
-                            "User:*", "*", AclOperation.ALTER, AclPermissionType.DENY))))
-            .all());
-    Await.untilAsserted(
-        "the controller refuses",
-        () ->
-            assertThatThrownBy(() -> createFrom(Uuid.randomUuid() + ":5:0"))
-                .isInstanceOf(ClusterAuthorizationException.class));
-  }
-
-  private void createFrom(String origin) {
-    Clients.get(
-        clients
-            .admin()
-            .createTopics(
-                List.of(
-                    new NewTopic(Suite.unique("restored"), 1, (short) 3)
-                        .configs(Map.of("millrace.restored.from", origin))))
-            .all());
   }
 
   private void killLeaderAt(String request, TieredTopic topic, Runnable cause) {

@@ -50,7 +50,8 @@ public final class ColdScanRow extends TierRow {
           values.put(Metric.P99_MS, load.run(RECORDS_PER_SECOND, seconds).endToEnd().millis(99));
           scan.count(values, seconds);
           acknowledged.mustEqual(read);
-          return new Measurement(values, trial.stop(meter).foreign(), scan.story());
+          return new Measurement(
+              values, trial.stop(meter).foreign(), "the scan got offsets without a gap");
         }
       }
     } finally {

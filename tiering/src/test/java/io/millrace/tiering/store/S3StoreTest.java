@@ -1,0 +1,46 @@
+package io.millrace.tiering.store;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.tiering.store.real.S3Store;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class S3StoreTest {
+  @Test
+  void aServerThatTakesNoBytesKeepsNoThread() throws IOException {
+    try (ServerSocket deaf = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      S3Store store =
+          new S3Store(
+              new StoreAddress.Bucket("bucket", ""),
+              new TierSettings(
+                  Map.of(
+                      TierSettings.S3_ENDPOINT,
+                      "http://127.0.0.1:" + deaf.getLocalPort(),
+                      TierSettings.S3_REGION,
+                      "us-east-1",
+                      TierSettings.S3_ACCESS_KEY,
+                      "test",
+                      TierSettings.S3_SECRET_KEY,
+                      "test",
+                      TierSettings.TIMEOUT_MS,
+                      "100")));
+      byte[] moreThanSocketsHold = new byte[16 << 20];
+
+      assertThatThrownBy(() ->
+              StoreBench.<String>await(then ->
+                  store.put(
+                      "key",
+                      moreThanSocketsHold.length,
+                      () -> new ByteArrayInputStream(moreThanSocketsHold),
+                      then)))
+          .hasCauseInstanceOf(IOException.class)
+          .hasMessageContaining("s3://bucket/key");
+      store.close();
+    }
+  }
+}
