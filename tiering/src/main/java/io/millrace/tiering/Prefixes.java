@@ -22,14 +22,15 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 record Prefixes(TierHost host, Catalog catalog, TopicIdPartition partition) {
 
   /// For a follower. The leader's last remote segment has the epochs of all before it, and these
-  /// tell which segments are the leader's.
+  /// tell which segments are the leader's. A leader whose file of epochs has rotted names no epoch.
   void toFollow(LeaderTier leader, Completion<LogPrefix> then) {
     RemoteSegment last =
         live()
             .filter(segment ->
                 segment.endOffset() == leader.lastRemoteOffset() + 1
-                    && segment.lastEpoch() == Math.max(0, leader.lastRemoteEpoch()))
-            .findFirst()
+                    && (leader.lastRemoteEpoch() < 0
+                        || segment.lastEpoch() == leader.lastRemoteEpoch()))
+            .max(Comparator.comparingInt(RemoteSegment::lastEpoch))
             .orElse(null);
     if (last == null || last.endOffset() < leader.localStartOffset()) {
       then.onFailed(new IOException(Catalog.TOPIC + " lacks the leader's last segment so far"));
