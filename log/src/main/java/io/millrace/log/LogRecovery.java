@@ -172,6 +172,7 @@ final class LogRecovery {
             log.disk.delete(log.dir.resolve(name));
           }
         }
+        case LogFiles.SPARE_SNAPSHOT -> log.snapshots.foundSpare(offset);
         case LogFiles.SNAPSHOT -> log.snapshots.found(offset, stored.lastStop() == LastStop.KILLED);
         default -> {}
       }

@@ -158,6 +158,7 @@ final class LogTruncation {
     log.logStartOffset = prefix.logStartOffset();
     log.epochs = epochs;
     log.snapshots.found(end, false);
+    log.snapshots.keepSpare(end);
     new ProducerRecovery(log).afterTruncation();
   }
 

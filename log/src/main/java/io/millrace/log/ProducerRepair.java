@@ -2,8 +2,8 @@ package io.millrace.log;
 
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
-import io.millrace.log.format.LogFiles;
 import io.millrace.log.producer.ProducerTable;
+import io.millrace.log.producer.SnapshotFiles;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.SegmentView;
 import java.io.IOException;
@@ -75,7 +75,7 @@ final class ProducerRepair {
 
   private void restore() throws IOException {
     for (long offset : snapshots.reversed()) {
-      byte[] content = log.disk.read(LogFiles.file(dir, offset, LogFiles.SNAPSHOT));
+      byte[] content = SnapshotFiles.read(log.disk, dir, offset);
       if (table.restore(content, offset, nowMs, log.environment.producerExpirationMs())) {
         return;
       }

@@ -39,18 +39,21 @@ final class Retention {
   }
 
   /// How many of the first `wanted` segments a tiered log can do without.
-  int copiedAmong(int wanted) {
+  int copiedAmong(int wanted) throws IOException {
     int deleted = Math.min(wanted, below(log.logStartOffset));
     int count = Math.min(wanted, below(log.copiedBelow));
-    while (count > deleted && !canBeginAt(log.segments.get(count).baseOffset())) {
+    while (count > deleted && !prepareStartAt(log.segments.get(count).baseOffset())) {
       count--;
     }
     return Math.max(count, deleted);
   }
 
-  /// Whether a start finds the epochs and producers of all that lies before the offset.
-  private boolean canBeginAt(long offset) {
-    return log.snapshots.has(offset) && log.indexedPoint >= Math.min(offset + 1, log.nextOffset);
+  /// Whether a start finds the epochs and producers of all that lies before the offset. Their
+  /// snapshot gets a spare then.
+  private boolean prepareStartAt(long offset) throws IOException {
+    return log.snapshots.has(offset)
+        && log.indexedPoint >= Math.min(offset + 1, log.nextOffset)
+        && log.snapshots.keepSpare(offset);
   }
 
   private int below(long offset) {

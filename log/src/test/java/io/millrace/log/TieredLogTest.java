@@ -82,6 +82,24 @@ class TieredLogTest {
   }
 
   @Test
+  void producersOutliveRotInTheSnapshotAtTheLocalStart() throws IOException {
+    offloaded().abandon();
+    Files.write(LogFiles.file(on.dir, 30, LogFiles.SNAPSHOT), new byte[64]);
+
+    assertKnowsThePrefix(on.open(LogOpenState.unknown(Uuid.ZERO_UUID)));
+  }
+
+  @Test
+  void theLocalStartNeverMovesToADamagedSnapshotAndLeavesNoSpareBehind() throws IOException {
+    on.flush(true);
+    Files.write(LogFiles.file(on.dir, 20, LogFiles.SNAPSHOT), new byte[64]);
+
+    assertThat(localStartAfterRetention(20)).isEqualTo(10);
+    assertThat(localStartAfterRetention(30)).isEqualTo(30);
+    assertThat(LogFiles.file(on.dir, 10, LogFiles.SPARE_SNAPSHOT)).doesNotExist();
+  }
+
+  @Test
   void anActiveSegmentBeyondTheLocalRetentionIsSealedToBeCopied() throws IOException {
     on.with("local.retention.ms", 1_000).log().applyRetention(StagedWorld.START_MS + 60_000, 31);
 

@@ -11,6 +11,9 @@ public final class LogFiles {
   public static final String TRANSACTION_INDEX = ".txnindex";
   public static final String SNAPSHOT = ".snapshot";
 
+  /// A second copy of the snapshot at the local start of a tiered log.
+  public static final String SPARE_SNAPSHOT = SNAPSHOT + ".spare";
+
   /// On its way out: left by a deletion, removed when found at start.
   public static final String DELETED = ".deleted";
 

@@ -75,13 +75,20 @@ public final class ProducerSnapshot {
         : producers.stream().mapToLong(it -> it.producerId).reduce(0, Math::max);
   }
 
+  static boolean holdsChecksum(byte[] content) {
+    ByteBuffer bytes = ByteBuffer.wrap(content);
+    return content.length >= HEADER
+        && bytes.getShort(0) == VERSION
+        && bytes.getInt(CRC_AT) == checksum(bytes);
+  }
+
   /// @return null when the content is damaged
   static @Nullable List<ProducerState> read(byte[] content) {
-    ByteBuffer bytes = ByteBuffer.wrap(content);
+    if (!holdsChecksum(content)) {
+      return null;
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(content).position(ENTRIES_AT);
     try {
-      if (bytes.getShort() != VERSION || bytes.getInt() != checksum(ByteBuffer.wrap(content))) {
-        return null;
-      }
       int count = bytes.getInt();
       if (count < 0 || (long) count * ENTRY > bytes.remaining()) {
         return null;

@@ -21,6 +21,7 @@ public final class SnapshotFiles {
   private final Disk disk;
   private final NavigableSet<Long> offsets = new TreeSet<>();
   private final NavigableSet<Long> unsynced = new TreeSet<>();
+  private final NavigableSet<Long> spares = new TreeSet<>();
   private Path dir;
 
   public SnapshotFiles(Disk disk, Path dir) {
@@ -38,6 +39,10 @@ public final class SnapshotFiles {
     }
   }
 
+  public void foundSpare(long offset) {
+    spares.add(offset);
+  }
+
   public boolean has(long offset) {
     return offsets.contains(offset);
   }
@@ -53,12 +58,43 @@ public final class SnapshotFiles {
   }
 
   public byte[] read(long offset) throws IOException {
-    return disk.read(LogFiles.file(dir, offset, LogFiles.SNAPSHOT));
+    return read(disk, dir, offset);
+  }
+
+  /// A snapshot, or its spare where it is damaged. Needs no guard.
+  public static byte[] read(Disk disk, Path dir, long offset) throws IOException {
+    byte[] content = disk.read(LogFiles.file(dir, offset, LogFiles.SNAPSHOT));
+    Path spare = LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT);
+    return ProducerSnapshot.holdsChecksum(content) || !disk.exists(spare)
+        ? content
+        : disk.read(spare);
+  }
+
+  /// Copies a snapshot that cannot be made anew, since the batches before it leave the disk.
+  ///
+  /// @return false where it is damaged already
+  public boolean keepSpare(long offset) throws IOException {
+    try {
+      byte[] content = read(offset);
+      if (!ProducerSnapshot.holdsChecksum(content)) {
+        return false;
+      }
+      write(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT), content);
+      spares.add(offset);
+    } catch (ShortageException e) {
+      // A full disk needs the room more than the spare.
+    }
+    return true;
   }
 
   /// @throws ShortageException when there is no such snapshot
   public void write(long offset, byte[] content) throws IOException {
-    Path path = LogFiles.file(dir, offset, LogFiles.SNAPSHOT);
+    write(LogFiles.file(dir, offset, LogFiles.SNAPSHOT), content);
+    offsets.add(offset);
+    unsynced.add(offset);
+  }
+
+  private void write(Path path, byte[] content) throws IOException {
     DiskFile file = disk.open(path);
     try {
       file.truncate(0);
@@ -69,11 +105,12 @@ public final class SnapshotFiles {
     } finally {
       file.release();
     }
-    offsets.add(offset);
-    unsynced.add(offset);
   }
 
   public void delete(long offset) throws IOException {
+    if (spares.remove(offset)) {
+      disk.delete(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT));
+    }
     if (offsets.remove(offset)) {
       unsynced.remove(offset);
       disk.delete(LogFiles.file(dir, offset, LogFiles.SNAPSHOT));
@@ -91,6 +128,9 @@ public final class SnapshotFiles {
   public void deleteBelow(long offset) throws IOException {
     while (!offsets.isEmpty() && offsets.first() < offset) {
       delete(offsets.first());
+    }
+    while (!spares.isEmpty() && spares.first() < offset) {
+      delete(spares.first());
     }
   }
 
