@@ -42,6 +42,6 @@ final class JournalMutants {
                 "a start believes pages that a failed sync has lost",
                 THREE + "disk-error",
                 in("log.PartitionLog", "rewriteTail").isEmpty())
-            .caught(1, Set.of("SyncedSurvives")));
+            .caught(14, Set.of("SyncedSurvives")));
   }
 }
