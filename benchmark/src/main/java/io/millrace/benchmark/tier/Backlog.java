@@ -84,9 +84,15 @@ record Backlog(Admin admin, Filled filled) implements AutoCloseable {
     long end = filled.acknowledged().records();
     LongSupplier offset =
         () -> get(admin.listOffsets(Map.of(partition, which)).partitionResult(partition)).offset();
-    Topology.awaitTrue(
-        partition + " in remote storage", () -> bytesOf(end - offset.getAsLong()) <= SEGMENT_BYTES);
-    return bytesOf(offset.getAsLong());
+    while (true) {
+      long reached = offset.getAsLong();
+      if (bytesOf(end - reached) <= SEGMENT_BYTES) {
+        return bytesOf(reached);
+      }
+      Topology.awaitTrue(
+          partition + " in remote storage beyond offset " + reached,
+          () -> offset.getAsLong() > reached);
+    }
   }
 
   private long bytesOf(long records) {
