@@ -132,6 +132,12 @@ class ClusterSimulationTest {
     check(2, "nodes=3 seconds=20 workloads=tiered,delete-records");
   }
 
+  /// 2065 woke a remote compaction that had failed at a segment. It dropped its file twice.
+  @Test
+  void aRemoteCompactionEndsOnce() throws Exception {
+    check(2065, "nodes=3 durability=page-cache faults=all workloads=all");
+  }
+
   @Test
   void littleBandwidthLosesNothing() throws Exception {
     check(1, "nodes=3 seconds=20 faults=bandwidth");

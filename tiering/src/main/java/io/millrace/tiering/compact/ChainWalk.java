@@ -36,10 +36,13 @@ final class ChainWalk {
   private final Visitor visitor;
   private final Completion<Done> then;
   private long offset;
+  private boolean awaitsCache;
 
   ChainWalk(Source source, long offset, long endOffset, Visitor visitor, Completion<Done> then) {
     this.source = source;
-    this.reader = new ChainReader(source.chain, source.cache, this::begin);
+    this.reader =
+        new ChainReader(
+            source.chain, source.cache, () -> source.host.files().execute(this::onWake));
     this.offset = offset;
     this.endOffset = endOffset;
     this.visitor = visitor;
@@ -50,6 +53,15 @@ final class ChainWalk {
     source.host.files().execute(this::step);
   }
 
+  /// The cache also wakes a reader that it has refused. That walk has ended, and must not end
+  /// twice.
+  private void onWake() {
+    if (awaitsCache) {
+      awaitsCache = false;
+      step();
+    }
+  }
+
   private void step() {
     if (!source.wanted.getAsBoolean()) {
       then.onFailed(new IOException("the broker no longer leads"));
@@ -57,7 +69,7 @@ final class ChainWalk {
     }
     switch (reader.read(offset, endOffset, Integer.MAX_VALUE, true, 0)) {
       case RemoteRead.Batches batches -> visit(batches);
-      case RemoteRead.None.LOADING -> {}
+      case RemoteRead.None.LOADING -> awaitsCache = true;
       case RemoteRead.None.EXHAUSTED -> then.onDone(Done.DONE);
       case RemoteRead.None.UNAVAILABLE, RemoteRead.None.FULL ->
           then.onFailed(new IOException("remote storage does not serve offset " + offset));
