@@ -7,6 +7,7 @@
 /// | `host` | settings, threads and counters that all parts share |
 /// | `catalog` | which segments there are: `__remote_log_metadata` |
 /// | `read` | which of them serve a replica, and the cache that they are read through |
+/// | `compact` | a pass of compaction over remote segments |
 /// | `lead` | what a partition's leader does: copy, expire, compact, delete |
 ///
 /// [io.millrace.tiering.Tiering] ties them to a broker's partitions. Decisions are made on the loop

@@ -55,17 +55,9 @@ public final class TierLane implements Executor {
 
   /// A completion that goes on here.
   public <T> Completion<T> then(Consumer<T> onDone, Consumer<IOException> onFailed) {
-    return new Completion<>() {
-      @Override
-      public void onDone(T result) {
-        execute(() -> onDone.accept(result));
-      }
-
-      @Override
-      public void onFailed(IOException failure) {
-        execute(() -> onFailed.accept(failure));
-      }
-    };
+    return Completion.of(
+        result -> execute(() -> onDone.accept(result)),
+        failure -> execute(() -> onFailed.accept(failure)));
   }
 
   public void close() {

@@ -1,7 +1,6 @@
 package io.millrace.tiering.host;
 
 import io.millrace.tiering.store.Completion;
-import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,7 +18,6 @@ public final class TierTraffic {
 
   /// Since the broker's start.
   public record Totals(long requests, long errors, long bytes) {
-    public static final Totals NONE = new Totals(0, 0, 0);
 
     public Totals plus(Totals more) {
       return new Totals(requests + more.requests, errors + more.errors, bytes + more.bytes);
@@ -30,19 +28,15 @@ public final class TierTraffic {
 
   /// Counts the outcome of a call, and hands it on.
   public <T> Completion<T> counted(Call call, String topic, long bytes, Completion<T> then) {
-    return new Completion<>() {
-      @Override
-      public void onDone(T result) {
-        add(call, topic, new Totals(1, 0, bytes));
-        then.onDone(result);
-      }
-
-      @Override
-      public void onFailed(IOException failure) {
-        add(call, topic, new Totals(1, 1, 0));
-        then.onFailed(failure);
-      }
-    };
+    return Completion.of(
+        result -> {
+          add(call, topic, new Totals(1, 0, bytes));
+          then.onDone(result);
+        },
+        failure -> {
+          add(call, topic, new Totals(1, 1, 0));
+          then.onFailed(failure);
+        });
   }
 
   private synchronized void add(Call call, String topic, Totals more) {

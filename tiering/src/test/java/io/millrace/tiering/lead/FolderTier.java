@@ -22,8 +22,8 @@ import io.millrace.tiering.host.TieringSettings;
 import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.ChainReader;
 import io.millrace.tiering.read.RemoteCache;
-import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore;
+import io.millrace.tiering.store.StoreBench;
 import io.millrace.tiering.store.open.SegmentStores;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,11 +32,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -162,7 +160,7 @@ final class FolderTier implements AutoCloseable {
             1,
             0,
             0);
-    FolderTier.<Optional<CustomMetadata>>await(
+    StoreBench.<Optional<CustomMetadata>>await(
         then -> host.store().upload(segment.metadata(), parcel.content(), then));
     segments.add(segment);
   }
@@ -206,12 +204,6 @@ final class FolderTier implements AutoCloseable {
 
   static MemoryRecords load(RemoteRead read) throws IOException {
     return new LogRead.Data(((RemoteRead.Batches) read).slice(), false).loadRecords();
-  }
-
-  static <T> T await(Consumer<Completion<T>> call) {
-    CompletableFuture<T> outcome = new CompletableFuture<>();
-    call.accept(Completion.of(outcome::complete, outcome::completeExceptionally));
-    return outcome.orTimeout(2, TimeUnit.MINUTES).join();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.millrace.tiering.compact.RemoteCompaction;
 import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore;
+import io.millrace.tiering.store.StoreBench;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,7 +76,7 @@ class RemoteCompactionTest implements RemoteCompaction.Owner {
       var local =
           new RemoteCompaction.LocalEnd(
               tier.log.abortedTransactions(chain.endOffset(), chain.endOffset()), Map.of());
-      FolderTier.<SegmentStore.Done>await(then ->
+      StoreBench.<SegmentStore.Done>await(then ->
           new RemoteCompaction(tier.host, tier.cache, chain, plan, local, this, then).begin());
     }
     return plan != null;

@@ -10,6 +10,7 @@ import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.tier.RemoteRead;
 import io.millrace.tiering.host.TierTraffic;
 import io.millrace.tiering.store.SegmentStore;
+import io.millrace.tiering.store.StoreBench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,7 +118,7 @@ class RemoteReadTest {
       tier.write(record(0, "k", ""));
       tier.copy();
     }
-    FolderTier.<SegmentStore.Done>await(
+    StoreBench.<SegmentStore.Done>await(
         then -> tier.host.store().delete(tier.segments.getFirst().metadata(), then));
     tier.segments.remove(1);
 

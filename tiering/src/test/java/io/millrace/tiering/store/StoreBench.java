@@ -23,7 +23,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.Custo
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
 /// What tests of stores share: a real world, segments of random bytes, and calls that wait.
-final class StoreBench implements AutoCloseable {
+public final class StoreBench implements AutoCloseable {
   static final TopicIdPartition PARTITION = new TopicIdPartition(new Uuid(1, 2), 0, "orders");
 
   final RealWorld world = RealWorld.builder().loops(1).build();
@@ -89,7 +89,7 @@ final class StoreBench implements AutoCloseable {
     await(call);
   }
 
-  static <T> T await(Call<T> call) {
+  public static <T> T await(Call<T> call) {
     CompletableFuture<T> outcome = new CompletableFuture<>();
     call.start(Completion.of(outcome::complete, outcome::completeExceptionally));
     return outcome.orTimeout(2, TimeUnit.MINUTES).join();
