@@ -21,7 +21,7 @@ import io.millrace.tiering.host.Scratch;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TieringSettings;
 import io.millrace.tiering.store.SegmentStore;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.open.SegmentStores;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,7 +81,7 @@ final class TierAssembly {
   }
 
   private static TieringSettings settingsOf(NodeConfig node, EffectiveConfig config) {
-    long cacheBytes = new TierSettings(node.properties()).getLong(TierSettings.CACHE_BYTES);
+    long cacheBytes = new StoreSettings(node.properties()).getLong(StoreSettings.CACHE_BYTES);
     return TieringSettings.of(
         config.values(), cacheBytes, ModuleSettings.compactor(config.values()));
   }

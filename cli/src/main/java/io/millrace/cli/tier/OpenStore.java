@@ -4,7 +4,7 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.input.TextInput;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.tiering.store.Completion;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.objects.Inventory;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import io.millrace.tiering.store.open.SegmentStores;
@@ -24,8 +24,8 @@ final class OpenStore implements AutoCloseable {
   private final RealWorld world = RealWorld.builder().loops(1).build();
   private final ObjectSegmentStore store;
 
-  OpenStore(TierSettings settings) {
-    url = settings.getString(TierSettings.STORE);
+  OpenStore(StoreSettings settings) {
+    url = settings.getString(StoreSettings.STORE);
     try {
       store = SegmentStores.ofObjects(settings, world);
     } catch (ConfigException e) {

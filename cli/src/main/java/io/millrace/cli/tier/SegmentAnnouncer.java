@@ -4,7 +4,7 @@ import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.client.Failures;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.CatalogTopic;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ final class SegmentAnnouncer implements AutoCloseable {
   private final CatalogTopic wanted;
   private final Producer<byte[], byte[]> producer;
 
-  SegmentAnnouncer(Admin admin, ClientOptions client, TierSettings settings) {
+  SegmentAnnouncer(Admin admin, ClientOptions client, StoreSettings settings) {
     this.wanted =
         CatalogTopic.of(
             new AbstractConfig(RemoteLogManagerConfig.configDef(), settings.originals(), false));

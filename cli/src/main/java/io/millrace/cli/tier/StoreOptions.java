@@ -3,7 +3,7 @@ package io.millrace.cli.tier;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.input.NodeProperties;
 import io.millrace.tiering.store.StoreAddress;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,29 +35,29 @@ final class StoreOptions {
   List<String> assignments = new ArrayList<>();
 
   /// @throws CommandFailure if they name no store
-  TierSettings settings() {
+  StoreSettings settings() {
     Map<String, String> properties = new LinkedHashMap<>();
     NodeProperties.override(properties, assignments);
     for (String key : properties.keySet()) {
-      if (!TierSettings.DEFINITIONS.names().contains(key)) {
+      if (!StoreSettings.DEFINITIONS.names().contains(key)) {
         throw CommandFailure.usage(
             key + " is no setting of a store",
-            "known are " + String.join(", ", TierSettings.DEFINITIONS.names()));
+            "known are " + String.join(", ", StoreSettings.DEFINITIONS.names()));
       }
     }
     if (config != null) {
       NodeProperties.read(config).forEach(properties::putIfAbsent);
     }
     if (url != null) {
-      properties.put(TierSettings.STORE, url);
+      properties.put(StoreSettings.STORE, url);
     }
-    if (properties.getOrDefault(TierSettings.STORE, "").isBlank()) {
+    if (properties.getOrDefault(StoreSettings.STORE, "").isBlank()) {
       throw CommandFailure.usage(
           "no store is named",
           "give --store, or -c with a file that sets tier.store; a plugin's objects cannot be read here");
     }
     try {
-      return new TierSettings(properties);
+      return new StoreSettings(properties);
     } catch (ConfigException e) {
       throw CommandFailure.usage(
           String.valueOf(e.getMessage()), "docs/tier-stores.md lists the settings");

@@ -1,6 +1,6 @@
 package io.millrace.server.config;
 
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import java.net.URI;
 import java.net.URISyntaxException;
 import org.apache.kafka.common.config.ConfigDef;
@@ -40,7 +40,7 @@ public final class ModuleKeys {
   private ModuleKeys() {}
 
   private static ConfigDef definitions() {
-    ConfigDef all = new ConfigDef(TierSettings.DEFINITIONS);
+    ConfigDef all = new ConfigDef(StoreSettings.DEFINITIONS);
     text(all, LOG_FORMAT, "text", ValidString.in("text", "ecs", "kafka"));
     text(all, LOG_FILE, "", null);
     all.define(

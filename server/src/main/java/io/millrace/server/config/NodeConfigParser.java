@@ -1,6 +1,6 @@
 package io.millrace.server.config;
 
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,7 +126,7 @@ final class NodeConfigParser {
       needControllerListener();
       NodeConfig.DEFAULTS.forEach(this::fillIn);
     }
-    if (!properties.getOrDefault(TierSettings.STORE, "").isBlank()) {
+    if (!properties.getOrDefault(StoreSettings.STORE, "").isBlank()) {
       fillIn(TierChecks.ENABLE, "true");
     }
     boolean alone = isAlone();

@@ -1,7 +1,7 @@
 package io.millrace.server.config;
 
 import io.millrace.tiering.store.StoreAddress;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
@@ -18,7 +18,7 @@ final class TierChecks {
       Map<String, String> properties, KafkaValues values, Roles roles, Problems problems) {
     Predicate<String> set = key -> !properties.getOrDefault(key, "").isBlank();
     boolean enabled = values.getBoolean(ENABLE);
-    if (set.test(TierSettings.STORE)) {
+    if (set.test(StoreSettings.STORE)) {
       problems.require(
           enabled, ENABLE, false, "tier.store switches tiered storage on", "Remove one of the two");
       problems.require(
@@ -35,17 +35,17 @@ final class TierChecks {
           "no store is named",
           "Set tier.store to " + StoreAddress.FORMS + ", or name a plugin in " + PLUGIN);
       problems.require(
-          !set.test(TierSettings.KEY_FILE),
-          TierSettings.KEY_FILE,
-          properties.get(TierSettings.KEY_FILE),
+          !set.test(StoreSettings.KEY_FILE),
+          StoreSettings.KEY_FILE,
+          properties.get(StoreSettings.KEY_FILE),
           "only the stores of tier.store encrypt with it",
           "Remove the property, and use the plugin's own encryption");
     }
     problems.require(
-        set.test(TierSettings.S3_ACCESS_KEY) == set.test(TierSettings.S3_SECRET_KEY),
-        TierSettings.S3_ACCESS_KEY,
+        set.test(StoreSettings.S3_ACCESS_KEY) == set.test(StoreSettings.S3_SECRET_KEY),
+        StoreSettings.S3_ACCESS_KEY,
         null,
-        "it goes together with " + TierSettings.S3_SECRET_KEY,
+        "it goes together with " + StoreSettings.S3_SECRET_KEY,
         "Set both, or neither for the AWS credential chain");
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.StoreBench;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.objects.Inventory;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import io.millrace.tiering.store.open.SegmentStores;
@@ -36,7 +36,7 @@ class StoredFormatTest {
     try (RealWorld world = RealWorld.builder().loops(1).build()) {
       ObjectSegmentStore store =
           SegmentStores.ofObjects(
-              new TierSettings(Map.of("tier.store", "file:" + FORMAT_1)), world);
+              new StoreSettings(Map.of("tier.store", "file:" + FORMAT_1)), world);
       try (AutoCloseable _ = store::close) {
         Inventory inventory = store.inventory();
         TopicIdPartition partition = StoreBench.await(inventory.partitions()).getFirst();

@@ -140,9 +140,9 @@ class FolderStoreTest {
   private SegmentStore open(String keys) throws IOException {
     return bench.open(
         Map.of(
-            TierSettings.STORE,
+            StoreSettings.STORE,
             "file:" + folder,
-            TierSettings.KEY_FILE,
+            StoreSettings.KEY_FILE,
             keys.isEmpty() ? "" : Files.writeString(directory.resolve("keys"), keys).toString()));
   }
 

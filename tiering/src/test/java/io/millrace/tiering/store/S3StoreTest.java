@@ -17,17 +17,17 @@ class S3StoreTest {
       S3Store store =
           new S3Store(
               new StoreAddress.Bucket("bucket", ""),
-              new TierSettings(
+              new StoreSettings(
                   Map.of(
-                      TierSettings.S3_ENDPOINT,
+                      StoreSettings.S3_ENDPOINT,
                       "http://127.0.0.1:" + deaf.getLocalPort(),
-                      TierSettings.S3_REGION,
+                      StoreSettings.S3_REGION,
                       "us-east-1",
-                      TierSettings.S3_ACCESS_KEY,
+                      StoreSettings.S3_ACCESS_KEY,
                       "test",
-                      TierSettings.S3_SECRET_KEY,
+                      StoreSettings.S3_SECRET_KEY,
                       "test",
-                      TierSettings.TIMEOUT_MS,
+                      StoreSettings.TIMEOUT_MS,
                       "100")));
       byte[] moreThanSocketsHold = new byte[16 << 20];
 

@@ -1,7 +1,7 @@
 package io.millrace.tiering.store.objects;
 
 import io.millrace.runtime.Invariant;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +60,7 @@ public final class KeyRing {
     if (key == null) {
       throw new IOException(
           "%s is encrypted with a key (id %08x) that is not in %s"
-              .formatted(object, id, TierSettings.KEY_FILE));
+              .formatted(object, id, StoreSettings.KEY_FILE));
     }
     return new SecretKeySpec(derive(key, object), "AES");
   }

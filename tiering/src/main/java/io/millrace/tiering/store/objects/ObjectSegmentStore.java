@@ -8,7 +8,7 @@ import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentContent;
 import io.millrace.tiering.store.SegmentStore;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.transfer.Call;
 import io.millrace.tiering.store.transfer.CallGroup;
 import io.millrace.tiering.store.transfer.Lanes;
@@ -34,7 +34,7 @@ public final class ObjectSegmentStore implements SegmentStore {
   private final Clock clock;
   private final AtomicLong lastManifestMs = new AtomicLong();
 
-  public ObjectSegmentStore(ObjectStore store, KeyRing keys, TierSettings settings, World world) {
+  public ObjectSegmentStore(ObjectStore store, KeyRing keys, StoreSettings settings, World world) {
     this.objects = new SealedObjects(store, keys, world.entropy(), settings.provesAll());
     this.lanes = Lanes.of(world, settings);
     this.clock = world.clock();

@@ -5,7 +5,7 @@ import io.millrace.runtime.ObjectStore;
 import io.millrace.runtime.World;
 import io.millrace.tiering.store.SegmentStore;
 import io.millrace.tiering.store.StoreAddress;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.objects.KeyRing;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import io.millrace.tiering.store.real.FolderStore;
@@ -27,35 +27,35 @@ public final class SegmentStores {
   /// @throws ConfigException with the remedy, if the keys or the plugin cannot be loaded
   public static SegmentStore open(
       Map<String, String> nodeSettings, World world, Path scratchDirectory) {
-    TierSettings settings = new TierSettings(nodeSettings);
-    return settings.text(TierSettings.STORE).isPresent() || world.objectStore().isPresent()
+    StoreSettings settings = new StoreSettings(nodeSettings);
+    return settings.text(StoreSettings.STORE).isPresent() || world.objectStore().isPresent()
         ? ofObjects(settings, world)
         : new PluginStore(nodeSettings, world, scratchDirectory);
   }
 
   /// Loads the keys or the plugin's class as [#open] would, and starts nothing.
   public static void check(Map<String, String> nodeSettings, Disk disk) {
-    TierSettings settings = new TierSettings(nodeSettings);
-    if (settings.text(TierSettings.STORE).isPresent()) {
-      settings.text(TierSettings.KEY_FILE).ifPresent(file -> keys(file, disk));
+    StoreSettings settings = new StoreSettings(nodeSettings);
+    if (settings.text(StoreSettings.STORE).isPresent()) {
+      settings.text(StoreSettings.KEY_FILE).ifPresent(file -> keys(file, disk));
     } else {
       PluginStore.check(nodeSettings);
     }
   }
 
   /// The store that `tier.store` names, unless the world brings its own.
-  public static ObjectSegmentStore ofObjects(TierSettings settings, World world) {
+  public static ObjectSegmentStore ofObjects(StoreSettings settings, World world) {
     KeyRing keys =
         settings
-            .text(TierSettings.KEY_FILE)
+            .text(StoreSettings.KEY_FILE)
             .map(file -> keys(file, world.disk()))
             .orElse(KeyRing.EMPTY);
     return new ObjectSegmentStore(
         world.objectStore().orElseGet(() -> named(settings, world)), keys, settings, world);
   }
 
-  private static ObjectStore named(TierSettings settings, World world) {
-    return switch (StoreAddress.parse(settings.getString(TierSettings.STORE))) {
+  private static ObjectStore named(StoreSettings settings, World world) {
+    return switch (StoreAddress.parse(settings.getString(StoreSettings.STORE))) {
       case StoreAddress.Folder folder -> new FolderStore(folder.path(), world.disk());
       case StoreAddress.Bucket bucket -> new S3Store(bucket, settings);
     };
@@ -69,7 +69,7 @@ public final class SegmentStores {
       return KeyRing.parse(new String(disk.read(Path.of(file)), StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new ConfigException(
-          TierSettings.KEY_FILE,
+          StoreSettings.KEY_FILE,
           file,
           e.getMessage()
               + ". Name a readable file with one key a line, as `openssl rand -base64 32` prints it");

@@ -7,7 +7,7 @@ import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentContent;
 import io.millrace.tiering.store.SegmentStore;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.transfer.Lane;
 import io.millrace.tiering.store.transfer.Lanes;
 import io.millrace.tiering.store.transfer.LentFile;
@@ -46,7 +46,7 @@ public final class PluginStore implements SegmentStore {
 
   public PluginStore(Map<String, String> nodeSettings, World world, Path scratchDirectory) {
     PluginLoader loader = new PluginLoader(nodeSettings);
-    TierSettings settings = new TierSettings(nodeSettings);
+    StoreSettings settings = new StoreSettings(nodeSettings);
     disk = world.disk();
     scratch = scratchDirectory.resolve("plugin");
     lanes = Lanes.of(world, settings);

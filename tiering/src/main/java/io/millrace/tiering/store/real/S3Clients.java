@@ -1,6 +1,6 @@
 package io.millrace.tiering.store.real;
 
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -30,20 +30,20 @@ final class S3Clients {
   private S3Clients() {}
 
   /// May wait for the network, where the instance is asked for its region.
-  static S3Client of(TierSettings settings) {
+  static S3Client of(StoreSettings settings) {
     Optional<String> endpoint =
         settings
-            .text(TierSettings.S3_ENDPOINT)
+            .text(StoreSettings.S3_ENDPOINT)
             .or(() -> variable("AWS_ENDPOINT_URL_S3"))
             .or(() -> variable("AWS_ENDPOINT_URL"));
     // Many S3-compatible servers know neither signed chunks nor the newer checksums.
     S3ClientBuilder builder =
         S3Client.builder()
             .httpClientBuilder(
-                new Connections(Duration.ofMillis(settings.getInt(TierSettings.TIMEOUT_MS))))
+                new Connections(Duration.ofMillis(settings.getInt(StoreSettings.TIMEOUT_MS))))
             .forcePathStyle(
                 Objects.requireNonNullElse(
-                    settings.getBoolean(TierSettings.S3_PATH_STYLE), endpoint.isPresent()))
+                    settings.getBoolean(StoreSettings.S3_PATH_STYLE), endpoint.isPresent()))
             .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
             .requestChecksumCalculation(
                 settings.provesAll()
@@ -52,14 +52,14 @@ final class S3Clients {
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
     endpoint.map(URI::create).ifPresent(builder::endpointOverride);
     settings
-        .text(TierSettings.S3_REGION)
+        .text(StoreSettings.S3_REGION)
         .map(Region::of)
         .or(() -> endpoint.map(_ -> regionOfOwnServer()))
         .ifPresent(builder::region);
     settings
-        .text(TierSettings.S3_ACCESS_KEY)
+        .text(StoreSettings.S3_ACCESS_KEY)
         .map(id ->
-            AwsBasicCredentials.create(id, settings.text(TierSettings.S3_SECRET_KEY).orElse("")))
+            AwsBasicCredentials.create(id, settings.text(StoreSettings.S3_SECRET_KEY).orElse("")))
         .map(StaticCredentialsProvider::create)
         .ifPresent(builder::credentialsProvider);
     return builder.build();

@@ -2,7 +2,7 @@ package io.millrace.tiering.store.real;
 
 import io.millrace.runtime.ObjectStore;
 import io.millrace.tiering.store.StoreAddress;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
@@ -23,7 +23,7 @@ public final class S3Store implements ObjectStore {
   private final StoreThreads writers = new StoreThreads("tier-write");
   private final StoreThreads readers = new StoreThreads("tier-read");
 
-  public S3Store(StoreAddress.Bucket bucket, TierSettings settings) {
+  public S3Store(StoreAddress.Bucket bucket, StoreSettings settings) {
     this.bucket = bucket;
     this.client = new OnDemand<>(() -> S3Clients.of(settings));
   }
@@ -130,9 +130,9 @@ public final class S3Store implements ObjectStore {
 
   private static String remedy(int status) {
     return switch (status) {
-      case 301 -> ". Set " + TierSettings.S3_REGION + " to the bucket's region";
+      case 301 -> ". Set " + StoreSettings.S3_REGION + " to the bucket's region";
       case 401, 403 -> ". Check the credentials and their rights on the bucket";
-      case 404 -> ". Create the bucket, or correct " + TierSettings.STORE;
+      case 404 -> ". Create the bucket, or correct " + StoreSettings.STORE;
       default -> "";
     };
   }

@@ -4,7 +4,7 @@ import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
 import io.millrace.tiering.store.Completion;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -106,7 +106,7 @@ public final class Lane {
     private void timeOut() {
       then.onFailed(
           new IOException(
-              subject + ": the store did not answer within " + TierSettings.TIMEOUT_MS));
+              subject + ": the store did not answer within " + StoreSettings.TIMEOUT_MS));
     }
 
     private void end(Runnable answer) {

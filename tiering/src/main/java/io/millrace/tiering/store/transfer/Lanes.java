@@ -2,16 +2,16 @@ package io.millrace.tiering.store.transfer;
 
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 
 /// The queues of one store. What hangs in one keeps nothing waiting in another.
 ///
 /// @param chores deletions, listings and manifests, which no rate limits
 public record Lanes(Lane uploads, Lane downloads, Lane chores) {
 
-  public static Lanes of(World world, TierSettings settings) {
+  public static Lanes of(World world, StoreSettings settings) {
     EventLoop loop = world.dedicatedLoop("tier-store");
-    int timeoutMs = settings.getInt(TierSettings.TIMEOUT_MS);
+    int timeoutMs = settings.getInt(StoreSettings.TIMEOUT_MS);
     return new Lanes(
         new Lane(loop, world.clock(), 16, timeoutMs),
         new Lane(loop, world.clock(), 32, timeoutMs),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.tiering.store.Completion;
-import io.millrace.tiering.store.TierSettings;
+import io.millrace.tiering.store.StoreSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ class LanesTest {
   private static final long MS = 1_000_000;
 
   private final VirtualWorld world = VirtualWorld.builder(1).build();
-  private final Lanes lanes = Lanes.of(world.node("n1"), new TierSettings(Map.of()));
+  private final Lanes lanes = Lanes.of(world.node("n1"), new StoreSettings(Map.of()));
   private final List<String> outcomes = new ArrayList<>();
 
   @Test

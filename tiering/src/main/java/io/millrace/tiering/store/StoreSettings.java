@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /// The properties `tier.*`, which Kafka does not have.
-public final class TierSettings extends AbstractConfig {
+public final class StoreSettings extends AbstractConfig {
   public static final String STORE = "tier.store";
   public static final String CACHE_BYTES = "tier.cache.bytes";
   public static final String KEY_FILE = "tier.encryption.key.file";
@@ -40,7 +40,7 @@ public final class TierSettings extends AbstractConfig {
         S3_ENDPOINT,
         Type.STRING,
         "",
-        readBy(TierSettings::checkEndpoint, "http://host:port or https://host:port"));
+        readBy(StoreSettings::checkEndpoint, "http://host:port or https://host:port"));
     define(S3_REGION, Type.STRING, "", null);
     define(S3_PATH_STYLE, Type.BOOLEAN, null, null);
     define(S3_ACCESS_KEY, Type.STRING, "", null);
@@ -48,7 +48,7 @@ public final class TierSettings extends AbstractConfig {
   }
 
   /// @throws ConfigException at the first value that cannot be
-  public TierSettings(Map<String, ?> properties) {
+  public StoreSettings(Map<String, ?> properties) {
     super(DEFINITIONS, properties, false);
   }
 
