@@ -28,10 +28,12 @@ record Piece(DiskFile file, int size, List<Block> blocks, boolean transactional)
   /// Where a batch lies.
   record Found(int position, int size, long endOffset) {}
 
-  /// Indexes what was downloaded. Checksums are compared, since a plugin need not have any. Blocks.
-  static Piece scan(DiskFile file, int size) throws IOException {
+  /// Indexes what was downloaded. Blocks.
+  ///
+  /// @param verify whether checksums are compared, for a store without its own
+  static Piece scan(DiskFile file, int size, boolean verify) throws IOException {
     List<Block> blocks = new ArrayList<>();
-    BatchScanner batches = new BatchScanner(file, 0, size, 1 << 17, true);
+    BatchScanner batches = new BatchScanner(file, 0, size, 1 << 17, verify);
     boolean transactional = false;
     int position = 0;
     long timestampMs = -1;

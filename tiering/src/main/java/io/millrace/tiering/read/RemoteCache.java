@@ -155,7 +155,10 @@ public final class RemoteCache {
             length,
             file,
             lane.then(
-                _ -> lane.submit(() -> Piece.scan(file, length), outcome), outcome::onFailed));
+                _ ->
+                    lane.submit(
+                        () -> Piece.scan(file, length, !host.store().checksDownloads()), outcome),
+                outcome::onFailed));
   }
 
   private <T> Completion<T> counted(RemoteSegment segment, int bytes, Completion<T> then) {

@@ -34,6 +34,11 @@ public interface SegmentStore {
       DiskFile target,
       Completion<Done> then);
 
+  /// Whether a download fails where the bytes are not those that were uploaded.
+  default boolean checksDownloads() {
+    return false;
+  }
+
   /// Reads an index as it was uploaded. A segment without a transaction index has an empty one.
   void readIndex(RemoteLogSegmentMetadata segment, IndexType type, Completion<byte[]> then);
 

@@ -95,6 +95,11 @@ public final class ObjectSegmentStore implements SegmentStore {
 
   /// A transaction index that the metadata promises must be there: aborted records would show.
   @Override
+  public boolean checksDownloads() {
+    return true;
+  }
+
+  @Override
   public void readIndex(RemoteLogSegmentMetadata segment, IndexType type, Completion<byte[]> then) {
     if (ObjectNames.indexes(segment).contains(type)) {
       objects.readWhole(lanes.downloads(), ObjectNames.index(segment, type)).start(then);
