@@ -188,9 +188,6 @@ public final class NioFile implements DiskFile {
       recentNanos = System.nanoTime();
     }
     recentEnd = at;
-    if (position / WriteBack.PIECE_BYTES != at / WriteBack.PIECE_BYTES) {
-      WriteBack.begin(path, position, at);
-    }
   }
 
   @Override

@@ -46,7 +46,6 @@ public final class LibC {
 
   private static final int PROT_READ = 1;
   private static final int MAP_SHARED = 1;
-  private static final int SYNC_FILE_RANGE_WRITE = 2;
 
   /// Linux 6.5 and later, the same on every architecture.
   private static final long CACHESTAT = 451;
@@ -163,18 +162,6 @@ public final class LibC {
     }
   }
 
-  /// Sends the dirty pages of a range to the device, and does not wait for it.
-  public static void beginWriteBack(int descriptor, long position, long length) {
-    try {
-      int ignored =
-          (int)
-              Handles.SYNC_FILE_RANGE.invokeExact(
-                  descriptor, position, length, SYNC_FILE_RANGE_WRITE);
-    } catch (Throwable e) {
-      throw new LinkageError("sync_file_range", e);
-    }
-  }
-
   public static int pageBytes() {
     try {
       return (int) Handles.GETPAGESIZE.invokeExact();
@@ -214,10 +201,6 @@ public final class LibC {
             "pwrite", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG));
     static final MethodHandle CLOSE = handle("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     static final MethodHandle SYNCFS = handle("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
-    static final MethodHandle SYNC_FILE_RANGE =
-        handle(
-            "sync_file_range",
-            FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
     static final MethodHandle MMAP =
         handle(
             "mmap",
