@@ -6,7 +6,10 @@ import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentRecovery;
+import io.millrace.runtime.DiskFile;
 import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /// Brings producer state up to an offset: from the newest usable snapshot at or below, then by the
 /// headers of the batches from there on. Without a snapshot it begins with the first batch in the
@@ -17,6 +20,9 @@ final class ProducerRecovery {
 
   private final LogState log;
   private boolean opening;
+
+  /// Sealed segments whose transaction index was written again. No later flush may come by them.
+  private final Set<Segment> reindexed = new LinkedHashSet<>();
 
   ProducerRecovery(LogState log) {
     this.log = log;
@@ -62,6 +68,11 @@ final class ProducerRecovery {
     }
     if (from < log.nextOffset) {
       replayFrom(from, transactionsBelow);
+    }
+    for (Segment segment : reindexed) {
+      for (DiskFile index : segment.indexFiles()) {
+        index.sync();
+      }
     }
     log.producers.onLogStartOffset(log.logStartOffset);
     log.producers.endOffset(log.nextOffset);
@@ -129,6 +140,9 @@ final class ProducerRecovery {
     AbortedTransaction aborted = log.producers.replay(bytes, scanner.at(), scanner.size());
     if (aborted != null && aborted.lastOffset() >= transactionsBelow) {
       segment.addAborted(aborted);
+      if (segment != log.segments.active()) {
+        reindexed.add(segment);
+      }
     }
   }
 
