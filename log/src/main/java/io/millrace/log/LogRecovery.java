@@ -104,13 +104,25 @@ final class LogRecovery {
 
   /// A tiered log may begin before its first segment. Epochs and producers were durable up to that
   /// segment before it became the first, whatever recovery point was written down.
-  private void findStart() {
+  private void findStart() throws IOException {
+    finishLocalRetention();
     long first = log.segments.first().baseOffset();
     if (log.config.tier().enabled()) {
       log.logStartOffset = stored.logStartOffset();
       trustedBelow = Math.max(trustedBelow, first);
     } else {
       log.logStartOffset = Math.max(stored.logStartOffset(), first);
+    }
+  }
+
+  /// A spare snapshot shows where a tiered log was about to begin. A crash may have left some of
+  /// the segments before it, and no snapshot of the producers before those.
+  private void finishLocalRetention() throws IOException {
+    long start = log.snapshots.latestSpare();
+    if (log.config.tier().enabled() && log.segments.at(start) != null) {
+      log.deleteNow(log.segments.removeFirst(log.segments.floor(start)));
+      log.snapshots.deleteBelow(start);
+      log.dropDamageBelow(start);
     }
   }
 

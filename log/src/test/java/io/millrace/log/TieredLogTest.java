@@ -100,6 +100,16 @@ class TieredLogTest {
   }
 
   @Test
+  void aStartFinishesALocalRetentionThatACrashCutShort() throws IOException {
+    offloaded().abandon();
+    Files.move(
+        LogFiles.file(on.dir, 20, LogFiles.LOG + LogFiles.DELETED),
+        LogFiles.file(on.dir, 20, LogFiles.LOG));
+
+    assertKnowsThePrefix(on.open(LogOpenState.unknown(Uuid.ZERO_UUID)));
+  }
+
+  @Test
   void anActiveSegmentBeyondTheLocalRetentionIsSealedToBeCopied() throws IOException {
     on.with("local.retention.ms", 1_000).log().applyRetention(StagedWorld.START_MS + 60_000, 31);
 

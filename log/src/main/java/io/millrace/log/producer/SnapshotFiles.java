@@ -43,6 +43,11 @@ public final class SnapshotFiles {
     spares.add(offset);
   }
 
+  /// -1 when there is none.
+  public long latestSpare() {
+    return spares.isEmpty() ? -1 : spares.last();
+  }
+
   public boolean has(long offset) {
     return offsets.contains(offset);
   }
