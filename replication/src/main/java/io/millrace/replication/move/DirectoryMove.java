@@ -189,6 +189,9 @@ final class DirectoryMove {
     truncations = glance.truncations;
     LogRead read = glance.read;
     if (!agrees || read == null) {
+      if (read instanceof LogRead.Data data) {
+        data.slice().release();
+      }
       beginAgain(log);
       note(log);
       return 0;
