@@ -93,12 +93,12 @@ public final class ObjectSegmentStore implements SegmentStore {
     CallGroup.run(reads, file.returnedBefore(then));
   }
 
-  /// A transaction index that the metadata promises must be there: aborted records would show.
   @Override
   public boolean checksDownloads() {
     return true;
   }
 
+  /// A transaction index that the metadata promises must be there: aborted records would show.
   @Override
   public void readIndex(RemoteLogSegmentMetadata segment, IndexType type, Completion<byte[]> then) {
     if (ObjectNames.indexes(segment).contains(type)) {
