@@ -6,8 +6,10 @@ import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.RunLog;
+import io.millrace.benchmark.row.LoadRow;
 import io.millrace.benchmark.row.Row;
 import io.millrace.benchmark.row.Scale;
+import io.millrace.benchmark.row.ShortTurns;
 import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +19,8 @@ import java.util.List;
 import java.util.Set;
 
 /// Runs rows on all brokers in turns: A, B, A, B. A row goes on until every broker has as many
-/// quiet runs as asked for (or as the row gets at most), or twice as many runs are over.
+/// quiet runs as asked for (or as the row gets at most), or twice as many runs are over. Two builds
+/// of Millrace share each run, in [ShortTurns], where the row allows it.
 final class Comparison {
   private static final int PERCENT = 100;
   private static final Set<Metric> HEADLINE =
@@ -56,7 +59,7 @@ final class Comparison {
   }
 
   private Report.Row run(Row row) throws IOException {
-    if (!row.hasFloor() || options.noFloor) {
+    if (!row.hasFloor() || options.noFloor || field.hasTwoBuilds()) {
       return new Report.Row(row.name(), row.title(), run(row, field.brokers()));
     }
     try (BrokerUnderTest floor = field.floor()) {
@@ -90,9 +93,16 @@ final class Comparison {
     }
     int wanted = Math.min(runs, row.mostRuns());
     for (int round = 1; round <= 2 * wanted && wanting(logs, wanted); round++) {
+      String label = round + "/" + wanted;
+      if (field.hasTwoBuilds()
+          && row instanceof LoadRow load
+          && logs.stream().allMatch(log -> log.failures().isEmpty())) {
+        measureTogether(load, brokers, logs, label);
+        continue;
+      }
       for (int i = 0; i < brokers.size(); i++) {
         if (logs.get(i).failures().isEmpty()) {
-          measure(row, brokers.get(i), logs.get(i), round + "/" + wanted);
+          measure(row, brokers.get(i), logs.get(i), label);
         }
       }
     }
@@ -127,6 +137,26 @@ final class Comparison {
       progress(row, broker, run, round);
     } catch (LoadException | IllegalStateException | IOException | UncheckedIOException e) {
       failed(row, broker, log, e);
+    }
+  }
+
+  private void measureTogether(
+      LoadRow row, List<BrokerUnderTest> brokers, List<RunLog> logs, String round)
+      throws IOException {
+    stage(row, brokers.getFirst());
+    try {
+      for (BrokerUnderTest broker : brokers) {
+        broker.settle();
+      }
+      List<Measurement> runs = ShortTurns.run(row, brokers.stream().map(this::trial).toList());
+      for (int i = 0; i < brokers.size(); i++) {
+        logs.get(i).add(runs.get(i));
+        progress(row, brokers.get(i), runs.get(i), round);
+      }
+    } catch (LoadException | IllegalStateException | IOException | UncheckedIOException e) {
+      for (int i = 0; i < brokers.size(); i++) {
+        failed(row, brokers.get(i), logs.get(i), e);
+      }
     }
   }
 

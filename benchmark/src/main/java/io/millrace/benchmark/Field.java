@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 final class Field implements AutoCloseable {
   private static final String NONE = "none";
   private static final String KAFKA = "kafka";
+  private static final String OTHER_BUILD = "other";
 
   private final Path directory;
   private final List<BrokerUnderTest> brokers = new ArrayList<>();
@@ -38,7 +39,7 @@ final class Field implements AutoCloseable {
       if (options.against.equals(KAFKA)) {
         field.add(KafkaBroker.prepare(library(options), field.home(KAFKA), options.jvmOptions));
       } else if (!options.against.equals(NONE)) {
-        field.add(millrace("other", options.against, options, field));
+        field.add(millrace(OTHER_BUILD, options.against, options, field));
       }
       return field;
     } catch (IOException | RuntimeException e) {
@@ -49,6 +50,11 @@ final class Field implements AutoCloseable {
 
   List<BrokerUnderTest> brokers() {
     return List.copyOf(brokers);
+  }
+
+  /// Whether two builds of Millrace compete, whose differences are small.
+  boolean hasTwoBuilds() {
+    return brokers.size() == 2 && brokers.getLast().name().equals(OTHER_BUILD);
   }
 
   /// A floor for one row, which the caller closes.

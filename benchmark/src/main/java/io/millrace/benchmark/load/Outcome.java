@@ -14,4 +14,11 @@ public record Outcome(long requests, double seconds, Histogram latencyNanos) {
   public double millis(double percentile) {
     return latencyNanos.getValueAtPercentile(percentile) / NANOS_PER_MS;
   }
+
+  /// This run and another as one.
+  public Outcome plus(Outcome other) {
+    Histogram both = latencyNanos.copy();
+    both.add(other.latencyNanos);
+    return new Outcome(requests + other.requests, seconds + other.seconds, both);
+  }
 }

@@ -23,4 +23,17 @@ public record Usage(
 
   /// No figure for the heap.
   public static final long NOT_KNOWN = -1;
+
+  /// The same for a broker that had a load for only so long, and others for the rest of the time.
+  public Usage within(double loadedSeconds) {
+    return new Usage(
+        loadedSeconds,
+        brokerCpuSeconds,
+        clientCpuSeconds * loadedSeconds / seconds,
+        switches,
+        peakRssKb,
+        rssKb,
+        foreign,
+        allocatedBytes);
+  }
 }

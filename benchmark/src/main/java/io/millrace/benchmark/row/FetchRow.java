@@ -6,7 +6,6 @@ import io.millrace.benchmark.load.FetchTraffic;
 import io.millrace.benchmark.load.Ledger;
 import io.millrace.benchmark.load.Limit;
 import io.millrace.benchmark.load.Outcome;
-import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads what lies in the page cache, round and round: six connections, a partition each, answers
 /// of one MiB.
-public final class FetchRow implements Row {
+public final class FetchRow implements LoadRow {
 
   private final Map<BrokerUnderTest, Filled> filled = new HashMap<>();
 
@@ -45,21 +44,51 @@ public final class FetchRow implements Row {
   }
 
   @Override
-  public Measurement run(Trial trial) throws IOException {
+  public Load open(Trial trial) throws IOException {
     Filled source = filled.get(trial.broker());
     if (source == null) {
       throw new IllegalStateException("not prepared");
     }
-    Ledger read = new Ledger(ProduceRow.PARTITIONS);
-    List<FetchTraffic> traffic = source.readers(read);
-    try (ClosedLoop loop =
-        new ClosedLoop(trial.entrance(), traffic, 1, FetchTraffic.RECEIVE_BYTES)) {
-      loop.run(Limit.seconds(trial.scale().warmSeconds()));
-      long before = bytes(traffic);
-      Meter meter = trial.meter();
-      Outcome outcome = loop.run(Limit.seconds(trial.scale().fetchSeconds()));
-      Usage usage = trial.stop(meter);
-      return measurement(outcome, usage, bytes(traffic) - before, read);
+    return new Readers(trial, source);
+  }
+
+  private static final class Readers implements Load {
+    private final Ledger read = new Ledger(ProduceRow.PARTITIONS);
+    private final List<FetchTraffic> traffic;
+    private final ClosedLoop loop;
+    private final Limit limit;
+    private long warmingBytes;
+
+    Readers(Trial trial, Filled source) {
+      traffic = source.readers(read);
+      loop = new ClosedLoop(trial.entrance(), traffic, 1, FetchTraffic.RECEIVE_BYTES);
+      limit = Limit.seconds(trial.scale().fetchSeconds());
+    }
+
+    @Override
+    public Limit limit() {
+      return limit;
+    }
+
+    @Override
+    public Outcome run(Limit part) {
+      return loop.run(part);
+    }
+
+    @Override
+    public void warm(double seconds) {
+      Load.super.warm(seconds);
+      warmingBytes = bytes(traffic);
+    }
+
+    @Override
+    public Measurement finish(Outcome outcome, Usage usage) {
+      return measurement(outcome, usage, bytes(traffic) - warmingBytes, read);
+    }
+
+    @Override
+    public void close() {
+      loop.close();
     }
   }
 

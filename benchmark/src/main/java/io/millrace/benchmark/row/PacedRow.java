@@ -1,9 +1,9 @@
 package io.millrace.benchmark.row;
 
 import io.millrace.benchmark.load.Ledger;
+import io.millrace.benchmark.load.Limit;
 import io.millrace.benchmark.load.Outcome;
 import io.millrace.benchmark.load.PacedLoad;
-import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /// Producers at a fixed rate and consumers at the tail of six partitions; latencies from when a
 /// batch was due to its arrival at the consumer.
-public final class PacedRow implements Row {
+public final class PacedRow implements LoadRow {
   private final String name;
   private final String title;
   private final Payload payload;
@@ -60,24 +60,47 @@ public final class PacedRow implements Row {
   }
 
   @Override
-  public Measurement run(Trial trial) throws IOException {
-    Topic topic = Topic.create(trial, name, ProduceRow.PARTITIONS);
-    Ledger acknowledged = new Ledger(ProduceRow.PARTITIONS);
-    List<Ledger> read =
+  public Load open(Trial trial) throws IOException {
+    return new Clients(Topic.create(trial, name, ProduceRow.PARTITIONS), trial.scale());
+  }
+
+  private final class Clients implements Load {
+    private final Ledger acknowledged = new Ledger(ProduceRow.PARTITIONS);
+    private final List<Ledger> read =
         Stream.generate(() -> new Ledger(ProduceRow.PARTITIONS)).limit(consumers).toList();
-    Outcome endToEnd;
-    Usage usage;
-    try (PacedLoad load =
-        new PacedLoad(topic.address(), topic.id(), payload, producers, acknowledged, read)) {
-      load.run(batchesPerSecond, trial.scale().warmSeconds());
-      Meter meter = trial.meter();
-      endToEnd = load.run(batchesPerSecond, trial.scale().seconds()).endToEnd();
-      usage = trial.stop(meter);
+    private final Topic topic;
+    private final Scale scale;
+    private final PacedLoad load;
+
+    Clients(Topic topic, Scale scale) {
+      this.topic = topic;
+      this.scale = scale;
+      load = new PacedLoad(topic.address(), topic.id(), payload, producers, acknowledged, read);
     }
-    read.forEach(acknowledged::mustEqual);
-    String checked = ReadBack.check(topic, acknowledged) + ", and by the consumer as they came";
-    topic.delete();
-    return new Measurement(values(endToEnd, usage), usage.foreign(), checked);
+
+    @Override
+    public Limit limit() {
+      return Limit.seconds(scale.seconds());
+    }
+
+    @Override
+    public Outcome run(Limit part) {
+      return load.run(batchesPerSecond, part.time().toNanos() / 1e9).endToEnd();
+    }
+
+    @Override
+    public Measurement finish(Outcome outcome, Usage usage) throws IOException {
+      close();
+      read.forEach(acknowledged::mustEqual);
+      String checked = ReadBack.check(topic, acknowledged) + ", and by the consumer as they came";
+      topic.delete();
+      return new Measurement(values(outcome, usage), usage.foreign(), checked);
+    }
+
+    @Override
+    public void close() {
+      load.close();
+    }
   }
 
   private Map<Metric, Double> values(Outcome outcome, Usage usage) {

@@ -5,7 +5,6 @@ import io.millrace.benchmark.load.Ledger;
 import io.millrace.benchmark.load.Limit;
 import io.millrace.benchmark.load.Outcome;
 import io.millrace.benchmark.load.ProduceTraffic;
-import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
@@ -18,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Produce in a closed loop, acks=1, to a new topic.
-public final class ProduceRow implements Row {
+public final class ProduceRow implements LoadRow {
   public static final int PARTITIONS = 6;
 
   private final String name;
@@ -71,21 +70,33 @@ public final class ProduceRow implements Row {
   }
 
   @Override
-  public Measurement run(Trial trial) throws IOException {
+  public Load open(Trial trial) throws IOException {
     Topic topic = Topic.create(trial, name, partitions, settings);
     Ledger acknowledged = new Ledger(partitions);
-    Outcome outcome;
-    Usage usage;
-    try (ClosedLoop loop =
-        loop(trial.entrance(), topic, acknowledged, payload, connections, depth)) {
-      loop.run(Limit.seconds(trial.scale().warmSeconds()));
-      Meter meter = trial.meter();
-      outcome = loop.run(limit(trial.scale()));
-      usage = trial.stop(meter);
+    ClosedLoop loop = loop(trial.entrance(), topic, acknowledged, payload, connections, depth);
+    return new Producers(loop, topic, acknowledged, payload, limit(trial.scale()));
+  }
+
+  private record Producers(
+      ClosedLoop loop, Topic topic, Ledger acknowledged, Payload payload, Limit limit)
+      implements Load {
+
+    @Override
+    public Outcome run(Limit part) {
+      return loop.run(part);
     }
-    String checked = ReadBack.check(topic, acknowledged);
-    topic.delete();
-    return new Measurement(values(payload, outcome, usage), usage.foreign(), checked);
+
+    @Override
+    public Measurement finish(Outcome outcome, Usage usage) throws IOException {
+      String checked = ReadBack.check(topic, acknowledged);
+      topic.delete();
+      return new Measurement(values(payload, outcome, usage), usage.foreign(), checked);
+    }
+
+    @Override
+    public void close() {
+      loop.close();
+    }
   }
 
   /// Connections that send `payload` to all partitions of `topic`.

@@ -1,0 +1,47 @@
+package io.millrace.benchmark.row;
+
+import io.millrace.benchmark.load.Limit;
+import io.millrace.benchmark.load.Outcome;
+import io.millrace.benchmark.proc.Meter;
+import io.millrace.benchmark.proc.Usage;
+import io.millrace.benchmark.report.Measurement;
+import java.io.IOException;
+
+/// A row whose load may pause and go on, so that brokers can take [ShortTurns].
+public interface LoadRow extends Row {
+
+  /// The connections of one run to one broker.
+  interface Load extends AutoCloseable {
+
+    /// How much a whole run does.
+    Limit limit();
+
+    /// Sends until the limit, and waits for what is in flight.
+    Outcome run(Limit limit);
+
+    /// Runs for a while before anything is measured.
+    default void warm(double seconds) {
+      run(Limit.seconds(seconds));
+    }
+
+    /// Ends the run, and checks that what was acknowledged is there.
+    ///
+    /// @param outcome of all that ran since the warming
+    Measurement finish(Outcome outcome, Usage usage) throws IOException;
+
+    @Override
+    void close();
+  }
+
+  Load open(Trial trial) throws IOException;
+
+  @Override
+  default Measurement run(Trial trial) throws IOException {
+    try (Load load = open(trial)) {
+      load.warm(trial.scale().warmSeconds());
+      Meter meter = trial.meter();
+      Outcome outcome = load.run(load.limit());
+      return load.finish(outcome, trial.stop(meter));
+    }
+  }
+}
