@@ -69,36 +69,46 @@ public final class ControllerForwarder implements Forwarder {
       long deadlineNanos,
       boolean doubted,
       CompletableFuture<ApiMessage> answer) {
-    ControllerRoute route = routes.current();
     int leftMs = (int) Math.max(1, (deadlineNanos - clock.nanos()) / 1_000_000);
-    CompletionStage<ControllerRoute.Done> attempt =
-        route == null
-            ? CompletableFuture.failedFuture(
-                new NotControllerException("No active controller is known."))
-            : route.ask(request, body, leftMs);
-    attempt.whenComplete((done, failure) -> {
-      if (failure == null) {
-        if (doubted) {
-          Repetition.soften(request.api(), done.response());
-        }
-        complete(request, done, answer);
-        return;
-      }
-      Throwable cause = ErrorResponses.unwrap(failure);
-      if (!(cause instanceof NotControllerException)) {
-        answer.completeExceptionally(doubted ? Repetition.failure(request.api(), cause) : cause);
-      } else if (clock.nanos() - deadlineNanos >= 0) {
-        answer.completeExceptionally(
-            new TimeoutException("No active controller was found in time.", cause));
-      } else {
-        boolean stillDoubted = doubted || cause instanceof OutcomeUnknownException;
-        request
-            .connection()
-            .loop()
-            .schedule(
-                RETRY_NANOS, () -> attempt(request, body, deadlineNanos, stillDoubted, answer));
-      }
-    });
+    ask(request, body, leftMs)
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            if (doubted) {
+              Repetition.soften(request.api(), done.response());
+            }
+            complete(request, done, answer);
+            return;
+          }
+          Throwable cause = ErrorResponses.unwrap(failure);
+          if (!(cause instanceof NotControllerException)) {
+            answer.completeExceptionally(
+                doubted ? Repetition.failure(request.api(), cause) : cause);
+          } else if (clock.nanos() - deadlineNanos >= 0) {
+            answer.completeExceptionally(
+                new TimeoutException("No active controller was found in time.", cause));
+          } else {
+            boolean stillDoubted = doubted || cause instanceof OutcomeUnknownException;
+            request
+                .connection()
+                .loop()
+                .schedule(
+                    RETRY_NANOS, () -> attempt(request, body, deadlineNanos, stillDoubted, answer));
+          }
+        });
+  }
+
+  /// Never throws: a repetition runs on a timer, where a client's bad request would end the node.
+  private CompletionStage<ControllerRoute.Done> ask(Request request, ApiMessage body, int leftMs) {
+    ControllerRoute route = routes.current();
+    if (route == null) {
+      return CompletableFuture.failedFuture(
+          new NotControllerException("No active controller is known."));
+    }
+    try {
+      return route.ask(request, body, leftMs);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   private void complete(

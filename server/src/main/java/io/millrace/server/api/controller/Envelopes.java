@@ -48,12 +48,19 @@ final class Envelopes {
   /// A request taken out of its envelope.
   record Opened(Request request, ApiMessage body) {}
 
+  /// @throws InvalidRequestException where the request cannot be written again. Kafka's classes
+  ///   read more than they write, such as tagged fields out of order.
   static EnvelopeRequestData wrap(Request request, ApiMessage body) {
     RequestHeader header = request.header();
+    ByteBuffer bytes;
+    try {
+      bytes =
+          RequestUtils.serialize(header.data(), header.headerVersion(), body, header.apiVersion());
+    } catch (RuntimeException e) {
+      throw new InvalidRequestException("The request cannot be forwarded: " + e.getMessage(), e);
+    }
     return new EnvelopeRequestData()
-        .setRequestData(
-            RequestUtils.serialize(
-                header.data(), header.headerVersion(), body, header.apiVersion()))
+        .setRequestData(bytes)
         .setRequestPrincipal(PRINCIPALS.serialize(request.principal()))
         .setClientHostAddress(request.peer().getAddress());
   }

@@ -13,11 +13,14 @@ import io.millrace.server.quota.ClientQuotas;
 import io.millrace.server.request.connection.ApiCaller;
 import io.millrace.server.security.Authorization;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -27,6 +30,8 @@ import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ControllerForwarderTest {
@@ -160,6 +165,27 @@ class ControllerForwarderTest {
 
     assertThat(answer)
         .isEqualTo(new EnvelopeResponseData().setErrorCode(Errors.REQUEST_TIMED_OUT.code()));
+  }
+
+  @Test
+  void aRequestThatCannotBeWrittenAgainIsRefusedAlsoWhenItIsRepeated() {
+    CreateTopicsRequestData body = new CreateTopicsRequestData();
+    body.unknownTaggedFields().add(new RawTaggedField(0, new byte[0]));
+    body.unknownTaggedFields().add(new RawTaggedField(0, new byte[0]));
+    ControllerRoute wrapping =
+        (request, sent, _) ->
+            CompletableFuture.completedFuture(
+                new ControllerRoute.Done(Envelopes.wrap(request, sent), -1));
+    Iterator<@Nullable ControllerRoute> routes =
+        Arrays.<@Nullable ControllerRoute>asList(null, wrapping).iterator();
+
+    CompletionStage<ApiMessage> answer =
+        new ControllerForwarder(routes::next, STILL, 1000, (_, then) -> then.run())
+            .forward(client.request(ApiKeys.CREATE_TOPICS, (short) 7), body);
+    client.runSteps();
+
+    assertThat(answer.toCompletableFuture().exceptionNow())
+        .isInstanceOf(InvalidRequestException.class);
   }
 
   private Errors createdWith(Forwarder forwarder) {
