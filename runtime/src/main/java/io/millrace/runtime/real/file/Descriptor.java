@@ -14,7 +14,7 @@ final class Descriptor {
   private final RawFile raw;
   private final AtomicInteger users = new AtomicInteger(1);
 
-  /// Since the last [#closeIfIdle]. A guess, so threads may see an older one.
+  /// Since the last [#retireIfIdle]. A guess, so threads may see an older one.
   private boolean wanted;
 
   /// The caller is its first user.
@@ -48,17 +48,14 @@ final class Descriptor {
     users.decrementAndGet();
   }
 
-  /// Closes it where nobody has used it since the last call.
-  boolean closeIfIdle() {
+  /// Lets nobody in any more, where nobody has used it since the last call. The caller closes it.
+  boolean retireIfIdle() {
     boolean idle = !wanted && users.compareAndSet(0, CLOSED);
     wanted = false;
-    if (idle) {
-      close();
-    }
     return idle;
   }
 
-  /// For the last reference to its file.
+  /// For the last reference to its file, or when it is retired.
   void close() {
     users.set(CLOSED);
     raw.close();

@@ -40,16 +40,24 @@ final class Descriptors {
   /// Takes a channel that was just opened. The caller is the descriptor's first user.
   Descriptor add(FileChannel channel, @Nullable Object inode, boolean writable) {
     Descriptor added = new Descriptor(channel, new RawFile(inode, writable, openTwice));
-    synchronized (this) {
-      for (int looks = 2 * open.size(); looks > 0 && open.size() >= most; looks--) {
-        Descriptor oldest = open.removeFirst();
-        if (!oldest.closeIfIdle()) {
-          open.add(oldest);
-        }
-      }
-      open.add(added);
-    }
+    // Not under the monitor, which every loop may need.
+    admit(added).forEach(Descriptor::close);
     return added;
+  }
+
+  /// @return those that have lost their place to it
+  private synchronized List<Descriptor> admit(Descriptor added) {
+    List<Descriptor> retired = new ArrayList<>();
+    for (int looks = 2 * open.size(); looks > 0 && open.size() >= most; looks--) {
+      Descriptor oldest = open.removeFirst();
+      if (oldest.retireIfIdle()) {
+        retired.add(oldest);
+      } else {
+        open.add(oldest);
+      }
+    }
+    open.add(added);
+    return retired;
   }
 
   void close(Descriptor descriptor) {

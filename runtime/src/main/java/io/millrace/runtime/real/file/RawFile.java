@@ -119,18 +119,33 @@ final class RawFile {
 
   /// Whether every page of the range is cached; false when it cannot be told.
   synchronized boolean isResident(Path path, long position, long length) {
-    if (!LibC.ready() || closed) {
+    if (!LibC.ready() || closed || inode == null) {
       return false;
     }
-    int asked = descriptor >= 0 ? descriptor : forAsking(path);
-    if (asked >= 0) {
-      long cached = LibC.cachedPages(asked, position, length, PAGES.get());
-      if (cached >= 0) {
-        int page = LibC.pageBytes();
-        return cached >= (position + length - 1) / page - position / page + 1;
-      }
+    int kept = descriptor >= 0 ? descriptor : forAsking(path);
+    if (kept >= 0) {
+      return isResident(kept, path, position, length);
     }
-    return isMappedResident(path, position, length);
+    // A file without a spare keeps no mapping either: a process may have only 65,530.
+    int brief = openSame(path, LibC.O_RDONLY);
+    if (brief < 0) {
+      return false;
+    }
+    try {
+      return isResident(brief, path, position, length);
+    } finally {
+      unmap();
+      LibC.close(brief);
+    }
+  }
+
+  private boolean isResident(int asked, Path path, long position, long length) {
+    long cached = LibC.cachedPages(asked, position, length, PAGES.get());
+    if (cached < 0) {
+      return isMappedResident(path, position, length);
+    }
+    int page = LibC.pageBytes();
+    return cached >= (position + length - 1) / page - position / page + 1;
   }
 
   private int forAsking(Path path) {

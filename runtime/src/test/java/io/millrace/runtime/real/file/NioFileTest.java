@@ -109,6 +109,17 @@ class NioFileTest {
   }
 
   @Test
+  void aFileWithoutASpareDescriptorIsProbedAndKeepsNoMapping() throws IOException {
+    Path path = directory.resolve("probed");
+    Files.write(path, new byte[300_000]);
+    RawFile file = new RawFile(RawFile.inode(path), false, new Semaphore(0));
+
+    assertThat(file.isResident(path, 5_000, 20_000)).isTrue();
+    assertThat(Files.readString(Path.of("/proc/self/maps"))).doesNotContain(path.toString());
+    file.close();
+  }
+
+  @Test
   void keepsNoMoreDescriptorsThanItMay() throws IOException {
     Path path = directory.resolve("f");
     Files.createFile(path);
