@@ -26,7 +26,7 @@ public final class RunLoader {
       List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2");
 
   /// Of a failure's stack, so many lines are told: the first ones that are ours.
-  private static final int OUR_FRAMES = 4;
+  private static final int OUR_FRAMES = 12;
 
   private final ClassLoader loader;
 

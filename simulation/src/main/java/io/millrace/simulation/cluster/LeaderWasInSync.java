@@ -3,6 +3,7 @@ package io.millrace.simulation.cluster;
 import io.millrace.simulation.audit.InvariantBroken;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -57,15 +59,23 @@ public final class LeaderWasInSync {
   private void replay(byte[] content) {
     for (RecordBatch batch : MemoryRecords.readableRecords(ByteBuffer.wrap(content)).batches()) {
       if (!batch.isControlBatch()) {
+        List<ApiMessage> messages = new ArrayList<>();
         for (Record record : batch) {
           ByteBuffer value = record.value();
-          replay(serde.read(new ByteBufferAccessor(value), value.remaining()).message());
+          messages.add(serde.read(new ByteBufferAccessor(value), value.remaining()).message());
         }
+        int[] registering =
+            messages.stream()
+                .filter(RegisterBrokerRecord.class::isInstance)
+                .mapToInt(message -> ((RegisterBrokerRecord) message).brokerId())
+                .toArray();
+        messages.forEach(message -> replay(message, registering));
       }
     }
   }
 
-  private void replay(ApiMessage message) {
+  /// @param registering brokers whose new registration is in the same batch
+  private void replay(ApiMessage message, int[] registering) {
     if (message instanceof PartitionRecord made) {
       partitions.put(
           new Place(made.topicId(), made.partitionId()), new PartitionRegistration(made));
@@ -74,7 +84,7 @@ public final class LeaderWasInSync {
       PartitionRegistration before = partitions.get(place);
       if (before != null) {
         PartitionRegistration after = before.merge(change);
-        String wrong = wrong(before, after);
+        String wrong = wrong(before, after, registering);
         if (wrong != null) {
           throw new InvariantBroken(LeaderWasInSync.class, place + ": " + wrong);
         }
@@ -83,7 +93,8 @@ public final class LeaderWasInSync {
     }
   }
 
-  private static @Nullable String wrong(PartitionRegistration before, PartitionRegistration after) {
+  private static @Nullable String wrong(
+      PartitionRegistration before, PartitionRegistration after, int[] registering) {
     int leader = after.leader;
     if (leader < 0
         || leader == before.leader
@@ -92,9 +103,10 @@ public final class LeaderWasInSync {
         || endsMove(before, after)) {
       return null;
     }
-    // The same record may take the last eligible leader away, whose node has come back unclean.
+    // The same record may take the last candidate away, whose node has come back unclean.
     boolean lastKnown =
-        before.isr.length + after.elr.length == 0
+        Arrays.stream(before.isr).allMatch(broker -> isAmong(broker, registering))
+            && after.elr.length == 0
             && isAmong(leader, before.lastKnownElr)
             && after.leaderRecoveryState == LeaderRecoveryState.RECOVERING;
     return lastKnown ? null : before + " became " + after;
