@@ -22,6 +22,7 @@ final class LogAppender {
   private final LogState log;
   private final LeaderValidator leader = new LeaderValidator(BatchLimits.ON_LOOP);
   private final FollowerValidator follower = new FollowerValidator();
+  private final AppendOutcome.Appended appended = new AppendOutcome.Appended();
 
   /// Set by the first failed write: what lies behind the last good batch is unknown from then on.
   private @Nullable IOException failure;
@@ -105,8 +106,7 @@ final class LogAppender {
       return new AppendOutcome.Refused(follower.error(), follower.message());
     }
     if (follower.length() == 0) {
-      return new AppendOutcome.Appended(
-          log.nextOffset, log.nextOffset - 1, -1, log.logStartOffset, false);
+      return appended.set(log.nextOffset, log.nextOffset - 1, -1, log.logStartOffset, false);
     }
     return write(
         bytes,
@@ -173,7 +173,7 @@ final class LogAppender {
     log.nextOffset = lastOffset + 1;
     log.bytesSinceSnapshot += length;
     log.bytesSinceFullFlush += length;
-    return new AppendOutcome.Appended(
+    return appended.set(
         firstOffset,
         lastOffset,
         logAppendTimeMs,

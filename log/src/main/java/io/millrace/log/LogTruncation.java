@@ -158,7 +158,11 @@ final class LogTruncation {
     log.logStartOffset = prefix.logStartOffset();
     log.epochs = epochs;
     log.snapshots.found(end, false);
-    log.snapshots.keepSpare(end);
+    try {
+      log.snapshots.keepSpare(end);
+    } catch (ShortageException e) {
+      // No segment lies before it that a start would have to delete.
+    }
     new ProducerRecovery(log).afterTruncation();
   }
 

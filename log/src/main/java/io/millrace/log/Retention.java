@@ -3,6 +3,7 @@ package io.millrace.log;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.LogSegments;
 import io.millrace.log.segment.Segment;
+import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,11 +28,9 @@ final class Retention {
 
   /// How many of the first segments go.
   int deletableSegments() throws IOException {
-    int count = below(log.logStartOffset);
-    if (log.config.tier().enabled()) {
-      count = below(Math.max(log.logStartOffset, log.supersededBelow));
-    }
-    if (log.config.delete() || log.config.tier().enabled()) {
+    boolean tiered = log.config.tier().enabled();
+    int count = below(Math.max(log.logStartOffset, tiered ? log.supersededBelow : 0));
+    if (log.config.delete() || tiered) {
       count = Math.max(count, beyondSize());
       count = Math.max(count, beyondAge(count));
     }
@@ -42,18 +41,33 @@ final class Retention {
   int copiedAmong(int wanted) throws IOException {
     int deleted = Math.min(wanted, below(log.logStartOffset));
     int count = Math.min(wanted, below(log.copiedBelow));
-    while (count > deleted && !prepareStartAt(log.segments.get(count).baseOffset())) {
-      count--;
+    try {
+      while (count > deleted && !(canBeginAt(count) && log.snapshots.keepSpare(baseOf(count)))) {
+        count--;
+      }
+    } catch (ShortageException e) {
+      count = mayDropOneWithoutSpare() ? 1 : 0;
     }
     return Math.max(count, deleted);
   }
 
-  /// Whether a start finds the epochs and producers of all that lies before the offset. Their
-  /// snapshot gets a spare then.
-  private boolean prepareStartAt(long offset) throws IOException {
-    return log.snapshots.has(offset)
-        && log.indexedPoint >= Math.min(offset + 1, log.nextOffset)
-        && log.snapshots.keepSpare(offset);
+  /// Whether a start finds the epochs and producers of all that lies before the segment.
+  private boolean canBeginAt(int index) {
+    return log.snapshots.has(baseOf(index))
+        && log.indexedPoint >= Math.min(baseOf(index) + 1, log.nextOffset);
+  }
+
+  /// Without a spare, no start can finish a deletion that a crash has cut short. So a full disk
+  /// loses one segment at a time: a start finds it or not, and has a snapshot for either case.
+  private boolean mayDropOneWithoutSpare() throws IOException {
+    return !log.folderDirty
+        && !log.flushUnfinished
+        && canBeginAt(1)
+        && log.snapshots.isSound(baseOf(1));
+  }
+
+  private long baseOf(int index) {
+    return log.segments.get(index).baseOffset();
   }
 
   private int below(long offset) {
@@ -108,16 +122,21 @@ final class Retention {
     for (Segment segment : log.segments.removeFirst(count)) {
       bytes += segment.size();
       files.addAll(segment.markDeleted());
-      // The snapshot at a segment's base serves to rebuild the state of that segment only.
-      if (segment.baseOffset() != log.snapshots.latest()) {
-        log.snapshots.delete(segment.baseOffset());
-      }
     }
-    log.snapshots.deleteBelow(
-        Math.min(log.segments.first().baseOffset(), Math.max(0, log.snapshots.latest())));
+    dropSnapshotsBelow(Math.min(baseOf(0), Math.max(0, log.snapshots.latest())));
     log.folderDirty = true;
     log.asLeft = false;
     return new RetentionResult(count, bytes, files, log.logStartOffset);
+  }
+
+  /// The snapshot at a segment's base serves to rebuild the state of that segment only. Where a
+  /// tiered log has no spare, the segment may come back until the folder is synced.
+  private void dropSnapshotsBelow(long offset) throws IOException {
+    if (log.localStartOffset() > log.logStartOffset && log.snapshots.latestSpare() != offset) {
+      log.supersededSnapshots.addAll(log.snapshots.offsets().headSet(offset));
+    } else {
+      log.snapshots.deleteBelow(offset);
+    }
   }
 
   static boolean isDeletedFile(String name) {

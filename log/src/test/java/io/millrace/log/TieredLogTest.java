@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.producer.ActiveProducer;
 import io.millrace.log.tier.LogPrefix;
@@ -11,6 +12,7 @@ import io.millrace.runtime.virtual.Crash;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -174,6 +176,40 @@ class TieredLogTest {
       }
     }
     assertThat(ends).containsExactly(0L, 30L);
+  }
+
+  @Test
+  void aFullDiskLosesSegmentsOneByOneAndNoPowerFailureTakesTheProducers() throws IOException {
+    Set<Long> starts = new TreeSet<>();
+    for (int seed = 0; seed < 200; seed++) {
+      VirtualWorld world = VirtualWorld.builder(seed).epochMs(StagedWorld.START_MS).build();
+      VirtualNode node = world.node("broker");
+      PartitionLog log = open(node);
+      for (int producer = 0; producer < 3; producer++) {
+        ByteBuffer batch = Batches.batch().by(producer, 0, 0).of(10);
+        BatchHeader.setBaseOffset(batch, 0, log.logEndOffset());
+        BatchHeader.setLeaderEpoch(batch, 0, 0);
+        log.appendAsFollower(batch, 0, batch.limit(), 0);
+        log.roll();
+      }
+      for (int round = 0; round <= seed % 3; round++) {
+        FlushTicket flush = log.prepareFlush(true);
+        flush.run();
+        log.completeFlush(flush);
+        node.disk().faults().capacity(0);
+        log.tierable().onCopied(30, 0);
+        log.applyRetention(StagedWorld.START_MS, 30);
+        log.applyRetention(StagedWorld.START_MS, 30);
+        assertThat(log.localStartOffset()).isEqualTo(10L * (round + 1));
+      }
+      node.disk().faults().capacity(Long.MAX_VALUE);
+      node.powerOff();
+
+      PartitionLog found = open(world.node("broker"));
+      starts.add(found.localStartOffset());
+      assertThat(found.producers().count()).as("seed %s", seed).isEqualTo(3);
+    }
+    assertThat(starts).containsExactly(0L, 10L, 20L, 30L);
   }
 
   private PartitionLog open(VirtualNode node) throws IOException {

@@ -29,18 +29,46 @@ public sealed interface AppendOutcome {
 
   /// The batches are in the log (in the page cache, not yet on the device).
   ///
-  /// @param firstOffset offset of the first record
-  /// @param lastOffset offset of the last record
-  /// @param logAppendTimeMs the time given to the records, -1 when they keep the producer's
-  /// @param logStartOffset of the log, for the answer
-  /// @param flushDue whether `flush.messages` asks for a flush now
-  record Appended(
-      long firstOffset,
-      long lastOffset,
-      long logAppendTimeMs,
-      long logStartOffset,
-      boolean flushDue)
-      implements AppendOutcome {
+  /// A log fills the same one at each append, so that the hot path allocates none. It is read under
+  /// the log's guard.
+  final class Appended implements AppendOutcome {
+    private long firstOffset;
+    private long lastOffset;
+    private long logAppendTimeMs;
+    private long logStartOffset;
+    private boolean flushDue;
+
+    /// Makes it tell of the next append.
+    public Appended set(long first, long last, long appendTimeMs, long logStart, boolean flush) {
+      firstOffset = first;
+      lastOffset = last;
+      logAppendTimeMs = appendTimeMs;
+      logStartOffset = logStart;
+      flushDue = flush;
+      return this;
+    }
+
+    public long firstOffset() {
+      return firstOffset;
+    }
+
+    public long lastOffset() {
+      return lastOffset;
+    }
+
+    /// The time given to the records, -1 when they keep the producer's.
+    public long logAppendTimeMs() {
+      return logAppendTimeMs;
+    }
+
+    public long logStartOffset() {
+      return logStartOffset;
+    }
+
+    /// Whether `flush.messages` asks for a flush now.
+    public boolean flushDue() {
+      return flushDue;
+    }
 
     @Override
     public <C, R> R match(Cases<C, R> cases, C context) {

@@ -146,7 +146,7 @@ final class DirectoryCheckpoints {
   void write(LogDirectory directory) throws IOException {
     int loweredBefore = lowered(directory);
     Map<TopicPartition, Long> points = new TreeMap<>(BY_NAME);
-    for (LogDirectories.Entry entry : owner.entriesIn(directory)) {
+    for (LogEntry entry : owner.entriesIn(directory)) {
       TopicPartition partition = entry.hosted.partition();
       // An owner that no longer lets anybody in leaves what was stored before.
       points.put(partition, Math.max(0, recoveryPointAtLoad(directory, partition)));
@@ -166,7 +166,7 @@ final class DirectoryCheckpoints {
   void writeLogStarts(LogDirectory directory) throws IOException {
     synchronized (startsRound) {
       Map<TopicPartition, Long> starts = new TreeMap<>(BY_NAME);
-      for (LogDirectories.Entry entry : owner.entriesIn(directory)) {
+      for (LogEntry entry : owner.entriesIn(directory)) {
         TopicPartition partition = entry.hosted.partition();
         long before = logStartAtLoad(directory, partition);
         if (before > 0) {
@@ -212,7 +212,7 @@ final class DirectoryCheckpoints {
   /// Writes the high watermarks if one has changed. Blocks.
   void writeHighWatermarks(LogDirectory directory) throws IOException {
     Map<TopicPartition, Long> watermarks = new TreeMap<>(BY_NAME);
-    for (LogDirectories.Entry entry : owner.entriesIn(directory)) {
+    for (LogEntry entry : owner.entriesIn(directory)) {
       LogOwner guardian = entry.owner;
       TopicPartition partition = entry.hosted.partition();
       watermarks.put(
@@ -228,7 +228,7 @@ final class DirectoryCheckpoints {
   void writeCompacted(LogDirectory directory) throws IOException {
     int loweredBefore = lowered(directory);
     Map<TopicPartition, Long> compacted = new TreeMap<>(BY_NAME);
-    for (LogDirectories.Entry entry : owner.entriesIn(directory)) {
+    for (LogEntry entry : owner.entriesIn(directory)) {
       ask(
           entry,
           log -> {
@@ -245,7 +245,7 @@ final class DirectoryCheckpoints {
     }
   }
 
-  private static void ask(LogDirectories.Entry entry, LogOwner.LogStep step) throws IOException {
+  private static void ask(LogEntry entry, LogOwner.LogStep step) throws IOException {
     LogOwner guardian = entry.owner;
     if (guardian == null) {
       // Nobody uses it yet, so its state is that of load.

@@ -23,7 +23,7 @@ final class DirectoryClose {
   private final DirectoryCheckpoints checkpoints;
 
   private final Object guard = new Object();
-  private final ArrayDeque<LogDirectories.Entry> toClose;
+  private final ArrayDeque<LogEntry> toClose;
   private int running;
 
   /// Directories with a log that could not be closed: the next start needs their journals.
@@ -54,7 +54,7 @@ final class DirectoryClose {
   }
 
   private void drain(long brokerEpoch, Consumer<@Nullable IOException> done) {
-    for (LogDirectories.Entry entry = next(); entry != null; entry = next()) {
+    for (LogEntry entry = next(); entry != null; entry = next()) {
       boolean closed = false;
       try {
         closed = close(entry);
@@ -93,7 +93,7 @@ final class DirectoryClose {
   }
 
   /// @return false where its owner let nobody in
-  private static boolean close(LogDirectories.Entry entry) throws IOException {
+  private static boolean close(LogEntry entry) throws IOException {
     synchronized (entry.upkeep) {
       @Nullable FlushTicket[] last = new FlushTicket[1];
       boolean[] begun = new boolean[1];
@@ -112,8 +112,7 @@ final class DirectoryClose {
     }
   }
 
-  private static void guarded(LogDirectories.Entry entry, LogOwner.LogStep step)
-      throws IOException {
+  private static void guarded(LogEntry entry, LogOwner.LogStep step) throws IOException {
     LogOwner guardian = entry.owner;
     if (guardian == null) {
       step.run(entry.hosted.log());
@@ -122,7 +121,7 @@ final class DirectoryClose {
     }
   }
 
-  private LogDirectories.@Nullable Entry next() {
+  private @Nullable LogEntry next() {
     synchronized (guard) {
       return toClose.poll();
     }

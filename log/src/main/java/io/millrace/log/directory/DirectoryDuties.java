@@ -95,7 +95,7 @@ final class DirectoryDuties {
   /// A step for one log; an I/O error takes its directory offline.
   @FunctionalInterface
   interface Step {
-    void on(LogDirectories.Entry entry) throws IOException;
+    void on(LogEntry entry) throws IOException;
   }
 
   private void eachLog(Step step, Runnable then) {
@@ -104,7 +104,7 @@ final class DirectoryDuties {
         .run();
   }
 
-  private void onLog(Step step, LogDirectories.Entry entry) {
+  private void onLog(Step step, LogEntry entry) {
     if (!stopped) {
       try {
         step.on(entry);
@@ -136,7 +136,7 @@ final class DirectoryDuties {
   }
 
   private void flushBehind(Runnable done) {
-    Map<LogDirectory, List<LogDirectories.Entry>> behind = new LinkedHashMap<>();
+    Map<LogDirectory, List<LogEntry>> behind = new LinkedHashMap<>();
     Step look =
         entry -> {
           LogOwner guardian = entry.owner;
@@ -153,15 +153,13 @@ final class DirectoryDuties {
   }
 
   private void flushEach(
-      Iterator<LogDirectory> directories,
-      Map<LogDirectory, List<LogDirectories.Entry>> behind,
-      Runnable done) {
+      Iterator<LogDirectory> directories, Map<LogDirectory, List<LogEntry>> behind, Runnable done) {
     if (!directories.hasNext()) {
       checkpoint(done);
       return;
     }
     LogDirectory directory = directories.next();
-    Consumer<List<LogDirectories.Entry>> next =
+    Consumer<List<LogEntry>> next =
         _ -> {
           owner.journal(directory).onBackgroundFlush();
           flushEach(directories, behind, done);

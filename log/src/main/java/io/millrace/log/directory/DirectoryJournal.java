@@ -1,6 +1,5 @@
 package io.millrace.log.directory;
 
-import io.millrace.log.directory.LogDirectories.Entry;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.journal.Extent;
@@ -41,7 +40,7 @@ final class DirectoryJournal {
   private final AtomicLong bypasses = new AtomicLong();
 
   private final Object guard = new Object();
-  private final Set<Entry> waiting = new LinkedHashSet<>();
+  private final Set<LogEntry> waiting = new LinkedHashSet<>();
   private final Set<EventLoop> waking = new LinkedHashSet<>();
   private boolean committing;
   private volatile @Nullable EventLoop loop;
@@ -51,10 +50,10 @@ final class DirectoryJournal {
 
   private volatile @Nullable Journal journal;
   private final List<Member> group = new ArrayList<>();
-  private Set<Entry> postponed = new LinkedHashSet<>();
+  private Set<LogEntry> postponed = new LinkedHashSet<>();
 
   /// Logs with entries since the last trim began.
-  private final Set<Entry> journaled = new LinkedHashSet<>();
+  private final Set<LogEntry> journaled = new LinkedHashSet<>();
 
   private boolean trimming;
   private boolean closed;
@@ -69,7 +68,7 @@ final class DirectoryJournal {
   private final AtomicLong syncNanos = new AtomicLong();
   private volatile long usedBytes;
 
-  private record Member(Entry entry, LogOwner owner, Extent extent) {}
+  private record Member(LogEntry entry, LogOwner owner, Extent extent) {}
 
   DirectoryJournal(
       World world,
@@ -85,7 +84,7 @@ final class DirectoryJournal {
   }
 
   /// Has all that was appended to a log made durable. Any thread; does not wait.
-  void request(Entry entry) {
+  void request(LogEntry entry) {
     if (journal == null) {
       begin();
       bypass(entry);
@@ -198,7 +197,7 @@ final class DirectoryJournal {
     post(this::create);
   }
 
-  private void bypass(Entry entry) {
+  private void bypass(LogEntry entry) {
     bypasses.incrementAndGet();
     flushes.request(entry.hosted.partition());
   }
@@ -237,7 +236,7 @@ final class DirectoryJournal {
   }
 
   private void commit() throws IOException {
-    for (Entry entry : takeWaiting()) {
+    for (LogEntry entry : takeWaiting()) {
       try {
         if (!journal().takesMore()) {
           postponed.add(entry);
@@ -256,8 +255,8 @@ final class DirectoryJournal {
   }
 
   /// Those first that the last group had no room for.
-  private Set<Entry> takeWaiting() {
-    Set<Entry> taken = postponed;
+  private Set<LogEntry> takeWaiting() {
+    Set<LogEntry> taken = postponed;
     postponed = new LinkedHashSet<>();
     synchronized (guard) {
       taken.addAll(waiting);
@@ -267,7 +266,7 @@ final class DirectoryJournal {
   }
 
   /// @return false where the log has to sync its segment
-  private boolean add(Entry entry) throws IOException {
+  private boolean add(LogEntry entry) throws IOException {
     LogOwner guardian = entry.owner;
     if (guardian == null) {
       return false;
@@ -343,7 +342,7 @@ final class DirectoryJournal {
   }
 
   /// @param missed logs that could not be synced just now; the next trim tries again (J4)
-  private void endTrim(Journal.Mark mark, List<Entry> missed) throws IOException {
+  private void endTrim(Journal.Mark mark, List<LogEntry> missed) throws IOException {
     trimming = false;
     journaled.addAll(missed);
     if (missed.isEmpty()) {

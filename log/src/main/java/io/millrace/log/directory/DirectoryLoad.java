@@ -91,9 +91,10 @@ final class DirectoryLoad {
       LastStop lastStop = start.lastStop();
       owner.checkpoints().read(directory);
       for (String name : world.disk().list(directory.path())) {
-        Folder folder = folder(directory, name, start);
-        if (folder != null) {
-          folders.add(folder);
+        if (isOpenedAtStart(name)) {
+          folders.add(new Folder(directory.path().resolve(name), start));
+        } else {
+          setAside(directory, name);
         }
       }
       if (lastStop != LastStop.CLEAN && !folders.isEmpty()) {
@@ -135,39 +136,32 @@ final class DirectoryLoad {
     }
   }
 
-  /// A folder to open.
-  private record Folder(Path path, TopicPartition partition, Uuid topicId, DirectoryStart start) {}
+  /// A folder with the name of a partition.
+  private record Folder(Path path, DirectoryStart start) {}
 
-  private @Nullable Folder folder(LogDirectory directory, String name, DirectoryStart start)
-      throws IOException {
+  private static boolean isOpenedAtStart(String name) {
+    TopicPartition partition = partitionOf(name);
+    return partition != null
+        && !name.startsWith(".")
+        && !partition.topic().equals(Topic.CLUSTER_METADATA_TOPIC_NAME);
+  }
+
+  /// Sees to what is in a directory beside the logs.
+  private void setAside(LogDirectory directory, String name) throws IOException {
     Path path = directory.path().resolve(name);
     if (!world.disk().isDirectory(path)
         || name.startsWith(".")
         || name.equals(LogFiles.REMOTE_CACHE)) {
-      return null;
-    }
-    if (name.endsWith(FolderRemoval.DELETE_SUFFIX)) {
-      removal.removeNow(directory, path);
-      return null;
+      return;
     }
     TopicPartition copied = FutureLogs.partitionOf(name);
-    if (copied != null) {
+    if (name.endsWith(FolderRemoval.DELETE_SUFFIX)) {
+      removal.removeNow(directory, path);
+    } else if (copied != null) {
       owner.futures().found(new FutureLogs.Found(copied, topicId(path), directory, path));
-      return null;
+    } else if (partitionOf(name) == null && !name.endsWith(FolderRemoval.STRAY_SUFFIX)) {
+      LOG.warn("{} is not the folder of a partition: left alone", path);
     }
-    TopicPartition partition = partitionOf(name);
-    if (partition == null || partition.topic().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
-      if (partition == null && !name.endsWith(FolderRemoval.STRAY_SUFFIX)) {
-        LOG.warn("{} is not the folder of a partition: left alone", path);
-      }
-      return null;
-    }
-    Uuid topicId = topicId(path);
-    if (!verdict.belongsHere(partition, topicId, directory)) {
-      removal.markStray(directory, path, partition);
-      return null;
-    }
-    return new Folder(path, partition, topicId, start);
   }
 
   private Uuid topicId(Path path) throws IOException {
@@ -223,7 +217,7 @@ final class DirectoryLoad {
   private void drain(LogDirectory directory, ArrayDeque<Folder> folders) {
     for (Folder folder = next(folders); folder != null; folder = next(folders)) {
       if (isComplete(directory)) {
-        open(directory, folder);
+        load(directory, folder);
       }
     }
   }
@@ -292,42 +286,55 @@ final class DirectoryLoad {
     }
   }
 
-  private void open(LogDirectory directory, Folder folder) {
-    TopicPartition partition = folder.partition();
+  /// The topic id is read here and not with the list of folders: on a cold disk each read waits.
+  private void load(LogDirectory directory, Folder folder) {
+    TopicPartition partition = partitionOf(String.valueOf(folder.path().getFileName()));
+    try {
+      if (partition == null || !world.disk().isDirectory(folder.path())) {
+        return;
+      }
+      Uuid topicId = topicId(folder.path());
+      if (verdict.belongsHere(partition, topicId, directory)) {
+        open(directory, folder, partition, topicId);
+      } else {
+        removal.markStray(directory, folder.path(), partition);
+      }
+    } catch (IOException e) {
+      failed(directory, e);
+    }
+  }
+
+  private void open(LogDirectory directory, Folder folder, TopicPartition partition, Uuid topicId)
+      throws IOException {
     LogOpenState state =
         new LogOpenState(
             owner.checkpoints().logStartAtLoad(directory, partition),
             owner.checkpoints().recoveryPointAtLoad(directory, partition),
             folder.start().lastStop(),
-            folder.topicId(),
-            !folder.topicId().equals(Uuid.ZERO_UUID),
+            topicId,
+            !topicId.equals(Uuid.ZERO_UUID),
             owner.checkpoints().compactedAtLoad(directory, partition),
             folder.start().journal());
-    try {
-      PartitionLog log =
-          PartitionLog.open(environment, folder.path(), config(partition.topic()), state);
-      if (folder.start().mayHaveFailed() && state.recoveryPoint() >= 0) {
-        log.rewriteTail(Long.MAX_VALUE);
-      }
-      // What recovery has seen decided below it is stable: nothing later may tell the log so.
-      log.producers()
-          .onHighWatermark(owner.checkpoints().highWatermarkAtLoad(directory, partition));
-      long compacted = owner.checkpoints().compactedAtLoad(directory, partition);
-      // One that ends below it is another log, or has lost what was compacted.
-      log.compactable().compactedBelow(compacted > log.logEndOffset() ? 0 : compacted);
-      HostedLog hosted = new HostedLog(partition, folder.topicId(), directory, log);
-      HostedLog twin = owner.log(partition);
-      if (twin != null) {
-        log.abandon();
-        throw new IOException(
-            partition + " lies in " + twin.log().dir() + " and in " + folder.path());
-      }
-      owner.add(hosted);
-      synchronized (guard) {
-        loaded.add(hosted);
-      }
-    } catch (IOException e) {
-      failed(directory, e);
+    PartitionLog log =
+        PartitionLog.open(environment, folder.path(), config(partition.topic()), state);
+    if (folder.start().mayHaveFailed() && state.recoveryPoint() >= 0) {
+      log.rewriteTail(Long.MAX_VALUE);
+    }
+    // What recovery has seen decided below it is stable: nothing later may tell the log so.
+    log.producers().onHighWatermark(owner.checkpoints().highWatermarkAtLoad(directory, partition));
+    long compacted = owner.checkpoints().compactedAtLoad(directory, partition);
+    // One that ends below it is another log, or has lost what was compacted.
+    log.compactable().compactedBelow(compacted > log.logEndOffset() ? 0 : compacted);
+    HostedLog hosted = new HostedLog(partition, topicId, directory, log);
+    HostedLog twin = owner.log(partition);
+    if (twin != null) {
+      log.abandon();
+      throw new IOException(
+          partition + " lies in " + twin.log().dir() + " and in " + folder.path());
+    }
+    owner.add(hosted);
+    synchronized (guard) {
+      loaded.add(hosted);
     }
   }
 }

@@ -90,23 +90,12 @@ final class FlushQueue {
   ///
   /// @return whether all that was appended before is synced, or the log is gone; false where its
   ///   owner let nobody in
-  static boolean flush(LogDirectories.Entry entry, boolean full) throws IOException {
-    synchronized (entry.upkeep) {
-      try {
-        return entry.gone || flushExclusively(entry, full);
-      } catch (IOException e) {
-        // Where one thread plays all, as in the simulator, the lock lets a deletion in. What is
-        // deleted need not be synced, and the disk is sound.
-        if (!entry.gone) {
-          throw e;
-        }
-        return true;
-      }
-    }
+  static boolean flush(LogEntry entry, boolean full) throws IOException {
+    boolean[] synced = new boolean[1];
+    return !entry.maintain(() -> synced[0] = flushExclusively(entry, full)) || synced[0];
   }
 
-  private static boolean flushExclusively(LogDirectories.Entry entry, boolean full)
-      throws IOException {
+  private static boolean flushExclusively(LogEntry entry, boolean full) throws IOException {
     LogOwner owner = entry.owner;
     if (owner == null || !entry.hosted.directory().isOnline()) {
       return false;

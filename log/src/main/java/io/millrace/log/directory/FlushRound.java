@@ -1,7 +1,6 @@
 package io.millrace.log.directory;
 
 import io.millrace.log.VolumeFlush;
-import io.millrace.log.directory.LogDirectories.Entry;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.Volume;
 import io.millrace.runtime.World;
@@ -25,18 +24,18 @@ final class FlushRound {
   private final LogDirectories owner;
   private final LogDirectory directory;
   private final boolean full;
-  private final Consumer<List<Entry>> done;
-  private final Set<Entry> left;
-  private final Map<Entry, VolumeFlush> shared = new LinkedHashMap<>();
+  private final Consumer<List<LogEntry>> done;
+  private final Set<LogEntry> left;
+  private final Map<LogEntry, VolumeFlush> shared = new LinkedHashMap<>();
 
   /// @param done gets the logs that are neither flushed nor gone
   FlushRound(
       World world,
       LogDirectories owner,
       LogDirectory directory,
-      Collection<Entry> logs,
+      Collection<LogEntry> logs,
       boolean full,
-      Consumer<List<Entry>> done) {
+      Consumer<List<LogEntry>> done) {
     this.world = world;
     this.owner = owner;
     this.directory = directory;
@@ -72,7 +71,7 @@ final class FlushRound {
     each(shared.keySet(), step, then);
   }
 
-  private void prepare(Entry entry, Volume volume) throws IOException {
+  private void prepare(LogEntry entry, Volume volume) throws IOException {
     if (entry.owner != null && volume.holds(entry.hosted.log().dir())) {
       entry.owner.guarded(log -> shared.put(entry, log.prepareVolumeFlush(full)));
       VolumeFlush flush = shared.get(entry);
@@ -82,7 +81,7 @@ final class FlushRound {
     }
   }
 
-  private void publishEpochs(Entry entry) throws IOException {
+  private void publishEpochs(LogEntry entry) throws IOException {
     VolumeFlush flush = Objects.requireNonNull(shared.get(entry));
     boolean[] current = new boolean[1];
     Objects.requireNonNull(entry.owner).guarded(_ -> current[0] = flush.isCurrent());
@@ -93,7 +92,7 @@ final class FlushRound {
     }
   }
 
-  private void complete(Entry entry) throws IOException {
+  private void complete(LogEntry entry) throws IOException {
     VolumeFlush flush = Objects.requireNonNull(shared.get(entry));
     Objects.requireNonNull(entry.owner)
         .makeDurable(_ -> {
@@ -108,26 +107,28 @@ final class FlushRound {
     each(left, this::flush, () -> done.accept(List.copyOf(left)));
   }
 
-  private void flush(Entry entry) throws IOException {
+  private void flush(LogEntry entry) throws IOException {
     if (FlushQueue.flush(entry, full)) {
       left.remove(entry);
     }
   }
 
-  private void each(Set<Entry> logs, DirectoryDuties.Step step, Runnable then) {
+  private void each(Set<LogEntry> logs, DirectoryDuties.Step step, Runnable then) {
     new LogRound<>(
             world.workers(), world.clock(), List.copyOf(logs), entry -> onLog(step, entry), then)
         .run();
   }
 
-  private void onLog(DirectoryDuties.Step step, Entry entry) {
+  private void onLog(DirectoryDuties.Step step, LogEntry entry) {
     try {
-      synchronized (entry.upkeep) {
-        if (entry.gone) {
-          left.remove(entry);
-        } else if (directory.isOnline() && !owner.isClosing()) {
-          step.on(entry);
-        }
+      boolean there =
+          entry.maintain(() -> {
+            if (directory.isOnline() && !owner.isClosing()) {
+              step.on(entry);
+            }
+          });
+      if (!there) {
+        left.remove(entry);
       }
     } catch (IOException e) {
       shared.remove(entry);

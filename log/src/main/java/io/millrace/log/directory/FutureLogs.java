@@ -144,7 +144,7 @@ public final class FutureLogs {
   /// Until this returns, a crash may bring the old log back. The caller acknowledges nothing that
   /// only the copy has.
   public void promote(HostedLog copy, Promotion promotion) throws IOException {
-    LogDirectories.Entry entry = owner.entry(copy.partition());
+    LogEntry entry = owner.entry(copy.partition());
     if (entry == null) {
       return;
     }
@@ -182,7 +182,7 @@ public final class FutureLogs {
   }
 
   /// Afterwards the log has acknowledged nothing behind its recovery point, which stands still.
-  private boolean leavesJournal(LogDirectories.Entry entry) {
+  private boolean leavesJournal(LogEntry entry) {
     try {
       return entry.journal.claimIds() == null || (FlushQueue.flush(entry, false) && !entry.gone);
     } catch (IOException e) {
@@ -200,7 +200,7 @@ public final class FutureLogs {
   }
 
   /// Syncs nothing: it is called under the partition's guard.
-  private void swap(LogDirectories.Entry entry, HostedLog copy) throws IOException {
+  private void swap(LogEntry entry, HostedLog copy) throws IOException {
     Path home = copy.directory().path().resolve(copy.partition().toString());
     disk.rename(copy.log().dir(), home);
     copy.log().moved(home);

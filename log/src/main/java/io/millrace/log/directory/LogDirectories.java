@@ -18,11 +18,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,8 +37,8 @@ import org.slf4j.LoggerFactory;
 /// opens the logs, when the metadata says which belong here; [#start] begins the duties; [#close]
 /// leaves the directories clean.
 ///
-/// A monitor over the table of logs; the logs themselves are used under their owners' guards.
-/// Methods that say "blocks" belong on workers or on a loop that may block.
+/// Any thread may ask for a log; the logs themselves are used under their owners' guards. Methods
+/// that say "blocks" belong on workers or on a loop that may block.
 public final class LogDirectories {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectories.class);
@@ -60,33 +58,7 @@ public final class LogDirectories {
   private final DirectoryDuties duties;
   private final Scrubber scrubber;
   private final Compactor compactor;
-
-  private final Object guard = new Object();
-  private final Map<TopicPartition, Entry> entries = new LinkedHashMap<>();
-  private final Map<LogDirectory, Set<Entry>> entriesByDirectory = new LinkedHashMap<>();
-  private final Map<TopicPartition, LogDirectory> preferred = new LinkedHashMap<>();
-  private List<LogDirectory> cordoned = List.of();
-
-  /// A log and who guards it.
-  static final class Entry {
-    final HostedLog hosted;
-    final DirectoryJournal journal;
-    volatile @Nullable LogOwner owner;
-
-    /// Held while files are synced or the folder is renamed; taken before the log's guard.
-    final Object upkeep = new Object();
-
-    /// Under [#upkeep]: the folder is no longer this log's.
-    boolean gone;
-
-    /// A copy is taking the log's place: the journal takes nothing more of it.
-    volatile boolean moving;
-
-    Entry(HostedLog hosted, DirectoryJournal journal) {
-      this.journal = journal;
-      this.hosted = hosted;
-    }
-  }
+  private final LogTable table;
 
   private LogDirectories(
       World world,
@@ -100,6 +72,7 @@ public final class LogDirectories {
     this.config = config;
     this.listener = listener;
     this.directories = List.copyOf(directories);
+    this.table = new LogTable(this.directories);
     this.locks = locks;
     this.unbrokenBrokerEpoch = unbrokenBrokerEpoch;
     this.notes = new BootNotes(world.disk(), this.directories);
@@ -265,38 +238,14 @@ public final class LogDirectories {
   }
 
   void add(HostedLog hosted) {
-    Entry entry = new Entry(hosted, journal(hosted.directory()));
-    synchronized (guard) {
-      entries.put(hosted.partition(), entry);
-      in(hosted.directory()).add(entry);
-    }
+    table.put(new LogEntry(hosted, journal(hosted.directory())));
   }
 
   /// Another log takes the place of one, with the same owner.
-  void replace(Entry before, HostedLog now) {
-    Entry entry = new Entry(now, journal(now.directory()));
+  void replace(LogEntry before, HostedLog now) {
+    LogEntry entry = new LogEntry(now, journal(now.directory()));
     entry.owner = before.owner;
-    synchronized (guard) {
-      in(before.hosted.directory()).remove(before);
-      entries.put(now.partition(), entry);
-      in(now.directory()).add(entry);
-    }
-  }
-
-  /// Takes a log out of the table; null when it is not there.
-  private @Nullable Entry remove(TopicPartition partition) {
-    synchronized (guard) {
-      Entry entry = entries.remove(partition);
-      if (entry != null) {
-        in(entry.hosted.directory()).remove(entry);
-      }
-      return entry;
-    }
-  }
-
-  /// Under the guard.
-  private Set<Entry> in(LogDirectory directory) {
-    return entriesByDirectory.computeIfAbsent(directory, d -> new LinkedHashSet<>());
+    table.put(entry);
   }
 
   DirectoryCheckpoints checkpoints() {
@@ -305,30 +254,24 @@ public final class LogDirectories {
 
   /// The log of a partition, or null.
   public @Nullable HostedLog log(TopicPartition partition) {
-    Entry entry = entry(partition);
+    LogEntry entry = entry(partition);
     return entry == null ? null : entry.hosted;
   }
 
-  @Nullable Entry entry(TopicPartition partition) {
-    synchronized (guard) {
-      return entries.get(partition);
-    }
+  @Nullable LogEntry entry(TopicPartition partition) {
+    return table.get(partition);
   }
 
   public List<HostedLog> logs() {
     return entries().stream().map(entry -> entry.hosted).toList();
   }
 
-  List<Entry> entries() {
-    synchronized (guard) {
-      return new ArrayList<>(entries.values());
-    }
+  List<LogEntry> entries() {
+    return table.all();
   }
 
-  List<Entry> entriesIn(LogDirectory directory) {
-    synchronized (guard) {
-      return new ArrayList<>(in(directory));
-    }
+  List<LogEntry> entriesIn(LogDirectory directory) {
+    return table.in(directory);
   }
 
   /// The copies of logs that are under way between directories.
@@ -338,46 +281,22 @@ public final class LogDirectories {
 
   /// These directories get no new replicas as long as there are others (`cordoned.log.dirs`).
   public void cordon(List<LogDirectory> now) {
-    synchronized (guard) {
-      cordoned = List.copyOf(now);
-    }
+    table.cordon(now);
   }
 
   public boolean isCordoned(LogDirectory directory) {
-    synchronized (guard) {
-      return cordoned.contains(directory);
-    }
+    return table.isCordoned(directory);
   }
 
   /// Where the replica is to go, should it be created here.
   public void prefer(TopicPartition partition, LogDirectory directory) {
-    synchronized (guard) {
-      preferred.put(partition, directory);
-    }
+    table.prefer(partition, directory);
   }
 
   /// The online directory that a new replica should go to: the one that was asked for, or of those
   /// that are not cordoned the one with the fewest logs; a cordoned one where there is no other.
   public LogDirectory directoryForNewLog(TopicPartition partition) throws IOException {
-    LogDirectory best = null;
-    long fewest = Long.MAX_VALUE;
-    synchronized (guard) {
-      LogDirectory wanted = preferred.remove(partition);
-      if (wanted != null && wanted.isOnline()) {
-        return wanted;
-      }
-      for (LogDirectory directory : directories) {
-        long logs = in(directory).size() + (cordoned.contains(directory) ? 1L << 40 : 0);
-        if (directory.isOnline() && logs < fewest) {
-          best = directory;
-          fewest = logs;
-        }
-      }
-    }
-    if (best == null) {
-      throw new IOException("no log directory is online");
-    }
-    return best;
+    return table.place(partition);
   }
 
   /// Creates the folder and files of a new replica, or gives the log that is there. Blocks (a few
@@ -411,7 +330,7 @@ public final class LogDirectories {
   /// `file.delete.delay.ms`. Blocks (a few system calls, and a sync of the log that is under way).
   /// The caller has stopped using the log and does not hold its guard.
   public void delete(TopicPartition partition) throws IOException {
-    Entry entry = remove(partition);
+    LogEntry entry = table.remove(partition);
     if (entry == null) {
       return;
     }
@@ -433,7 +352,7 @@ public final class LogDirectories {
 
   /// Tells through whom the background duties reach the log. A log without an owner is left alone.
   public void attach(TopicPartition partition, LogOwner owner) {
-    Entry entry = entry(partition);
+    LogEntry entry = entry(partition);
     if (entry != null) {
       entry.owner = owner;
     }
@@ -448,7 +367,7 @@ public final class LogDirectories {
   /// Asks for a flush of this log (`flush.messages` reached). Many requests while one sync runs
   /// become one next sync; [LogOwner#makeDurable] tells when. Any thread; does not wait.
   public void requestFlush(TopicPartition partition) {
-    Entry entry = entry(partition);
+    LogEntry entry = entry(partition);
     if (entry != null && entry.hosted.log().config().syncsBeforeAck()) {
       entry.journal.request(entry);
     } else {
@@ -466,7 +385,7 @@ public final class LogDirectories {
 
   /// Blocks.
   private void flush(TopicPartition partition) {
-    Entry entry = entry(partition);
+    LogEntry entry = entry(partition);
     if (entry != null) {
       try {
         FlushQueue.flush(entry, false);
@@ -486,14 +405,9 @@ public final class LogDirectories {
   /// the log has left. Blocks. The caller keeps everybody else from the log and does not hold its
   /// guard.
   public void maintain(TopicPartition partition, DiskStep step) throws IOException {
-    Entry entry = entry(partition);
-    if (entry == null) {
-      return;
-    }
-    synchronized (entry.upkeep) {
-      if (!entry.gone) {
-        step.run();
-      }
+    LogEntry entry = entry(partition);
+    if (entry != null) {
+      entry.maintain(step);
     }
   }
 
@@ -512,7 +426,7 @@ public final class LogDirectories {
 
   /// [#fail], whatever the cause: its logs could not be opened.
   void takeOffline(LogDirectory directory, IOException cause) {
-    synchronized (guard) {
+    synchronized (directory) {
       if (!directory.isOnline()) {
         return;
       }
@@ -526,8 +440,8 @@ public final class LogDirectories {
         });
     listener.onOffline(directory, cause);
     journal(directory).onOffline();
-    for (Entry entry : entriesIn(directory)) {
-      remove(entry.hosted.partition());
+    for (LogEntry entry : entriesIn(directory)) {
+      table.remove(entry.hosted.partition());
       entry.hosted.log().abandon();
     }
   }
@@ -536,7 +450,7 @@ public final class LogDirectories {
     return entries().stream().map(LogDirectories::target).filter(Objects::nonNull).toList();
   }
 
-  private static @Nullable OwnedLog target(@Nullable Entry entry) {
+  private static @Nullable OwnedLog target(@Nullable LogEntry entry) {
     if (entry == null) {
       return null;
     }

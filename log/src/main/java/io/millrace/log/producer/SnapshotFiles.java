@@ -78,18 +78,19 @@ public final class SnapshotFiles {
   /// Copies a snapshot that cannot be made anew, since the batches before it leave the disk.
   ///
   /// @return false where it is damaged already
+  /// @throws ShortageException when there is no spare
   public boolean keepSpare(long offset) throws IOException {
-    try {
-      byte[] content = read(offset);
-      if (!ProducerSnapshot.holdsChecksum(content)) {
-        return false;
-      }
-      write(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT), content);
-      spares.add(offset);
-    } catch (ShortageException e) {
-      // A full disk needs the room more than the spare.
+    byte[] content = read(offset);
+    if (!ProducerSnapshot.holdsChecksum(content)) {
+      return false;
     }
+    write(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT), content);
+    spares.add(offset);
     return true;
+  }
+
+  public boolean isSound(long offset) throws IOException {
+    return ProducerSnapshot.holdsChecksum(read(offset));
   }
 
   /// @throws ShortageException when there is no such snapshot

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
@@ -19,20 +20,31 @@ final class IndexFile {
 
   private final Disk disk;
   private final int entrySize;
-  private Path path;
+  private final long baseOffset;
+  private final String suffix;
+
+  /// Shared by all files of the log. Paths of their own would take a fifth of an idle log's memory.
+  private Path dir;
+
   private @Nullable DiskFile file;
   private int entries;
 
   /// @param entries how many entries the file is known to hold
-  IndexFile(Disk disk, Path path, int entrySize, int entries) {
+  IndexFile(Disk disk, Path dir, long baseOffset, String suffix, int entrySize, int entries) {
     this.disk = disk;
-    this.path = path;
+    this.dir = dir;
+    this.baseOffset = baseOffset;
+    this.suffix = suffix;
     this.entrySize = entrySize;
     this.entries = entries;
   }
 
   Path path() {
-    return path;
+    return LogFiles.file(dir, baseOffset, suffix);
+  }
+
+  Path dir() {
+    return dir;
   }
 
   int entries() {
@@ -42,7 +54,7 @@ final class IndexFile {
   DiskFile file() throws IOException {
     DiskFile open = file;
     if (open == null) {
-      open = disk.open(path);
+      open = disk.open(path());
       file = open;
     }
     return open;
@@ -56,7 +68,7 @@ final class IndexFile {
   /// Fills `entries`, empty so far, with what the file has from entry `index` on.
   void readFrom(int index, ByteBuffer entries) throws IOException {
     if (!fill(index, entries)) {
-      throw new IOException(path + ": ends before " + entries.limit() + " bytes of " + index);
+      throw new IOException(path() + ": ends before " + entries.limit() + " bytes of " + index);
     }
   }
 
@@ -142,10 +154,11 @@ final class IndexFile {
     return true;
   }
 
-  void renamed(Path to) {
-    path = to;
+  /// The folder was renamed.
+  void moved(Path to) {
+    dir = to;
     if (file != null) {
-      file.renamed(to);
+      file.renamed(path());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.ShortageException;
@@ -38,9 +39,9 @@ public final class OffsetIndex {
   /// no entry has.
   private int[] blockOffsets = new int[0];
 
-  OffsetIndex(Disk disk, Path path, long baseOffset, int entries, LookupMemory lookups) {
+  OffsetIndex(Disk disk, Path dir, long baseOffset, int entries, LookupMemory lookups) {
     this.baseOffset = baseOffset;
-    this.file = new IndexFile(disk, path, ENTRY_SIZE, entries);
+    this.file = new IndexFile(disk, dir, baseOffset, LogFiles.OFFSET_INDEX, ENTRY_SIZE, entries);
     this.lookups = lookups;
   }
 
@@ -65,7 +66,7 @@ public final class OffsetIndex {
 
   /// The same, opened when it is read.
   OffsetIndex unopened(Disk disk) {
-    return new OffsetIndex(disk, file.path(), baseOffset, file.entries(), lookups);
+    return new OffsetIndex(disk, file.dir(), baseOffset, file.entries(), lookups);
   }
 
   /// The file of `other` has taken the name of this one's. It holds all entries of that index.

@@ -43,15 +43,9 @@ final class SegmentIndexes {
         new SegmentIndexes(
             disk,
             baseOffset,
-            new OffsetIndex(
-                disk,
-                LogFiles.file(dir, baseOffset, LogFiles.OFFSET_INDEX),
-                baseOffset,
-                0,
-                lookups),
-            new TimeIndex(disk, LogFiles.file(dir, baseOffset, LogFiles.TIME_INDEX), baseOffset, 0),
-            new TransactionIndex(
-                disk, LogFiles.file(dir, baseOffset, LogFiles.TRANSACTION_INDEX), 0, false));
+            new OffsetIndex(disk, dir, baseOffset, 0, lookups),
+            new TimeIndex(disk, dir, baseOffset, 0),
+            new TransactionIndex(disk, dir, baseOffset, 0, false));
     indexes.offsets.file().file().truncate(0);
     indexes.times.file().file().truncate(0);
     return indexes;
@@ -69,25 +63,24 @@ final class SegmentIndexes {
     return new SegmentIndexes(
         disk,
         baseOffset,
-        new OffsetIndex(
-            disk, offsets.path, baseOffset, offsets.entries(OffsetIndex.ENTRY_SIZE), lookups),
-        new TimeIndex(disk, times.path, baseOffset, times.entries(TimeIndex.ENTRY_SIZE)),
+        new OffsetIndex(disk, dir, baseOffset, offsets.entries(OffsetIndex.ENTRY_SIZE), lookups),
+        new TimeIndex(disk, dir, baseOffset, times.entries(TimeIndex.ENTRY_SIZE)),
         new TransactionIndex(
             disk,
-            transactions.path,
+            dir,
+            baseOffset,
             transactions.entries(TransactionIndex.ENTRY_SIZE),
             transactions.exists));
   }
 
   /// An index file as it lies there, or not.
-  private record Found(Path path, boolean exists, long size) {
+  private record Found(boolean exists, long size) {
 
     static Found of(Disk disk, Path dir, Set<String> names, long baseOffset, String suffix)
         throws IOException {
       String name = LogFiles.name(baseOffset, suffix);
-      Path path = dir.resolve(name);
       boolean exists = names.contains(name);
-      return new Found(path, exists, exists ? disk.size(path) : 0);
+      return new Found(exists, exists ? disk.size(dir.resolve(name)) : 0);
     }
 
     int entries(int entrySize) {
@@ -165,9 +158,9 @@ final class SegmentIndexes {
 
   /// The folder was renamed.
   void moved(Path to) {
-    offsets.file().renamed(LogFiles.file(to, baseOffset, LogFiles.OFFSET_INDEX));
-    times.file().renamed(LogFiles.file(to, baseOffset, LogFiles.TIME_INDEX));
-    transactions.file().renamed(LogFiles.file(to, baseOffset, LogFiles.TRANSACTION_INDEX));
+    offsets.file().moved(to);
+    times.file().moved(to);
+    transactions.file().moved(to);
   }
 
   void close() {

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
@@ -33,9 +34,9 @@ public final class TimeIndex {
 
   private long lastOffset;
 
-  TimeIndex(Disk disk, Path path, long baseOffset, int entries) {
+  TimeIndex(Disk disk, Path dir, long baseOffset, int entries) {
     this.baseOffset = baseOffset;
-    this.file = new IndexFile(disk, path, ENTRY_SIZE, entries);
+    this.file = new IndexFile(disk, dir, baseOffset, LogFiles.TIME_INDEX, ENTRY_SIZE, entries);
   }
 
   /// @param timestampMs -1 together with the segment's base offset means "from the start"
@@ -47,7 +48,7 @@ public final class TimeIndex {
 
   /// The file once more, open, to be read without the guard of its log.
   TimeIndex reopened(Disk disk) throws IOException {
-    TimeIndex same = new TimeIndex(disk, file.path(), baseOffset, file.entries());
+    TimeIndex same = new TimeIndex(disk, file.dir(), baseOffset, file.entries());
     same.file.file();
     return same;
   }

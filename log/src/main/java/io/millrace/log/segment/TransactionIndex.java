@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
@@ -23,8 +24,9 @@ public final class TransactionIndex {
   /// What the full disk did not take yet.
   private final List<AbortedTransaction> waiting = new ArrayList<>(0);
 
-  TransactionIndex(Disk disk, Path path, int entries, boolean exists) {
-    this.file = new IndexFile(disk, path, ENTRY_SIZE, entries);
+  TransactionIndex(Disk disk, Path dir, long baseOffset, int entries, boolean exists) {
+    this.file =
+        new IndexFile(disk, dir, baseOffset, LogFiles.TRANSACTION_INDEX, ENTRY_SIZE, entries);
     this.exists = exists;
   }
 

@@ -1,0 +1,47 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.hosted.HostedLog;
+import io.millrace.log.hosted.LogOwner;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// A log of the [LogTable], and who guards it.
+final class LogEntry {
+  final HostedLog hosted;
+  final DirectoryJournal journal;
+  volatile @Nullable LogOwner owner;
+
+  /// Held while files are synced or the folder is renamed; taken before the log's guard.
+  final Object upkeep = new Object();
+
+  /// Under [#upkeep]: the folder is no longer this log's.
+  boolean gone;
+
+  /// A copy is taking the log's place: the journal takes nothing more of it.
+  volatile boolean moving;
+
+  LogEntry(HostedLog hosted, DirectoryJournal journal) {
+    this.journal = journal;
+    this.hosted = hosted;
+  }
+
+  /// Runs a step while nobody else syncs or renames the files, unless the log is gone. Blocks.
+  ///
+  /// @return whether the log is still there
+  boolean maintain(LogDirectories.DiskStep step) throws IOException {
+    synchronized (upkeep) {
+      try {
+        if (!gone) {
+          step.run();
+        }
+      } catch (IOException e) {
+        // Where one thread plays all, as in the simulator, the lock lets a deletion in. Then files
+        // are missing, and the disk is sound.
+        if (!gone) {
+          throw e;
+        }
+      }
+      return !gone;
+    }
+  }
+}
