@@ -1,5 +1,9 @@
 package io.millrace.cli.node;
 
+import org.apache.kafka.common.protocol.types.Type;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.ApiKeys;
+import io.millrace.runtime.real.RealWorld;
 import io.millrace.metadata.raft.RecordComparisons;
 import java.lang.management.ManagementFactory;
 
@@ -14,8 +18,17 @@ final class Preloading {
   static void begin() {
     DeferredMBeanServer.install();
     nameTheSelectors();
-    run("preload-records", RecordComparisons::link);
+    // Its initializer needs its subclasses, so two threads that begin at both ends would deadlock.
+    var _ = Type.INT8;
+    run("preload", Preloading::inOrderOfNeed);
     run("preload-jmx", ManagementFactory::getPlatformMBeanServer);
+  }
+
+  private static void inOrderOfNeed() {
+    RealWorld.preload();
+    var _ = ApiKeys.values();
+    var _ = Errors.values();
+    RecordComparisons.link();
   }
 
   /// Java would look for selectors of somebody else's in every jar before it takes its own.

@@ -86,6 +86,13 @@ public final class RealWorld implements World, AutoCloseable {
     }
   }
 
+  /// Loads Netty's native library and the source of randomness, for a start that has other things to
+  /// do meanwhile.
+  public static void preload() {
+    var _ = Transport.best();
+    var _ = new SystemEntropy().uuid();
+  }
+
   public static Builder builder() {
     return new Builder();
   }
