@@ -22,6 +22,11 @@ public interface World {
   /// of its own; in the virtual world it is one more queue of the single thread.
   EventLoop dedicatedLoop(String name);
 
+  /// The same for long steps, which give way to all other threads where cores are scarce.
+  default EventLoop backgroundLoop(String name) {
+    return dedicatedLoop(name);
+  }
+
   /// Where work that blocks goes when it has no state of its own: fsync, deletion, cold reads.
   Workers workers();
 

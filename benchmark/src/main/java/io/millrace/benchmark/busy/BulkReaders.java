@@ -10,6 +10,8 @@ import io.millrace.benchmark.row.Filled;
 import io.millrace.benchmark.row.Neighbours;
 import io.millrace.benchmark.row.Topic;
 import io.millrace.benchmark.row.Trial;
+import io.millrace.runtime.real.kernel.LibC;
+import io.millrace.runtime.real.kernel.TimeSlice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -64,6 +66,9 @@ public final class BulkReaders implements Neighbours {
   }
 
   private void read(Trial trial, Topic topic, boolean cold) {
+    // Readers have machines of their own. Here the clients that are measured would wait for them.
+    LibC.link();
+    TimeSlice.yielding().maybeAsk();
     Limit round = new Limit((trial.scale().bulkBytes() / PART) >> 20, Duration.ofSeconds(1));
     try (ClosedLoop loop =
         new ClosedLoop(trial.entrance(), traffic, 1, FetchTraffic.RECEIVE_BYTES)) {

@@ -67,7 +67,8 @@ public final class BatchScanner {
     this(file, from, end, buffer, false);
   }
 
-  private BatchScanner(DiskFile file, long from, long end, ByteBuffer buffer, boolean verify) {
+  /// The same, which may compare checksums.
+  public BatchScanner(DiskFile file, long from, long end, ByteBuffer buffer, boolean verify) {
     this.file = file;
     this.end = end;
     this.verify = verify;

@@ -17,7 +17,7 @@ final class FairLoop extends SingleThreadIoEventLoop {
 
   private final BulkTurns turns = new BulkTurns();
   private final Runnable serve = turns::serve;
-  private final TimeSlice slice = new TimeSlice();
+  private final TimeSlice slice = TimeSlice.prompt();
 
   private FairLoop(IoEventLoopGroup group, Executor threads, IoHandlerFactory handlers) {
     super(
@@ -40,7 +40,7 @@ final class FairLoop extends SingleThreadIoEventLoop {
 
   @Override
   protected int runIo() {
-    slice.maybeShorten();
+    slice.maybeAsk();
     if (turns.nextRound()) {
       execute(serve); // With a task queued, the look does not wait.
     }

@@ -12,6 +12,7 @@ import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import io.millrace.runtime.real.file.ColdReads;
 import io.millrace.runtime.real.file.NioDisk;
+import io.millrace.runtime.real.kernel.TimeSlice;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.PlatformDependent;
@@ -86,8 +87,8 @@ public final class RealWorld implements World, AutoCloseable {
     }
   }
 
-  /// Loads Netty's native library and the source of randomness, for a start that has other things to
-  /// do meanwhile.
+  /// Loads Netty's native library and the source of randomness, for a start that has other things
+  /// to do meanwhile.
   public static void preload() {
     var _ = Transport.best();
     var _ = new SystemEntropy().uuid();
@@ -124,7 +125,16 @@ public final class RealWorld implements World, AutoCloseable {
 
   @Override
   public EventLoop dedicatedLoop(String name) {
-    ThreadLoop loop = new ThreadLoop(name, faults);
+    return threadLoop(name, TimeSlice.prompt());
+  }
+
+  @Override
+  public EventLoop backgroundLoop(String name) {
+    return threadLoop(name, TimeSlice.yielding());
+  }
+
+  private EventLoop threadLoop(String name, TimeSlice slice) {
+    ThreadLoop loop = new ThreadLoop(name, faults, slice);
     dedicated.add(loop);
     return loop;
   }

@@ -26,10 +26,10 @@ final class ThreadLoop implements EventLoop {
   private long sequence;
   private boolean stopped;
 
-  ThreadLoop(String name, FaultHandler faults) {
+  ThreadLoop(String name, FaultHandler faults, TimeSlice slice) {
     this.name = name;
     this.faults = faults;
-    this.thread = Threads.unstarted(name, faults, this::run);
+    this.thread = Threads.unstarted(name, faults, () -> run(slice));
     thread.start();
   }
 
@@ -68,11 +68,10 @@ final class ThreadLoop implements EventLoop {
     }
   }
 
-  private void run() {
-    TimeSlice slice = new TimeSlice();
+  private void run(TimeSlice slice) {
     @Nullable Runnable step;
     while ((step = next()) != null) {
-      slice.maybeShorten();
+      slice.maybeAsk();
       try {
         step.run();
       } catch (Throwable fault) {

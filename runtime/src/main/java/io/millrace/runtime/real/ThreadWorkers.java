@@ -2,6 +2,7 @@ package io.millrace.runtime.real;
 
 import io.millrace.runtime.FaultHandler;
 import io.millrace.runtime.Workers;
+import io.millrace.runtime.real.kernel.TimeSlice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,8 +49,10 @@ final class ThreadWorkers implements Workers {
   }
 
   private void run() {
+    TimeSlice slice = TimeSlice.usual();
     @Nullable Runnable job;
     while ((job = next()) != null) {
+      slice.maybeAsk();
       try {
         job.run();
       } catch (Throwable fault) {

@@ -8,6 +8,7 @@ import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.tier.SealedSegment;
 import io.millrace.log.tier.SegmentExport;
 import io.millrace.tiering.store.SegmentContent;
+import io.millrace.tiering.store.transfer.ThreadBuffer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
@@ -28,7 +29,7 @@ record Parcel(SealedSegment segment, Map<Integer, Long> epochs, SegmentContent c
   /// Pieces are far larger, so more entries would only make the indexes longer to fetch.
   private static final int INDEX_INTERVAL_BYTES = 64 << 10;
 
-  private static final int BUFFER_BYTES = 256 << 10;
+  private static final ThreadBuffer BATCHES = ThreadBuffer.direct(256 << 10);
 
   /// Reads the whole segment. Blocks.
   ///
@@ -70,7 +71,7 @@ record Parcel(SealedSegment segment, Map<Integer, Long> epochs, SegmentContent c
       LongConsumer onRot)
       throws IOException {
     int size = export.segment().size();
-    BatchScanner batches = new BatchScanner(export.batches(), 0, size, BUFFER_BYTES, true);
+    BatchScanner batches = new BatchScanner(export.batches(), 0, size, BATCHES.take(), true);
     long next = -1;
     long indexedAt = 0;
     long indexedMs = -1;

@@ -5,6 +5,7 @@ import io.millrace.log.format.BatchScanner;
 import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.FileSlice;
+import io.millrace.tiering.store.transfer.ThreadBuffer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,8 @@ record Piece(DiskFile file, int size, List<Block> blocks, boolean transactional)
   /// A lookup reads the headers of so many bytes.
   private static final int BLOCK_BYTES = 32 << 10;
 
-  private static final int HEADERS_BYTES = 4 << 10;
+  private static final ThreadBuffer HEADERS = ThreadBuffer.direct(4 << 10);
+  private static final ThreadBuffer BATCHES = ThreadBuffer.direct(128 << 10);
 
   /// @param endOffset the first offset behind its batches
   /// @param timestampMs the largest of its batches
@@ -33,7 +35,7 @@ record Piece(DiskFile file, int size, List<Block> blocks, boolean transactional)
   /// @param verify whether checksums are compared, for a store without its own
   static Piece scan(DiskFile file, int size, boolean verify) throws IOException {
     List<Block> blocks = new ArrayList<>();
-    BatchScanner batches = new BatchScanner(file, 0, size, 1 << 17, verify);
+    BatchScanner batches = new BatchScanner(file, 0, size, BATCHES.take(), verify);
     boolean transactional = false;
     int position = 0;
     long timestampMs = -1;
@@ -67,7 +69,7 @@ record Piece(DiskFile file, int size, List<Block> blocks, boolean transactional)
         continue;
       }
       int end = i + 1 < blocks.size() ? blocks.get(i + 1).position : size;
-      BatchScanner batches = new BatchScanner(file, block.position, end, HEADERS_BYTES, false);
+      BatchScanner batches = new BatchScanner(file, block.position, end, HEADERS.take());
       while (batches.next()) {
         if (batches.lastOffset() >= offset && batches.maxTimestamp() >= timestampMs) {
           return new Found((int) batches.position(), batches.size(), batches.lastOffset() + 1);

@@ -4,12 +4,12 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/// Asks Linux for a short time slice for the thread that owns this. When such a thread wakes, it
-/// gets a core before those that compute. Its share of the CPU stays the same, so this needs no
-/// privilege. Kernels before 6.12 ignore it.
+/// Asks Linux for a time slice for the thread that owns this. A thread that wakes gets the core of
+/// one with a longer slice at once. Shares of the CPU stay the same, so nobody starves and this
+/// needs no privilege. Kernels before 6.12 ignore it.
+///
+/// A new thread has the slice of the thread that started it, until it asks for its own.
 public final class TimeSlice {
-
-  private static final long SLICE_NANOS = 100_000;
 
   /// The number of `sched_setattr`, -1 where it is not known. `sched_getattr` has the next one.
   private static final long SET =
@@ -25,23 +25,43 @@ public final class TimeSlice {
   private static final int RUNTIME = 24;
   private static final int USUAL_POLICY = 0;
 
+  private final long nanos;
   private boolean asked = SET < 0;
 
-  /// Does it once, when the node has had enough to do for system calls to be linked.
-  public void maybeShorten() {
+  private TimeSlice(long nanos) {
+    this.nanos = nanos;
+  }
+
+  /// For threads whose short steps clients wait for.
+  public static TimeSlice prompt() {
+    return new TimeSlice(100_000);
+  }
+
+  /// The kernel's own.
+  public static TimeSlice usual() {
+    return new TimeSlice(0);
+  }
+
+  /// For threads that move bulk, and give way to all others.
+  public static TimeSlice yielding() {
+    return new TimeSlice(5_000_000);
+  }
+
+  /// Asks once, when the node has had enough to do for system calls to be linked.
+  public void maybeAsk() {
     if (!asked && LibC.isLinked()) {
       asked = true;
-      shorten();
+      ask();
     }
   }
 
   /// What an operator has set stays: the nice value, or another policy.
-  private static void shorten() {
+  private void ask() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment attributes = arena.allocate(BYTES, Long.BYTES);
       if (LibC.syscall(SET + 1, 0, attributes.address(), BYTES) == 0
           && attributes.get(ValueLayout.JAVA_INT, POLICY) == USUAL_POLICY) {
-        attributes.set(ValueLayout.JAVA_LONG, RUNTIME, SLICE_NANOS);
+        attributes.set(ValueLayout.JAVA_LONG, RUNTIME, nanos);
         LibC.syscall(SET, 0, attributes.address(), 0);
       }
     }

@@ -1,5 +1,6 @@
 package io.millrace.tiering.store.objects;
 
+import io.millrace.tiering.store.transfer.ThreadBuffer;
 import io.millrace.tiering.store.transfer.Transfer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,6 +42,8 @@ final class Blocks {
   private static final int KEY_AT = 4;
   private static final int SALT_AT = 8;
 
+  private static final ThreadBuffer OPENED = ThreadBuffer.onHeap(STORED_BYTES);
+
   private final String object;
   private final byte[] name;
   private final KeyRing keys;
@@ -49,12 +52,22 @@ final class Blocks {
   private @Nullable Cipher cipher;
   private @Nullable SecretKeySpec key;
 
-  /// @param contentBytes the most that the object may hold
-  Blocks(String object, KeyRing keys, int contentBytes) {
+  private Blocks(String object, KeyRing keys, ByteBuffer block) {
     this.object = object;
     this.name = object.getBytes(StandardCharsets.UTF_8);
     this.keys = keys;
-    this.block = ByteBuffer.allocate(Math.min(contentBytes, CONTENT_BYTES) + OVERHEAD);
+    this.block = block;
+  }
+
+  /// @param contentBytes the most that the object may hold
+  static Blocks toSeal(String object, KeyRing keys, int contentBytes) {
+    return new Blocks(
+        object, keys, ByteBuffer.allocate(Math.min(contentBytes, CONTENT_BYTES) + OVERHEAD));
+  }
+
+  /// For the calling thread, until it opens the next object.
+  static Blocks toOpen(String object, KeyRing keys) {
+    return new Blocks(object, keys, OPENED.take());
   }
 
   static int count(int contentBytes) {

@@ -35,7 +35,7 @@ record SealedObjects(ObjectStore store, KeyRing keys, Entropy entropy, boolean p
             store.put(
                 key,
                 Blocks.storedBytes(bytes),
-                () -> new SealingStream(new Blocks(key, keys, bytes), bytes, salt, source),
+                () -> new SealingStream(Blocks.toSeal(key, keys, bytes), bytes, salt, source),
                 then.after(_ -> proof.start(then))));
   }
 
@@ -47,7 +47,7 @@ record SealedObjects(ObjectStore store, KeyRing keys, Entropy entropy, boolean p
   Call<byte[]> readWhole(Lane lane, String key) {
     ObjectStore.RangeReader<byte[]> reader =
         stored -> {
-          Blocks blocks = new Blocks(key, keys, Blocks.CONTENT_BYTES);
+          Blocks blocks = Blocks.toOpen(key, keys);
           ByteArrayOutputStream whole = new ByteArrayOutputStream();
           int number = 0;
           do {
@@ -72,7 +72,7 @@ record SealedObjects(ObjectStore store, KeyRing keys, Entropy entropy, boolean p
     int end = Blocks.count(to);
     ObjectStore.RangeReader<Done> reader =
         stored -> {
-          Blocks blocks = new Blocks(key, keys, Blocks.CONTENT_BYTES);
+          Blocks blocks = Blocks.toOpen(key, keys);
           for (int number = first; number < end; number++) {
             ByteBuffer content = blocks.open(number, stored);
             int base = number * Blocks.CONTENT_BYTES;

@@ -11,6 +11,7 @@ import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.transfer.Lane;
 import io.millrace.tiering.store.transfer.Lanes;
 import io.millrace.tiering.store.transfer.LentFile;
+import io.millrace.tiering.store.transfer.ThreadBuffer;
 import io.millrace.tiering.store.transfer.Transfer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +36,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 /// A plugin takes a segment in one call, so the upload rate counts whole segments.
 public final class PluginStore implements SegmentStore {
   private static final int BUFFER_BYTES = 64 << 10;
+  private static final ThreadBuffer FETCHED = ThreadBuffer.onHeap(BUFFER_BYTES);
 
   private final OnDemand<RemoteStorageManager> plugin;
   private final Disk disk;
@@ -190,7 +192,7 @@ public final class PluginStore implements SegmentStore {
     if (from == to) {
       return;
     }
-    byte[] buffer = new byte[BUFFER_BYTES];
+    byte[] buffer = FETCHED.take().array();
     try (InputStream stream = plugin.get().fetchLogSegment(segment, from, to - 1)) {
       for (int at = from; at < to; ) {
         int length = stream.readNBytes(buffer, 0, Math.min(BUFFER_BYTES, to - at));

@@ -1,6 +1,7 @@
 package io.millrace.tiering.store.real;
 
 import io.millrace.runtime.ObjectStore;
+import io.millrace.runtime.real.kernel.TimeSlice;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
@@ -13,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 /// Nobody interrupts them: an interrupt would close the segment's file for the whole broker.
 final class StoreThreads {
   static final int MOST = 96;
+
+  private static final ThreadLocal<TimeSlice> SLICE = ThreadLocal.withInitial(TimeSlice::yielding);
 
   private final ThreadPoolExecutor pool;
 
@@ -45,6 +48,7 @@ final class StoreThreads {
   }
 
   private static <T> void answer(ObjectStore.Answer<T> then, Callable<T> work) {
+    SLICE.get().maybeAsk();
     T result;
     try {
       result = work.call();
