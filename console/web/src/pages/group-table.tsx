@@ -39,12 +39,13 @@ export function GroupTable({ groups, short }: { groups: GroupRow[]; short?: bool
   );
 }
 
-export function GroupLine({ group, short }: { group: GroupRow; short?: boolean }) {
+/** @param flat one line high, so without the reason */
+export function GroupLine({ group, short, flat }: { group: GroupRow; short?: boolean; flat?: boolean }) {
   return (
     <Row>
       <td class="name-cell">
         <a href={toGroup(group.id)}>{plain(group.id) || '(no name)'}</a>
-        {group.reason && (
+        {group.reason && !flat && (
           <small>
             {plain(group.reason)}
             {group.since !== undefined && `, since ${moment(group.since)}`}

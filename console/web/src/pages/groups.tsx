@@ -66,9 +66,13 @@ function headline({ total, behind }: Found): string {
 
 const ROW_PX = 31;
 
+/** So many of the slowest show their reason. In an outage all groups are behind, and only rows of one height can be left undrawn. */
+const EXPLAINED = 30;
+
 function LongGroups({ rows }: { rows: GroupRow[] }) {
-  const behind = rows.filter(isBehind);
-  const others = rows.filter((row) => !isBehind(row));
+  const late = rows.filter(isBehind);
+  const behind = late.slice(0, EXPLAINED);
+  const others = [...late.slice(EXPLAINED), ...rows.filter((row) => !isBehind(row))];
   const sight = useSight(others.length, ROW_PX);
   return (
     <table class="long groups">
@@ -90,7 +94,7 @@ function LongGroups({ rows }: { rows: GroupRow[] }) {
         sight={sight}
         count={others.length}
         height={ROW_PX}
-        row={(i) => <GroupLine key={others[i]!.id} group={others[i]!} />}
+        row={(i) => <GroupLine key={others[i]!.id} group={others[i]!} flat />}
       />
     </table>
   );

@@ -91,7 +91,8 @@ public final class ConsoleAtScale {
           .all()
           .get();
     }
-    admin.createTopics(List.of(new NewTopic("load", 3, (short) 3))).all().get();
+    short replicas = (short) Math.min(3, admin.describeCluster().nodes().get().size());
+    admin.createTopics(List.of(new NewTopic("load", 3, replicas))).all().get();
     try (var threads = Executors.newFixedThreadPool(50)) {
       List<Callable<Void>> groups =
           IntStream.range(0, GROUPS)

@@ -1,0 +1,48 @@
+// Times the pages of a cluster that ConsoleAtScale has filled, from the address bar until all is drawn.
+// No build runs it; docs/console.md has the commands.
+import { User } from './user.js';
+
+const PAGES = [
+  '/',
+  '/topics',
+  '/topics/topic-00001/messages',
+  '/topics/topic-00001/messages?q=key-1',
+  '/topics/topic-00001/keys',
+  '/topics/topic-00001/groups',
+  '/topics/topic-00001/settings',
+  '/groups',
+  '/groups?g=group-0001',
+  '/brokers',
+  '/access',
+  '/changes',
+];
+
+/** Runs in the page: resolves with the first frame that has a heading and nothing that still loads. */
+function watchFrames() {
+  window.drawn = new Promise((resolve) => {
+    const look = () =>
+      document.querySelector('h1') && !document.querySelector('.loading')
+        ? requestAnimationFrame(() => resolve(performance.now()))
+        : requestAnimationFrame(look);
+    look();
+  });
+}
+
+const [base, rounds = '20'] = process.argv.slice(2);
+const user = await User.at(base);
+await user.page.addInitScript(watchFrames);
+const times = new Map(PAGES.map((path) => [path, []]));
+for (let round = 0; round <= Number(rounds); round++) {
+  for (const path of PAGES) {
+    await user.opens(path);
+    const ms = await user.page.evaluate(() => window.drawn);
+    // The first round warms up.
+    if (round > 0) times.get(path).push(ms);
+  }
+}
+await user.leaves();
+for (const [path, all] of times) {
+  all.sort((a, b) => a - b);
+  const at = (share) => all[Math.ceil(share * all.length) - 1].toFixed(0).padStart(5);
+  console.log(`${path.padEnd(40)} ms: p50 ${at(0.5)}  p95 ${at(0.95)}`);
+}
