@@ -3,6 +3,7 @@ package io.millrace.cli.node;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
@@ -15,6 +16,9 @@ final class CodecCheck {
 
   private static final Logger LOG = LoggerFactory.getLogger(CodecCheck.class);
 
+  /// Clients that have waited for the start come first.
+  private static final long DELAY_NANOS = 500_000_000;
+
   private CodecCheck() {}
 
   /// Loads the libraries beside a node that serves already: its start waits for none of them.
@@ -24,6 +28,7 @@ final class CodecCheck {
         .daemon()
         .priority(Thread.MIN_PRIORITY)
         .start(() -> {
+          LockSupport.parkNanos(DELAY_NANOS);
           for (CompressionType codec : List.of(CompressionType.ZSTD, CompressionType.SNAPPY)) {
             try (OutputStream out =
                 Compression.of(codec)
