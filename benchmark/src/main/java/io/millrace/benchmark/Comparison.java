@@ -122,7 +122,7 @@ final class Comparison {
       if (row.warms()) {
         row.run(trial(broker));
       }
-    } catch (LoadException | IllegalStateException | IOException | UncheckedIOException e) {
+    } catch (IOException | RuntimeException e) {
       failed(row, broker, log, e);
     }
   }
@@ -135,7 +135,7 @@ final class Comparison {
       Measurement run = row.run(trial(broker));
       log.add(run);
       progress(row, broker, run, round);
-    } catch (LoadException | IllegalStateException | IOException | UncheckedIOException e) {
+    } catch (IOException | RuntimeException e) {
       failed(row, broker, log, e);
     }
   }
@@ -153,7 +153,7 @@ final class Comparison {
         logs.get(i).add(runs.get(i));
         progress(row, brokers.get(i), runs.get(i), round);
       }
-    } catch (LoadException | IllegalStateException | IOException | UncheckedIOException e) {
+    } catch (IOException | RuntimeException e) {
       for (int i = 0; i < brokers.size(); i++) {
         failed(row, brokers.get(i), logs.get(i), e);
       }

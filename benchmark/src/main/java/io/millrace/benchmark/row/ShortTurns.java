@@ -39,7 +39,11 @@ public final class ShortTurns {
         Outcome outcome = outcomes.get(i);
         measurements.add(loads.get(i).finish(outcome, usages.get(i).within(outcome.seconds())));
       }
-      return measurements;
+      // A run counts for all or for none.
+      double foreign = measurements.stream().mapToDouble(Measurement::foreign).max().orElse(0);
+      return measurements.stream()
+          .map(run -> new Measurement(run.values(), foreign, run.checked()))
+          .toList();
     } finally {
       loads.forEach(LoadRow.Load::close);
     }

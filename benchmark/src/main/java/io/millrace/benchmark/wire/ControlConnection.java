@@ -38,7 +38,7 @@ public final class ControlConnection implements AutoCloseable {
       throw new IOException("an answer of " + size + " bytes");
     }
     ByteBuffer answer = read(size);
-    short version = api.latestVersion();
+    short version = Frames.version(api);
     ResponseHeader.parse(answer, api.responseHeaderVersion(version));
     ApiMessage message = ApiMessageType.fromApiKey(api.id).newResponse();
     message.read(new ByteBufferAccessor(answer), version);

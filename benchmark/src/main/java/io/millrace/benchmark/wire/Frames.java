@@ -19,9 +19,9 @@ public final class Frames {
 
   /// A frame in memory of its own outside of the heap, ready to be written, with correlation id 0.
   public static ByteBuffer of(ApiKeys api, ApiMessage body) {
-    RequestHeader header = new RequestHeader(api, api.latestVersion(), CLIENT_ID, 0);
+    RequestHeader header = new RequestHeader(api, version(api), CLIENT_ID, 0);
     ByteBuffer request =
-        RequestUtils.serialize(header.data(), header.headerVersion(), body, api.latestVersion());
+        RequestUtils.serialize(header.data(), header.headerVersion(), body, version(api));
     ByteBuffer frame = ByteBuffer.allocateDirect(Integer.BYTES + request.remaining());
     return frame.putInt(request.remaining()).put(request).flip();
   }
@@ -34,5 +34,10 @@ public final class Frames {
       }
     }
     throw new IllegalArgumentException("no %x in the frame".formatted(value));
+  }
+
+  /// The latest, but for the greeting: a broker of an earlier release would refuse that.
+  static short version(ApiKeys api) {
+    return api == ApiKeys.API_VERSIONS ? 3 : api.latestVersion();
   }
 }
