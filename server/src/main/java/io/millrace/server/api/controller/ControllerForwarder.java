@@ -97,7 +97,7 @@ public final class ControllerForwarder implements Forwarder {
         });
   }
 
-  /// Never throws: a repetition runs on a timer, where a client's bad request would end the node.
+  /// Never throws: a repetition runs on a timer, where nobody would answer the client.
   private CompletionStage<ControllerRoute.Done> ask(Request request, ApiMessage body, int leftMs) {
     ControllerRoute route = routes.current();
     if (route == null) {
