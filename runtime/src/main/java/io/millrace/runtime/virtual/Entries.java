@@ -1,5 +1,8 @@
 package io.millrace.runtime.virtual;
 
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -60,6 +63,81 @@ final class Entries {
   /// What a path leads to now, null where there is nothing.
   @Nullable Inode find(Path path) {
     return found.computeIfAbsent(path, this::walk);
+  }
+
+  /// As [#find], where something must be.
+  Inode get(Path path) throws IOException {
+    Inode inode = find(path);
+    if (inode == null) {
+      throw new NoSuchFileException(path.toString());
+    }
+    return inode;
+  }
+
+  FileContent file(Path path) throws IOException {
+    return asFile(get(path), path);
+  }
+
+  static FileContent asFile(Inode inode, Path path) throws IOException {
+    if (inode instanceof FileContent file) {
+      return file;
+    }
+    throw new IOException(path + ": is a directory");
+  }
+
+  Directory directory(Path path) throws IOException {
+    if (get(path) instanceof Directory directory) {
+      return directory;
+    }
+    throw new NotDirectoryException(path.toString());
+  }
+
+  Directory parent(Path path) throws IOException {
+    Path parent = path.normalize().getParent();
+    if (parent == null) {
+      return root;
+    }
+    if (find(parent) instanceof Directory directory) {
+      return directory;
+    }
+    throw new NoSuchFileException(path.toString());
+  }
+
+  static String fileName(Path path) {
+    return String.valueOf(path.normalize().getFileName());
+  }
+
+  List<FileContent> files() {
+    List<FileContent> all = new ArrayList<>();
+    collect(root, all);
+    return all;
+  }
+
+  private static void collect(Directory directory, List<FileContent> into) {
+    for (Inode inode : directory.now.values()) {
+      switch (inode) {
+        case Directory below -> collect(below, into);
+        case FileContent file -> into.add(file);
+      }
+    }
+  }
+
+  /// In order; none when the directory is not there.
+  List<Path> filesBelow(Path directory) {
+    List<Path> paths = new ArrayList<>();
+    if (find(directory) instanceof Directory top) {
+      collectPaths(directory, top, paths);
+    }
+    return paths;
+  }
+
+  private static void collectPaths(Path at, Directory directory, List<Path> into) {
+    directory.now.forEach((name, inode) -> {
+      switch (inode) {
+        case Directory below -> collectPaths(at.resolve(name), below, into);
+        case FileContent _ -> into.add(at.resolve(name));
+      }
+    });
   }
 
   private @Nullable Inode walk(Path path) {

@@ -12,8 +12,6 @@ import io.millrace.runtime.virtual.Entries.Inode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,27 +76,14 @@ public final class VirtualDisk implements Disk {
 
   /// Damages the file for good: one bit, counted from the file's beginning.
   public void flipBit(Path path, long bit) throws IOException {
-    file(path).flipBit(bit);
+    entries.file(path).flipBit(bit);
   }
 
   // For who looks at it from outside: takes no time and leaves no trace.
 
   /// All files below a directory, in order; none when it is not there.
   public List<Path> filesBelow(Path directory) {
-    List<Path> found = new ArrayList<>();
-    if (entries.find(directory) instanceof Directory top) {
-      collectPaths(directory, top, found);
-    }
-    return found;
-  }
-
-  private static void collectPaths(Path at, Directory directory, List<Path> into) {
-    directory.now.forEach((name, inode) -> {
-      switch (inode) {
-        case Directory below -> collectPaths(at.resolve(name), below, into);
-        case FileContent _ -> into.add(at.resolve(name));
-      }
-    });
+    return entries.filesBelow(directory);
   }
 
   /// A file's bytes as the page cache has them; empty when there is no such file.
@@ -170,7 +155,7 @@ public final class VirtualDisk implements Disk {
   private void loseCache() {
     volumeMounts++;
     entries.losePower(losses);
-    for (FileContent file : files()) {
+    for (FileContent file : entries.files()) {
       file.losePower(scheduler.now(), losses);
     }
   }
@@ -192,24 +177,9 @@ public final class VirtualDisk implements Disk {
 
   private void recount() {
     usedBytes = 0;
-    for (FileContent file : files()) {
+    for (FileContent file : entries.files()) {
       file.keepers = 1;
       usedBytes += file.size();
-    }
-  }
-
-  private List<FileContent> files() {
-    List<FileContent> found = new ArrayList<>();
-    collect(entries.root(), found);
-    return found;
-  }
-
-  private static void collect(Directory directory, List<FileContent> into) {
-    for (Inode inode : directory.now.values()) {
-      switch (inode) {
-        case Directory below -> collect(below, into);
-        case FileContent file -> into.add(file);
-      }
     }
   }
 
@@ -245,22 +215,22 @@ public final class VirtualDisk implements Disk {
   @Override
   public DiskFile open(Path path) throws IOException {
     beginOpen(path, 0);
-    Directory parent = parent(path);
-    Inode inode = parent.now.get(fileName(path));
+    Directory parent = entries.parent(path);
+    Inode inode = parent.now.get(Entries.fileName(path));
     if (inode == null) {
       FileContent created = new FileContent();
       created.modifiedMs = clock.wallMs();
       created.keepers = 1;
-      entries.link(parent, fileName(path), created);
+      entries.link(parent, Entries.fileName(path), created);
       return handle(created, path, true);
     }
-    return handle(asFile(inode, path), path, true);
+    return handle(Entries.asFile(inode, path), path, true);
   }
 
   @Override
   public DiskFile openForRead(Path path) throws IOException {
     beginOpen(path, 1);
-    return handle(file(path), path, false);
+    return handle(entries.file(path), path, false);
   }
 
   private void beginOpen(Path path, int detail) throws IOException {
@@ -366,47 +336,6 @@ public final class VirtualDisk implements Disk {
 
   // Names.
 
-  private Inode get(Path path) throws IOException {
-    Inode inode = entries.find(path);
-    if (inode == null) {
-      throw new NoSuchFileException(path.toString());
-    }
-    return inode;
-  }
-
-  private FileContent file(Path path) throws IOException {
-    return asFile(get(path), path);
-  }
-
-  private static FileContent asFile(Inode inode, Path path) throws IOException {
-    if (inode instanceof FileContent file) {
-      return file;
-    }
-    throw new IOException(path + ": is a directory");
-  }
-
-  private Directory directory(Path path) throws IOException {
-    if (get(path) instanceof Directory directory) {
-      return directory;
-    }
-    throw new NotDirectoryException(path.toString());
-  }
-
-  private Directory parent(Path path) throws IOException {
-    Path parent = path.normalize().getParent();
-    if (parent == null) {
-      return entries.root();
-    }
-    if (entries.find(parent) instanceof Directory directory) {
-      return directory;
-    }
-    throw new NoSuchFileException(path.toString());
-  }
-
-  private static String fileName(Path path) {
-    return String.valueOf(path.normalize().getFileName());
-  }
-
   @Override
   public boolean exists(Path path) {
     onMount(mount);
@@ -422,13 +351,13 @@ public final class VirtualDisk implements Disk {
   @Override
   public long size(Path path) throws IOException {
     begin(Operation.ENTRY, path, "size", 0);
-    return file(path).size();
+    return entries.file(path).size();
   }
 
   @Override
   public List<String> list(Path directory) throws IOException {
     begin(Operation.ENTRY, directory, "list", 0);
-    return List.copyOf(directory(directory).now.keySet());
+    return List.copyOf(entries.directory(directory).now.keySet());
   }
 
   @Override
@@ -459,7 +388,7 @@ public final class VirtualDisk implements Disk {
     if (inode instanceof Directory directory && !directory.now.isEmpty()) {
       throw new IOException("cannot delete " + path + ": the directory is not empty");
     }
-    entries.unlink(parent(path), fileName(path));
+    entries.unlink(entries.parent(path), Entries.fileName(path));
     if (inode instanceof FileContent file) {
       dropped(file);
     }
@@ -478,12 +407,17 @@ public final class VirtualDisk implements Disk {
   @Override
   public void rename(Path from, Path to) throws IOException {
     begin(Operation.ENTRY, from, "rename", to.toString().hashCode());
-    Inode moved = get(from);
+    Inode moved = entries.get(from);
     Inode replaced = entries.find(to);
     if (replaced instanceof Directory directory && !directory.now.isEmpty()) {
       throw new IOException("cannot rename " + from + " to " + to + ": it is not empty");
     }
-    entries.move(parent(from), fileName(from), parent(to), fileName(to), moved);
+    entries.move(
+        entries.parent(from),
+        Entries.fileName(from),
+        entries.parent(to),
+        Entries.fileName(to),
+        moved);
     if (replaced instanceof FileContent file && !replaced.equals(moved)) {
       dropped(file);
     }
@@ -493,7 +427,7 @@ public final class VirtualDisk implements Disk {
   public void syncDirectory(Path directory) throws IOException {
     witness.on(Operation.SYNC, directory, 0);
     begin(Operation.SYNC, directory, "sync directory", 0);
-    entries.sync(directory(directory));
+    entries.sync(entries.directory(directory));
   }
 
   @Override
@@ -521,8 +455,8 @@ public final class VirtualDisk implements Disk {
       return false;
     }
     entries.syncAll();
-    files().forEach(file -> file.sync(scheduler.eventNanos(), scheduler.eventNanos()));
-    return files().stream().noneMatch(FileContent::hasLostPages);
+    entries.files().forEach(file -> file.sync(scheduler.eventNanos(), scheduler.eventNanos()));
+    return entries.files().stream().noneMatch(FileContent::hasLostPages);
   }
 
   // Small files, attributes, the volume.
@@ -561,13 +495,13 @@ public final class VirtualDisk implements Disk {
   @Override
   public long lastModifiedMs(Path path) throws IOException {
     begin(Operation.ENTRY, path, "modified", 0);
-    return file(path).modifiedMs;
+    return entries.file(path).modifiedMs;
   }
 
   @Override
   public void setLastModifiedMs(Path path, long ms) throws IOException {
     begin(Operation.ENTRY, path, "set modified", ms);
-    file(path).modifiedMs = ms;
+    entries.file(path).modifiedMs = ms;
   }
 
   @Override
