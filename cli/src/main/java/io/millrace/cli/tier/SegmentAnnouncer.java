@@ -30,8 +30,6 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 /// Tells a cluster of segments that are in its store already, by Kafka's records in
 /// `__remote_log_metadata`.
 final class SegmentAnnouncer implements AutoCloseable {
-  private static final int USUAL_REPLICAS = 3;
-
   private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
   private final Admin admin;
   private final CatalogTopic wanted;
@@ -77,7 +75,7 @@ final class SegmentAnnouncer implements AutoCloseable {
   /// Brokers create the topic only when they see a tiered topic, and that is too late here.
   private void requireTopic() {
     int brokers = Failures.await("brokers", admin.describeCluster().nodes()).size();
-    short replicas = wanted.replicas().orElse((short) Math.min(USUAL_REPLICAS, brokers));
+    short replicas = wanted.replicasAmong(brokers);
     var created =
         admin
             .createTopics(

@@ -87,7 +87,7 @@ public final class InternalTopics {
 
   private static CreatableTopic remoteLogMetadata(EffectiveConfig config, MetadataImage image) {
     CatalogTopic wanted = CatalogTopic.of(config.values());
-    short replicas = wanted.replicas().orElse(usualReplicas(image));
+    short replicas = wanted.replicasAmong(image.cluster().brokers().size());
     return new CreatableTopic()
         .setName(Catalog.TOPIC)
         .setNumPartitions(wanted.partitions())
@@ -125,10 +125,6 @@ public final class InternalTopics {
     if (config.values().originals().containsKey(key)) {
       return config.values().getShort(key);
     }
-    return usualReplicas(image);
-  }
-
-  private static short usualReplicas(MetadataImage image) {
     int registered = image.cluster().brokers().size();
     return (short) Math.max(1, Math.min(WANTED_REPLICAS, registered));
   }

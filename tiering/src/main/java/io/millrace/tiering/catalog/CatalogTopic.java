@@ -14,6 +14,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 /// @param replicas empty where the size of the cluster decides
 public record CatalogTopic(int partitions, Optional<Short> replicas, int minInSyncReplicas) {
 
+  private static final int USUAL_REPLICAS = 3;
+
   /// Kafka's defaults.
   public static final CatalogTopic USUAL = new CatalogTopic(50, Optional.empty(), 2);
 
@@ -34,6 +36,11 @@ public record CatalogTopic(int partitions, Optional<Short> replicas, int minInSy
             (Integer) ConfigDef.parseType(key, node.originals().get(key), ConfigDef.Type.INT));
     value.ifPresent(number -> ConfigDef.Range.between(1, Short.MAX_VALUE).ensureValid(key, number));
     return value;
+  }
+
+  /// In a cluster of so many brokers.
+  public short replicasAmong(int brokers) {
+    return replicas.orElse((short) Math.clamp(brokers, 1, USUAL_REPLICAS));
   }
 
   /// Records are synced before they count, since local segments are deleted on their word.
