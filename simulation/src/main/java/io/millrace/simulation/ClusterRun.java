@@ -283,7 +283,11 @@ public final class ClusterRun {
     agenda.runUntil(world.nanos() + QUIET_NANOS);
     NothingLeaks leaks = NothingLeaks.since(cluster.nodes());
     agenda.runUntil(world.nanos() + QUIET_NANOS);
-    tiered.ifPresent(work -> work.awaitRest(this::eventually));
+    tiered.ifPresent(work -> {
+      work.awaitRest(this::eventually);
+      // An upload may have begun just now, with a file and a produce of its own. A leak lasts.
+      until(SECOND, leaks::holds);
+    });
     leaks.check();
   }
 

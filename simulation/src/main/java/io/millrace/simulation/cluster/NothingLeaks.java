@@ -56,6 +56,16 @@ public final class NothingLeaks {
     }
   }
 
+  /// Whether [#check] would pass now.
+  public boolean holds() {
+    try {
+      check();
+      return true;
+    } catch (InvariantBroken _) {
+      return false;
+    }
+  }
+
   private static void checkConnections(SimulatedNode node, Holdings now) {
     now.connections()
         .forEach((peer, count) -> {
