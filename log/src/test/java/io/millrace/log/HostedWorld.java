@@ -49,7 +49,7 @@ final class HostedWorld {
   static final Path DATA = Path.of("/data");
   static final Path MORE = Path.of("/more");
   private static final long PATIENCE_NANOS = 600_000_000_000L;
-  private static final Uuid TOPIC_ID = new Uuid(3, 4);
+  static final Uuid TOPIC_ID = new Uuid(3, 4);
 
   private final VirtualWorld world;
   private final Map<TopicPartition, Long> next = new LinkedHashMap<>();
@@ -78,6 +78,7 @@ final class HostedWorld {
         }
       };
   LogConfig config = LogConfig.DEFAULTS;
+  LogDirectories.Verdict verdict = (_, _, _) -> true;
   ScrubSettings scrub = ScrubSettings.DEFAULTS;
   CompactorSettings compactor = CompactorSettings.DEFAULTS;
   JournalSettings journal = new JournalSettings(4 * Journal.MIN_BYTES);
@@ -202,7 +203,7 @@ final class HostedWorld {
       opened.load(
           environment(),
           _ -> config,
-          (_, _, _) -> true,
+          verdict,
           node().loops().getFirst(),
           (logs, failure) -> {
             assertThat(failure).isNull();

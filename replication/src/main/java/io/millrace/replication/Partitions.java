@@ -185,7 +185,7 @@ public final class Partitions implements ImageListener {
       directories.load(
           environment,
           topic -> settings.of(image, topic).log(),
-          (partition, topicId, directory) -> logs.belongsHere(image, partition, topicId, directory),
+          logs.verdict(image),
           metadataLoop,
           this::onLoad);
     }

@@ -49,8 +49,23 @@ final class ReplicaLogs {
     this.late = late;
   }
 
-  /// Whether a log that a start has found is a replica of this broker.
-  boolean belongsHere(
+  /// Which of the logs that a start finds are replicas of this broker.
+  LogDirectories.Verdict verdict(MetadataImage image) {
+    return new LogDirectories.Verdict() {
+      @Override
+      public boolean belongsHere(TopicPartition partition, Uuid topicId, LogDirectory directory) {
+        return isReplica(image, partition, topicId, directory);
+      }
+
+      @Override
+      public Uuid idOf(String name) {
+        TopicImage topic = image.topics().getTopic(name);
+        return topic == null ? Uuid.ZERO_UUID : topic.id();
+      }
+    };
+  }
+
+  private boolean isReplica(
       MetadataImage image, TopicPartition partition, Uuid topicId, LogDirectory directory) {
     TopicImage topic = image.topics().getTopic(partition.topic());
     if (topic == null || (!topicId.equals(Uuid.ZERO_UUID) && !topicId.equals(topic.id()))) {

@@ -10,6 +10,7 @@ import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.shutdown.LastStop;
+import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.FileLimitException;
 import io.millrace.runtime.World;
@@ -168,7 +169,7 @@ final class DirectoryLoad {
     try {
       return PartitionMetadata.read(world.disk(), path);
     } catch (MalformedFileException e) {
-      LOG.warn("{}: the topic id cannot be read, the folder's name decides", path, e);
+      LOG.warn("A topic id cannot be read: {}", e.getMessage());
       return Uuid.ZERO_UUID;
     }
   }
@@ -293,14 +294,43 @@ final class DirectoryLoad {
       if (partition == null || !world.disk().isDirectory(folder.path())) {
         return;
       }
-      Uuid topicId = topicId(folder.path());
-      if (verdict.belongsHere(partition, topicId, directory)) {
-        open(directory, folder, partition, topicId);
-      } else {
+      Uuid stored = topicId(folder.path());
+      Uuid topicId = identify(folder.path(), stored, verdict.idOf(partition.topic()));
+      if (topicId == null || !verdict.belongsHere(partition, topicId, directory)) {
         removal.markStray(directory, folder.path(), partition);
+        return;
       }
+      if (!topicId.equals(stored)) {
+        mendTopicId(folder.path(), topicId);
+      }
+      open(directory, folder, partition, topicId);
     } catch (IOException e) {
       failed(directory, e);
+    }
+  }
+
+  /// Whose log a folder holds. The name alone does not tell: the topic may have been deleted and
+  /// created again while this node was down.
+  ///
+  /// @param current the id of the topic with the folder's name
+  /// @return null where it is another topic's
+  private @Nullable Uuid identify(Path folder, Uuid stored, Uuid current) throws IOException {
+    if (current.equals(stored) || current.equals(Uuid.ZERO_UUID)) {
+      return stored;
+    }
+    return switch (PartitionMetadata.likeness(world.disk(), folder, current)) {
+      case SAME -> current;
+      case OTHER -> null;
+      case UNKNOWN -> stored.equals(Uuid.ZERO_UUID) ? current : null;
+    };
+  }
+
+  private void mendTopicId(Path folder, Uuid topicId) throws IOException {
+    try {
+      PartitionMetadata.replace(world.disk(), folder, topicId);
+      LOG.warn("{} had lost its topic id, and has {} again", folder, topicId);
+    } catch (DiskFullException e) {
+      LOG.warn("{} has lost its topic id, and the disk has no room to write it", folder);
     }
   }
 

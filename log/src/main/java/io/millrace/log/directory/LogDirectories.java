@@ -235,6 +235,11 @@ public final class LogDirectories {
   @FunctionalInterface
   public interface Verdict {
     boolean belongsHere(TopicPartition partition, Uuid topicId, LogDirectory directory);
+
+    /// The id that the topic of this name has now; [Uuid#ZERO_UUID] where there is none.
+    default Uuid idOf(String topic) {
+      return Uuid.ZERO_UUID;
+    }
   }
 
   void add(HostedLog hosted) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /// `partition.metadata`: the topic id that a partition's folder belongs to. Two lines, `version: 0`
@@ -14,6 +15,9 @@ public final class PartitionMetadata {
 
   private static final String VERSION = "version: ";
   private static final String TOPIC_ID = "topic_id: ";
+
+  /// Bytes that rot may have changed.
+  private static final int MOST_DAMAGED = 3;
 
   private PartitionMetadata() {}
 
@@ -44,13 +48,52 @@ public final class PartitionMetadata {
     return id;
   }
 
+  /// What a file that does not name a topic still tells of it.
+  public enum Likeness {
+    /// It has the id, but for a few characters. Ids are random, so no other topic's is so near.
+    SAME,
+    /// It has another id, which may be damaged.
+    OTHER,
+    /// It is missing, or nothing of an id is left.
+    UNKNOWN
+  }
+
+  public static Likeness likeness(Disk disk, Path dir, Uuid topicId) throws IOException {
+    Path file = dir.resolve(LogFiles.PARTITION_METADATA);
+    byte[] wanted = content(topicId);
+    byte[] found = disk.exists(file) ? disk.read(file) : new byte[0];
+    if (found.length < wanted.length) {
+      return Likeness.UNKNOWN;
+    }
+    int idAt = wanted.length - topicId.toString().length();
+    if (differences(wanted, found, idAt, wanted.length) <= MOST_DAMAGED) {
+      return Likeness.SAME;
+    }
+    long unreadable = IntStream.range(idAt, wanted.length).filter(i -> found[i] <= ' ').count();
+    return differences(wanted, found, 0, idAt) + unreadable <= MOST_DAMAGED
+        ? Likeness.OTHER
+        : Likeness.UNKNOWN;
+  }
+
+  private static long differences(byte[] one, byte[] other, int from, int to) {
+    return IntStream.range(from, to).filter(i -> one[i] != other[i]).count();
+  }
+
+  /// Writes the file anew, durably. Blocks.
+  public static void replace(Disk disk, Path dir, Uuid topicId) throws IOException {
+    disk.replace(dir.resolve(LogFiles.PARTITION_METADATA), content(topicId));
+  }
+
+  private static byte[] content(Uuid topicId) {
+    return (VERSION + "0\n" + TOPIC_ID + topicId).getBytes(StandardCharsets.UTF_8);
+  }
+
   /// Writes the file without waiting for the device; the log's first flush syncs it.
   public static void write(Disk disk, Path dir, Uuid topicId) throws IOException {
-    String text = VERSION + "0\n" + TOPIC_ID + topicId;
     DiskFile file = disk.open(dir.resolve(LogFiles.PARTITION_METADATA));
     try {
       file.truncate(0);
-      file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+      file.write(ByteBuffer.wrap(content(topicId)), 0);
     } finally {
       file.release();
     }
