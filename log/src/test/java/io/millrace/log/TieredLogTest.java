@@ -185,7 +185,7 @@ class TieredLogTest {
       VirtualWorld world = VirtualWorld.builder(seed).epochMs(StagedWorld.START_MS).build();
       VirtualNode node = world.node("broker");
       PartitionLog log = open(node);
-      for (int producer = 0; producer < 3; producer++) {
+      for (int producer = 0; producer < 4; producer++) {
         ByteBuffer batch = Batches.batch().by(producer, 0, 0).of(10);
         BatchHeader.setBaseOffset(batch, 0, log.logEndOffset());
         BatchHeader.setLeaderEpoch(batch, 0, 0);
@@ -207,7 +207,7 @@ class TieredLogTest {
 
       PartitionLog found = open(world.node("broker"));
       starts.add(found.localStartOffset());
-      assertThat(found.producers().count()).as("seed %s", seed).isEqualTo(3);
+      assertThat(found.producers().count()).as("seed %s", seed).isEqualTo(4);
     }
     assertThat(starts).containsExactly(0L, 10L, 20L, 30L);
   }
