@@ -1,11 +1,11 @@
 package io.millrace.cli.node;
 
-import org.apache.kafka.common.protocol.types.Type;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.ApiKeys;
-import io.millrace.runtime.real.RealWorld;
 import io.millrace.metadata.raft.RecordComparisons;
+import io.millrace.runtime.real.RealWorld;
 import java.lang.management.ManagementFactory;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.Type;
 
 /// What a node needs later in its start and what takes long, begun on threads of its own while the
 /// start goes its way. Whoever needs it meanwhile waits, as for any initialization.

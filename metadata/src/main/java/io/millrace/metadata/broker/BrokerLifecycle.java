@@ -67,8 +67,9 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   /// A refused registration is tried again this soon while the node starts.
   private static final long REGISTRATION_RETRY_MS = 100;
 
-  /// A controller that has just started takes a restarted broker for a duplicate, until its image has
-  /// the former registration. So the first such refusals are tried again sooner, and are no warning.
+  /// A controller that has just started takes a restarted broker for a duplicate, until its image
+  /// has the former registration. So the first such refusals are tried again sooner, and are no
+  /// warning.
   private static final int EARLY_REFUSALS = 20;
 
   private static final long EARLY_RETRY_MS = 10;
