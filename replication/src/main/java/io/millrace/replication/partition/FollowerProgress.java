@@ -53,6 +53,12 @@ final class FollowerProgress {
     return brokerEpoch;
   }
 
+  /// Whether a fetch with this broker epoch can be the follower's own. Some clients leave the
+  /// replica id at 0 by mistake, and would acknowledge records for that broker. They name no epoch.
+  boolean mayHaveSent(long epoch) {
+    return epoch >= 0 || brokerEpoch < 0;
+  }
+
   /// The leader epoch begins.
   void onLeaderEpoch(long leaderEnd, boolean inSync, long nowNanos) {
     caughtUpNanos = inSync ? nowNanos : NEVER;

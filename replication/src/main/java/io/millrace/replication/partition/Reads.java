@@ -57,7 +57,10 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   private void noteProgress(ReadRequest request, Effects effects) {
     LeaderReplica leader = replica.leader();
     FollowerProgress follower = leader == null ? null : leader.follower(request.replicaId);
-    if (leader != null && follower != null && isInLog(request.fetchOffset)) {
+    if (leader != null
+        && follower != null
+        && follower.mayHaveSent(request.replicaEpoch)
+        && isInLog(request.fetchOffset)) {
       leader.onFetch(follower, request);
       replica.advance(effects);
     }
