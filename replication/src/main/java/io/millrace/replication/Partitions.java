@@ -133,7 +133,7 @@ public final class Partitions implements ImageListener {
             environment,
             services,
             new LateReplicas(metadataLoop, this::hostLate));
-    this.placements = new PlacementReports(reports);
+    this.placements = new PlacementReports(brokerId, reports);
     this.moves =
         new DirectoryMoves(
             directories,
@@ -231,7 +231,7 @@ public final class Partitions implements ImageListener {
       // Whoever was waited for may be fenced now, whoever was fenced may join.
       table.partitions().forEach(Partition::onBrokers);
     }
-    placements.onImage(image.topics(), services.isRegistered());
+    placements.onImage(image.topics(), image.cluster(), services.isRegistered());
     for (ImageListener follower : followers) {
       follower.onImage(delta, image, manifest);
     }

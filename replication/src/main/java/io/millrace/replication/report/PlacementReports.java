@@ -1,12 +1,16 @@
 package io.millrace.replication.report;
 
 import io.millrace.replication.partition.Partition;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.TopicsImage;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,18 +23,23 @@ import org.slf4j.LoggerFactory;
 /// even as the last known leader of KIP-966, which it is where it registers last of all after a
 /// power failure. It would have the others, who may have lost nothing, cut all that they have. A
 /// leader that is elected after the registration ends that: nobody is the last known one any more,
-/// and this replica is not in sync. Kafka's broker tells at once. Where there is no other replica,
-/// nothing is left to wait for.
+/// and this replica is not in sync. Kafka's broker tells at once.
+///
+/// Where there is no other replica, nothing is left to wait for. Where no other replica has its
+/// directory, one that no clean election would choose is told of. An unclean election then finds
+/// it.
 ///
 /// Lives on the metadata loop, but for [#report].
 public final class PlacementReports {
 
   private static final Logger LOG = LoggerFactory.getLogger(PlacementReports.class);
 
+  private final int brokerId;
   private final ControllerReports reports;
   private final Set<Partition> heldBack = new LinkedHashSet<>();
 
-  public PlacementReports(ControllerReports reports) {
+  public PlacementReports(int brokerId, ControllerReports reports) {
+    this.brokerId = brokerId;
     this.reports = reports;
   }
 
@@ -57,19 +66,30 @@ public final class PlacementReports {
   /// The metadata has changed.
   ///
   /// @param registered it has this broker's registration
-  public void onImage(TopicsImage topics, boolean registered) {
+  public void onImage(TopicsImage topics, ClusterImage brokers, boolean registered) {
     if (!registered) {
       return;
     }
     heldBack.removeIf(partition -> {
       PartitionRegistration registration =
           topics.getPartition(partition.id().topicId(), partition.id().partition());
-      boolean led = registration != null && registration.leader >= 0;
-      if (led) {
+      boolean due =
+          registration != null && (registration.leader >= 0 || isLastResort(registration, brokers));
+      if (due) {
         report(partition);
       }
-      return led;
+      return due;
     });
+  }
+
+  private boolean isLastResort(PartitionRegistration partition, ClusterImage brokers) {
+    boolean isCandidate =
+        Stream.of(partition.isr, partition.elr, partition.lastKnownElr)
+            .anyMatch(candidates -> Replicas.contains(candidates, brokerId));
+    return !isCandidate
+        && Arrays.stream(partition.replicas)
+            .mapToObj(brokers::broker)
+            .noneMatch(each -> each != null && each.hasOnlineDir(partition.directory(each.id())));
   }
 
   /// The replica has left.

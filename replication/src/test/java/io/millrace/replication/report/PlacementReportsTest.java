@@ -14,8 +14,10 @@ import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AssignReplicasToDirsRequestData;
 import org.apache.kafka.common.message.AssignReplicasToDirsResponseData;
+import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,6 +29,9 @@ final class PlacementReportsTest {
   private static final Uuid GONE = new Uuid(9, 9);
   private static final Uuid HOME = TwoDirectories.idOf(TwoDirectories.FIRST);
   private static final int NOBODY = -1;
+  private static final Uuid OTHERS = new Uuid(8, 8);
+  private static final ClusterImage OTHER_IS_WHOLE = brokers(OTHERS);
+  private static final ClusterImage OTHER_IS_NEW = brokers(new Uuid(7, 7));
 
   private final VirtualWorld world = VirtualWorld.builder(1).build();
   private final List<Uuid> told = new ArrayList<>();
@@ -38,6 +43,7 @@ final class PlacementReportsTest {
     broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
     reports =
         new PlacementReports(
+            1,
             new ControllerReports(
                 1,
                 () -> 7,
@@ -52,12 +58,29 @@ final class PlacementReportsTest {
                 broker.node.loops().getFirst()));
   }
 
+  private static ClusterImage brokers(Uuid directoryOfOther) {
+    return new ClusterImage(Map.of(1, broker(1, HOME), 2, broker(2, directoryOfOther)), Map.of());
+  }
+
+  private static BrokerRegistration broker(int id, Uuid directory) {
+    return new BrokerRegistration.Builder().setId(id).setDirectories(List.of(directory)).build();
+  }
+
   private static TopicsImage ledBy(int leader) {
+    return partition(leader, new int[] {1, 2}, new int[0]);
+  }
+
+  private static TopicsImage lastLedBy(int broker) {
+    return partition(NOBODY, new int[0], new int[] {broker});
+  }
+
+  private static TopicsImage partition(int leader, int[] inSync, int[] lastKnown) {
     PartitionRegistration registration =
         new PartitionRegistration.Builder()
             .setReplicas(new int[] {1, 2})
-            .setDirectories(new Uuid[] {GONE, GONE})
-            .setIsr(new int[] {1, 2})
+            .setDirectories(new Uuid[] {GONE, OTHERS})
+            .setIsr(inSync)
+            .setLastKnownElr(lastKnown)
             .setLeader(leader)
             .setLeaderRecoveryState(LeaderRecoveryState.RECOVERED)
             .setLeaderEpoch(0)
@@ -75,10 +98,10 @@ final class PlacementReportsTest {
   @Test
   void aReplicaMadeAnewIsToldOfWhenAnotherLeads() {
     reports.onHosted(broker.partition(), GONE, false);
-    reports.onImage(ledBy(NOBODY), true);
+    reports.onImage(ledBy(NOBODY), OTHER_IS_WHOLE, true);
     assertThat(told()).isEmpty();
-    reports.onImage(ledBy(2), true);
-    reports.onImage(ledBy(2), true);
+    reports.onImage(ledBy(2), OTHER_IS_WHOLE, true);
+    reports.onImage(ledBy(2), OTHER_IS_WHOLE, true);
     assertThat(told()).containsExactly(HOME);
   }
 
@@ -86,8 +109,26 @@ final class PlacementReportsTest {
   @Test
   void aLeaderOfBeforeTheRegistrationDoesNotCount() {
     reports.onHosted(broker.partition(), GONE, false);
-    reports.onImage(ledBy(2), false);
-    reports.onImage(ledBy(NOBODY), true);
+    reports.onImage(ledBy(2), OTHER_IS_WHOLE, false);
+    reports.onImage(ledBy(NOBODY), OTHER_IS_WHOLE, true);
+    assertThat(told()).isEmpty();
+  }
+
+  @Test
+  void whereAllDisksAreNewAnUncleanElectionFindsAReplica() {
+    reports.onHosted(broker.partition(), GONE, false);
+    reports.onImage(lastLedBy(2), OTHER_IS_WHOLE, true);
+    assertThat(told()).isEmpty();
+    reports.onImage(lastLedBy(2), OTHER_IS_NEW, true);
+    assertThat(told()).containsExactly(HOME);
+  }
+
+  /// The other broker's directory may only be offline, and come back with everything.
+  @Test
+  void aReplicaMadeAnewIsNeverElectedAsTheLastKnownLeader() {
+    reports.onHosted(broker.partition(), GONE, false);
+    reports.onImage(lastLedBy(1), OTHER_IS_NEW, true);
+    reports.onImage(ledBy(NOBODY), OTHER_IS_NEW, true);
     assertThat(told()).isEmpty();
   }
 
@@ -107,7 +148,7 @@ final class PlacementReportsTest {
   void whereTheMetadataIsRightNothingIsSaid() {
     reports.onHosted(broker.partition(), HOME, false);
     reports.onHosted(broker.partition(), DirectoryId.MIGRATING, false);
-    reports.onImage(ledBy(2), true);
+    reports.onImage(ledBy(2), OTHER_IS_WHOLE, true);
     assertThat(told()).isEmpty();
   }
 
@@ -115,7 +156,7 @@ final class PlacementReportsTest {
   void aReplicaThatHasLeftIsForgotten() {
     reports.onHosted(broker.partition(), GONE, false);
     reports.forget(broker.partition());
-    reports.onImage(ledBy(2), true);
+    reports.onImage(ledBy(2), OTHER_IS_WHOLE, true);
     assertThat(told()).isEmpty();
   }
 }
