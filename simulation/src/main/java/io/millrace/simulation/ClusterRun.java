@@ -13,6 +13,7 @@ import io.millrace.simulation.audit.StoredOnceInOrder;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.audit.quota.NobodyStarves;
 import io.millrace.simulation.client.ClientMachine;
+import io.millrace.simulation.client.admin.ElectionOperator;
 import io.millrace.simulation.client.admin.QuorumOperator;
 import io.millrace.simulation.client.reader.ReaderClient;
 import io.millrace.simulation.cluster.Agenda;
@@ -72,6 +73,7 @@ public final class ClusterRun {
   private final Agenda agenda;
   private final SimulatedCluster cluster;
   private final QuorumOperator quorum;
+  private final ElectionOperator elections;
   private final FaultInjector injector;
   private final ReplicaProbe probe = new ReplicaProbe();
   private final WallClocks clocks;
@@ -117,6 +119,7 @@ public final class ClusterRun {
             scenario.nodes(),
             SimulatedCluster.CONTROLLER_PORT,
             id -> cluster.nodes().get(id - 1).directoryId());
+    this.elections = new ElectionOperator(audited, cluster.bootstrap());
     this.injector = new FaultInjector(world, cluster, quorum, audited, scenario, agenda, timeline);
     this.ledger =
         new Ledger(
@@ -270,7 +273,7 @@ public final class ClusterRun {
     // Groups are members still: one may have committed just now, and a follower is a fetch behind.
     until(QUIET_NANOS, () -> LogMatching.endsAreEqual(cluster.nodes()));
     LogMatching.check(cluster.nodes());
-    LeaderWasInSync.check(cluster.nodes());
+    LeaderWasInSync.check(cluster.nodes(), elections::hasAskedFor);
     CoordinatorTimes.check(cluster.nodes());
     quorum.look();
     within(HEALING_NANOS, quorum::isAsWanted, "every node votes");
@@ -309,6 +312,9 @@ public final class ClusterRun {
     MetadataImage image = cluster.image();
     if (image != null) {
       probe.look(cluster.nodes(), image, world.nanos());
+      if (!chaos && cluster.allReady() && !cluster.isLed()) {
+        elections.look(image);
+      }
     }
     clocks.look(cluster.nodes());
     images.look(cluster.nodes());

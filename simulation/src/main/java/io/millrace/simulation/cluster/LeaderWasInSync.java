@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
@@ -23,7 +24,8 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /// Nobody comes to lead but a replica that was in sync or, by KIP-966, still eligible; where there
-/// was none of either, the last one known, which is told that it recovers.
+/// was none of either, the last one known, which is told that it recovers. An operator may ask for
+/// another.
 ///
 /// Reads the metadata log record by record, at rest, since images pass over what happened between
 /// them. Whether something was lost by an election is for the other invariants to see.
@@ -38,10 +40,16 @@ public final class LeaderWasInSync {
   private final MetadataRecordSerde serde = new MetadataRecordSerde();
   private final Map<Place, PartitionRegistration> partitions = new LinkedHashMap<>();
 
-  private LeaderWasInSync() {}
+  private final BiPredicate<Uuid, Integer> isElectedByHand;
+
+  private LeaderWasInSync(BiPredicate<Uuid, Integer> isElectedByHand) {
+    this.isElectedByHand = isElectedByHand;
+  }
 
   /// By the first node that has the whole log: one with a new disk begins with a snapshot.
-  public static void check(List<SimulatedNode> nodes) {
+  ///
+  /// @param isElectedByHand whether an operator has asked for a partition's unclean election
+  public static void check(List<SimulatedNode> nodes, BiPredicate<Uuid, Integer> isElectedByHand) {
     for (SimulatedNode node : nodes) {
       List<Path> files =
           node.machine().disk().filesBelow(FOLDER).stream()
@@ -49,7 +57,7 @@ public final class LeaderWasInSync {
               .sorted()
               .toList();
       if (!files.isEmpty() && files.getFirst().equals(FIRST)) {
-        LeaderWasInSync log = new LeaderWasInSync();
+        LeaderWasInSync log = new LeaderWasInSync(isElectedByHand);
         files.forEach(file -> log.replay(node.machine().disk().peek(file)));
         return;
       }
@@ -85,7 +93,10 @@ public final class LeaderWasInSync {
       if (before != null) {
         PartitionRegistration after = before.merge(change);
         String wrong = wrong(before, after, registering);
-        if (wrong != null) {
+        boolean byHand =
+            before.isr.length + before.elr.length == 0
+                && isElectedByHand.test(place.topic, place.partition);
+        if (wrong != null && !byHand) {
           throw new InvariantBroken(LeaderWasInSync.class, place + ": " + wrong);
         }
         partitions.put(place, after);

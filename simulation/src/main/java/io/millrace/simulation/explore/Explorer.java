@@ -13,7 +13,7 @@ public final class Explorer {
 
   /// A loader is thrown away after so many runs: what borrowed statics may have gathered goes with
   /// it. A new one costs half a minute of CPU, since its classes are compiled anew.
-  private static final int RUNS_A_LOADER = 2_000;
+  private static final int RUNS_A_LOADER = 4_000;
 
   private final ScenarioMatrix matrix;
   private final Supplier<SeedRunner> runners;

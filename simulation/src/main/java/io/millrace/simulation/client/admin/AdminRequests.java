@@ -4,6 +4,7 @@ import io.millrace.simulation.audit.admin.AdminLedger;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -33,7 +34,6 @@ final class AdminRequests {
   private static final int TIMEOUT_MS = 2_000;
   private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
   private static final byte SET = 0;
-  private static final byte PREFERRED = 0;
 
   private AdminRequests() {}
 
@@ -86,8 +86,12 @@ final class AdminRequests {
   }
 
   static ElectLeadersRequestData elect(String name, int partition) {
+    return elect(ElectionType.PREFERRED, name, partition);
+  }
+
+  static ElectLeadersRequestData elect(ElectionType type, String name, int partition) {
     ElectLeadersRequestData request =
-        new ElectLeadersRequestData().setElectionType(PREFERRED).setTimeoutMs(TIMEOUT_MS);
+        new ElectLeadersRequestData().setElectionType(type.value).setTimeoutMs(TIMEOUT_MS);
     request
         .topicPartitions()
         .add(
