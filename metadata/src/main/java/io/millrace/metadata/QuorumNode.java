@@ -148,9 +148,7 @@ public final class QuorumNode {
             world,
             controlLoop,
             identity.nodeId(),
-            host == null
-                ? null
-                : new LocalController(host, images::image, identity.nodeId(), heartbeatMs),
+            host == null ? null : new LocalController(host, identity.nodeId(), heartbeatMs),
             peers.controllers(),
             locator);
     raft.client().register(images);

@@ -106,8 +106,7 @@ final class NodeApis {
   private ControllerCalls controllerCalls(ClientQuotas quotas) {
     return new ControllerCalls(
         quorum.controller(),
-        (context, request) ->
-            quorum.controllerHost().registerBroker(context, request, quorum.image()),
+        quorum.controllerHost()::registerBroker,
         quorum.controllerHost()::heartbeat,
         quorum.controllerHost().reassignments(),
         quorum.raft()::handle,

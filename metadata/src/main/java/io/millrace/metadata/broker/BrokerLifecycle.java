@@ -67,13 +67,6 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   /// A refused registration is tried again this soon while the node starts.
   private static final long REGISTRATION_RETRY_MS = 100;
 
-  /// A controller that has just started takes a restarted broker for a duplicate, until its image
-  /// has the former registration. So the first such refusals are tried again sooner, and are no
-  /// warning.
-  private static final int EARLY_REFUSALS = 20;
-
-  private static final long EARLY_RETRY_MS = 10;
-
   private static final long SHUTDOWN_RETRY_MS = 50;
 
   /// A controlled shutdown goes on without the controller when that has not answered for so long:
@@ -105,7 +98,6 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private volatile long brokerEpoch = -1;
   private long imageOffset = -1;
   private boolean registered;
-  private int duplicateRefusals;
   private boolean ready;
   private boolean caughtUp;
   private boolean inFlight;
@@ -415,9 +407,6 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     }
     BrokerRegistrationResponseData response = (BrokerRegistrationResponseData) message;
     Errors error = Errors.forCode(response.errorCode());
-    if (error == Errors.DUPLICATE_BROKER_REGISTRATION && ++duplicateRefusals <= EARLY_REFUSALS) {
-      return EARLY_RETRY_MS;
-    }
     if (error != Errors.NONE) {
       LOG.warn("Broker {} could not register: {}", identity.brokerId(), error);
       return REGISTRATION_RETRY_MS;

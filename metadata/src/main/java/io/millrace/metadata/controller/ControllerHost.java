@@ -261,26 +261,10 @@ public final class ControllerHost implements AutoCloseable {
   /// `broker.session.timeout.ms`, because the former process might still be alive. Where the new
   /// one registers a log directory that the former had, it is not: a directory has one owner at a
   /// time, by its `.lock`.
-  ///
-  /// @param image the latest, which tells who was registered
   public CompletableFuture<BrokerRegistrationReply> registerBroker(
-      ControllerRequestContext context,
-      BrokerRegistrationRequestData request,
-      MetadataImage image) {
-    BrokerRegistration former = image.cluster().broker(request.brokerId());
-    if (former == null
-        || former.incarnationId().equals(request.incarnationId())
-        || former.directories().stream().noneMatch(request.logDirs()::contains)) {
-      return controller.registerBroker(context, request);
-    }
-    // Through the controller's queue, behind the activation that may still wait in it: before that
-    // there is no session to end, and it would begin one.
-    return controller
-        .finalizedFeatures(context)
-        .handle((_, _) ->
-            BrokerSessions.lastHeard(
-                controller, request.brokerId(), former.epoch(), time, 2 * sessionTimeoutNanos))
-        .thenCompose(_ -> controller.registerBroker(context, request));
+      ControllerRequestContext context, BrokerRegistrationRequestData request) {
+    BrokerSessions.endFormerProcess(controller, request, time, sessionTimeoutNanos);
+    return controller.registerBroker(context, request);
   }
 
   /// Takes a broker's heartbeat, its own or one on its behalf. Any thread.

@@ -5,7 +5,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
 import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
@@ -27,7 +26,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
-import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerHeartbeatReply;
 import org.jspecify.annotations.Nullable;
 
@@ -39,16 +37,13 @@ public final class LocalController {
 
   private final ControllerHost host;
   private final Controller controller;
-  private final Supplier<MetadataImage> image;
   private final Clock clock;
   private final String clientId;
   private final long heartbeatDeadlineNanos;
 
-  public LocalController(
-      ControllerHost host, Supplier<MetadataImage> image, int nodeId, int heartbeatIntervalMs) {
+  public LocalController(ControllerHost host, int nodeId, int heartbeatIntervalMs) {
     this.host = host;
     this.controller = host.controller();
-    this.image = image;
     this.clock = host.clock();
     this.clientId = "node-" + nodeId;
     this.heartbeatDeadlineNanos = heartbeatDeadlineMs(heartbeatIntervalMs) * 1_000_000L;
@@ -121,7 +116,7 @@ public final class LocalController {
 
   private CompletableFuture<BrokerRegistrationResponseData> register(
       BrokerRegistrationRequestData request, short version) {
-    return host.registerBroker(context(request, version, 0), request, image.get())
+    return host.registerBroker(context(request, version, 0), request)
         .handle((reply, failure) ->
             failure != null
                 ? new BrokerRegistrationResponseData().setErrorCode(code(failure))

@@ -1,11 +1,32 @@
 package org.apache.kafka.controller;
 
+import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.metadata.BrokerRegistration;
 
 /// Reaches the controller's record of when it last heard of a broker, which is package-private.
 public final class BrokerSessions {
 
   private BrokerSessions() {}
+
+  /// Ends the session of a broker's former process, if `request` registers one of its directories.
+  /// That happens in the controller's queue, before what the caller puts there next. Any thread.
+  public static void endFormerProcess(
+      QuorumController controller,
+      BrokerRegistrationRequestData request,
+      Time time,
+      long sessionTimeoutNanos) {
+    controller.appendControlEvent(
+        "endFormerProcess",
+        () -> {
+          BrokerRegistration former = controller.clusterControl().registration(request.brokerId());
+          if (former != null
+              && !former.incarnationId().equals(request.incarnationId())
+              && former.directories().stream().anyMatch(request.logDirs()::contains)) {
+            lastHeard(controller, former.id(), former.epoch(), time, 2 * sessionTimeoutNanos);
+          }
+        });
+  }
 
   /// Makes the active controller treat an incarnation as silent for so long already: longer than
   /// the session timeout where it is known to be dead, so that its successor may register at once.

@@ -79,12 +79,8 @@ class BrokerLifecycleTest {
                 new BrokerRegistrationResponseData()
                     .setErrorCode(Errors.DUPLICATE_BROKER_REGISTRATION.code()));
     start();
-    run(55);
-    assertThat(controller.registrations).as("at first").hasSizeBetween(5, 7);
-    run(200);
-    controller.registrations.clear();
     run(450);
-    assertThat(controller.registrations).as("later").hasSizeBetween(4, 6);
+    assertThat(controller.registrations).hasSizeBetween(4, 6);
     assertThat(lifecycle.brokerEpoch()).isEqualTo(-1);
 
     controller.onRegistration = well;
