@@ -12,7 +12,6 @@ import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +41,12 @@ public final class Compactable {
     }
 
     static boolean is(String name) {
-      return Arrays.stream(values()).anyMatch(shop -> shop.folder.equals(name));
+      for (Workshop shop : values()) {
+        if (shop.folder.equals(name)) {
+          return true;
+        }
+      }
+      return false;
     }
   }
 

@@ -56,7 +56,8 @@ final class LogRecovery {
   }
 
   void run() throws IOException {
-    if (!log.disk.exists(log.dir)) {
+    boolean isNew = !log.disk.exists(log.dir);
+    if (isNew) {
       log.disk.createDirectories(log.dir);
     }
     if (stored.lastStop() != LastStop.CLEAN) {
@@ -65,10 +66,10 @@ final class LogRecovery {
     }
     FolderCleanup cleanup =
         new FolderCleanup(log.disk, log.dir, stored.journal() == JournalReplay.State.WHOLE);
-    Set<String> names = new LinkedHashSet<>(cleanup.run());
+    Set<String> names = new LinkedHashSet<>(isNew ? List.of() : cleanup.run());
     interrupted = cleanup.foundAny();
     lacksJournal = cleanup.lacksJournal() && stored.lastStop() == LastStop.UNKNOWN;
-    readTopicId();
+    readTopicId(names.contains(LogFiles.PARTITION_METADATA));
     readEpochs(names.contains(LogFiles.LEADER_EPOCHS));
     openSegments(names);
     if (log.segments.isEmpty()) {
@@ -126,7 +127,7 @@ final class LogRecovery {
     }
   }
 
-  private void readTopicId() throws IOException {
+  private void readTopicId(boolean there) throws IOException {
     if (stored.topicIdRead()) {
       log.topicId = stored.topicId();
       log.metadataUnsynced = stored.lastStop() != LastStop.CLEAN;
@@ -134,7 +135,7 @@ final class LogRecovery {
     }
     Uuid found;
     try {
-      found = PartitionMetadata.read(log.disk, log.dir);
+      found = there ? PartitionMetadata.read(log.disk, log.dir) : Uuid.ZERO_UUID;
     } catch (MalformedFileException e) {
       reports.rebuilt(log.dir.resolve(LogFiles.PARTITION_METADATA), String.valueOf(e.getMessage()));
       found = Uuid.ZERO_UUID;

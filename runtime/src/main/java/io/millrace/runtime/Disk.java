@@ -1,6 +1,7 @@
 package io.millrace.runtime;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,20 @@ public interface Disk {
 
   /// Opens an existing file for reading only.
   DiskFile openForRead(Path path) throws IOException;
+
+  /// Gives a file this content, and makes it if there is none. Unlike [#replace] it is neither
+  /// atomic nor durable.
+  default void overwrite(Path path, byte[] content) throws IOException {
+    DiskFile file = open(path);
+    try {
+      file.truncate(0);
+      if (content.length > 0) {
+        file.write(ByteBuffer.wrap(content), 0);
+      }
+    } finally {
+      file.release();
+    }
+  }
 
   boolean exists(Path path);
 

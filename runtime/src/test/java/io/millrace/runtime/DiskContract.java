@@ -207,6 +207,19 @@ public abstract class DiskContract {
   }
 
   @Test
+  void overwritesAFileOrMakesIt() throws IOException {
+    Path path = directory.resolve("index");
+    disk.overwrite(path, "one".getBytes(UTF_8));
+    disk.overwrite(path, "2".getBytes(UTF_8));
+    assertThat(disk.read(path)).isEqualTo("2".getBytes(UTF_8));
+    disk.overwrite(path, new byte[0]);
+    assertThat(disk.size(path)).isZero();
+    assertThatThrownBy(() -> disk.overwrite(directory.resolve("gone/index"), new byte[0]))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("gone");
+  }
+
+  @Test
   void remembersModificationTimes() throws IOException {
     Path path = directory.resolve("f");
     disk.open(path).release();

@@ -270,14 +270,19 @@ final class DirectoryCheckpoints {
     TopicPartition partition = DirectoryLoad.partitionOf(String.valueOf(log.dir().getFileName()));
     for (LogDirectory directory : owner.directories()) {
       if (partition != null && directory.path().equals(log.dir().getParent())) {
-        synchronized (guard) {
-          of(directory).lowered++;
-          lower(directory, OffsetCheckpoint.RECOVERY_POINTS, partition, log.checkpointOffset());
-          lower(
-              directory, OffsetCheckpoint.COMPACTED, partition, log.compactable().compactedBelow());
-        }
+        lower(directory, partition, log);
         return;
       }
+    }
+  }
+
+  /// The same, for who knows where the log lies.
+  void lower(LogDirectory directory, TopicPartition partition, PartitionLog log)
+      throws IOException {
+    synchronized (guard) {
+      of(directory).lowered++;
+      lower(directory, OffsetCheckpoint.RECOVERY_POINTS, partition, log.checkpointOffset());
+      lower(directory, OffsetCheckpoint.COMPACTED, partition, log.compactable().compactedBelow());
     }
   }
 

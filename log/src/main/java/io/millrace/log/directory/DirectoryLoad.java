@@ -92,8 +92,9 @@ final class DirectoryLoad {
       LastStop lastStop = start.lastStop();
       owner.checkpoints().read(directory);
       for (String name : world.disk().list(directory.path())) {
-        if (isOpenedAtStart(name)) {
-          folders.add(new Folder(directory.path().resolve(name), start));
+        TopicPartition partition = partitionOpenedAtStart(name);
+        if (partition != null) {
+          folders.add(new Folder(directory.path().resolve(name), partition, start));
         } else {
           setAside(directory, name);
         }
@@ -138,13 +139,13 @@ final class DirectoryLoad {
   }
 
   /// A folder with the name of a partition.
-  private record Folder(Path path, DirectoryStart start) {}
+  private record Folder(Path path, TopicPartition partition, DirectoryStart start) {}
 
-  private static boolean isOpenedAtStart(String name) {
-    TopicPartition partition = partitionOf(name);
-    return partition != null
-        && !name.startsWith(".")
-        && !partition.topic().equals(Topic.CLUSTER_METADATA_TOPIC_NAME);
+  private static @Nullable TopicPartition partitionOpenedAtStart(String name) {
+    TopicPartition partition = name.startsWith(".") ? null : partitionOf(name);
+    return partition == null || partition.topic().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
+        ? null
+        : partition;
   }
 
   /// Sees to what is in a directory beside the logs.
@@ -181,8 +182,13 @@ final class DirectoryLoad {
       return null;
     }
     String digits = name.substring(dash + 1);
-    if (digits.length() > 9 || !digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
+    if (digits.length() > 9) {
       return null;
+    }
+    for (int i = 0; i < digits.length(); i++) {
+      if (digits.charAt(i) < '0' || digits.charAt(i) > '9') {
+        return null;
+      }
     }
     String topic = name.substring(0, dash);
     return Topic.isValid(topic) ? new TopicPartition(topic, Integer.parseInt(digits)) : null;
@@ -289,9 +295,9 @@ final class DirectoryLoad {
 
   /// The topic id is read here and not with the list of folders: on a cold disk each read waits.
   private void load(LogDirectory directory, Folder folder) {
-    TopicPartition partition = partitionOf(String.valueOf(folder.path().getFileName()));
+    TopicPartition partition = folder.partition();
     try {
-      if (partition == null || !world.disk().isDirectory(folder.path())) {
+      if (!world.disk().isDirectory(folder.path())) {
         return;
       }
       Uuid stored = topicId(folder.path());
@@ -303,7 +309,7 @@ final class DirectoryLoad {
       if (!topicId.equals(stored)) {
         mendTopicId(folder.path(), topicId);
       }
-      open(directory, folder, partition, topicId);
+      open(directory, folder, topicId);
     } catch (IOException e) {
       failed(directory, e);
     }
@@ -334,8 +340,8 @@ final class DirectoryLoad {
     }
   }
 
-  private void open(LogDirectory directory, Folder folder, TopicPartition partition, Uuid topicId)
-      throws IOException {
+  private void open(LogDirectory directory, Folder folder, Uuid topicId) throws IOException {
+    TopicPartition partition = folder.partition();
     LogOpenState state =
         new LogOpenState(
             owner.checkpoints().logStartAtLoad(directory, partition),

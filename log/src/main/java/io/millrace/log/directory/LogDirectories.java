@@ -326,7 +326,7 @@ public final class LogDirectories {
             LogOpenState.unknown(topicId));
     HostedLog hosted = new HostedLog(partition, topicId, directory, log);
     // One of the same name may have been deleted a moment ago.
-    checkpoints.lower(log);
+    checkpoints.lower(directory, partition, log);
     add(hosted);
     return hosted;
   }

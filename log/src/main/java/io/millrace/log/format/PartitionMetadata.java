@@ -1,9 +1,7 @@
 package io.millrace.log.format;
 
 import io.millrace.runtime.Disk;
-import io.millrace.runtime.DiskFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
@@ -90,12 +88,6 @@ public final class PartitionMetadata {
 
   /// Writes the file without waiting for the device; the log's first flush syncs it.
   public static void write(Disk disk, Path dir, Uuid topicId) throws IOException {
-    DiskFile file = disk.open(dir.resolve(LogFiles.PARTITION_METADATA));
-    try {
-      file.truncate(0);
-      file.write(ByteBuffer.wrap(content(topicId)), 0);
-    } finally {
-      file.release();
-    }
+    disk.overwrite(dir.resolve(LogFiles.PARTITION_METADATA), content(topicId));
   }
 }

@@ -111,6 +111,10 @@ final class IndexFile {
   /// @param segmentIndexBytes what Kafka allocates, in whole entries; also believed is what is long
   ///   enough for another setting than today's
   boolean isPadded(int segmentIndexBytes) throws IOException {
+    if (entries < Math.min(segmentIndexBytes, SURELY_ALLOCATED) / entrySize) {
+      // So a start after a kill opens no index file for this.
+      return false;
+    }
     long size = file().size();
     boolean allocated =
         size == segmentIndexBytes / entrySize * (long) entrySize || size >= SURELY_ALLOCATED;

@@ -39,16 +39,14 @@ final class SegmentIndexes {
   /// files exist from the start; that of the transactions appears with the first.
   static SegmentIndexes create(Disk disk, Path dir, long baseOffset, LookupMemory lookups)
       throws IOException {
-    SegmentIndexes indexes =
-        new SegmentIndexes(
-            disk,
-            baseOffset,
-            new OffsetIndex(disk, dir, baseOffset, 0, lookups),
-            new TimeIndex(disk, dir, baseOffset, 0),
-            new TransactionIndex(disk, dir, baseOffset, 0, false));
-    indexes.offsets.file().file().truncate(0);
-    indexes.times.file().file().truncate(0);
-    return indexes;
+    disk.overwrite(LogFiles.file(dir, baseOffset, LogFiles.OFFSET_INDEX), new byte[0]);
+    disk.overwrite(LogFiles.file(dir, baseOffset, LogFiles.TIME_INDEX), new byte[0]);
+    return new SegmentIndexes(
+        disk,
+        baseOffset,
+        new OffsetIndex(disk, dir, baseOffset, 0, lookups),
+        new TimeIndex(disk, dir, baseOffset, 0),
+        new TransactionIndex(disk, dir, baseOffset, 0, false));
   }
 
   /// As they are found; nothing but their sizes is read, and a missing one counts as empty.

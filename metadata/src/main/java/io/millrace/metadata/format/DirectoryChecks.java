@@ -184,11 +184,11 @@ public final class DirectoryChecks {
                 + scan.path()
                 + ", or move the folder __cluster_metadata-0.");
       }
-      if (!scan.isFormatted() && (scan.metadataLog() || !scan.partitions().isEmpty())) {
+      if (!scan.isFormatted() && (scan.metadataLog() || scan.hasPartitions())) {
         problems.add(
             scan.path()
                 + " holds data ("
-                + (scan.metadataLog() ? "__cluster_metadata-0" : scan.partitions().getFirst())
+                + (scan.metadataLog() ? "__cluster_metadata-0" : scan.firstPartition())
                 + ") but no meta.properties. Restore that file, or empty the directory.");
       }
     }

@@ -4,8 +4,6 @@ import io.millrace.metadata.raft.MetadataLog;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param owner null while it is not formatted
 /// @param metadataLog whether it holds a metadata log with anything in it
-/// @param partitions names of partition folders other than the metadata log's
+/// @param firstPartition the first partition folder other than the metadata log's, null for none
 /// @param problem why it cannot be used, null when it can
 /// @param failed whether the disk failed, so that the directory is offline and no more
 record DirectoryScan(
@@ -21,7 +19,7 @@ record DirectoryScan(
     @Nullable MetaPropertiesFile owner,
     boolean metadataFolder,
     boolean metadataLog,
-    List<String> partitions,
+    @Nullable String firstPartition,
     @Nullable String problem,
     boolean failed) {
 
@@ -34,29 +32,42 @@ record DirectoryScan(
   static DirectoryScan of(Disk disk, Path path) {
     try {
       if (!disk.exists(path)) {
-        return new DirectoryScan(path, null, false, false, List.of(), null, false);
+        return new DirectoryScan(path, null, false, false, null, null, false);
       }
       if (!disk.isDirectory(path)) {
         return unusable(path, path + " is not a directory", false);
       }
       MetaPropertiesFile owner = MetaPropertiesFile.read(disk, path);
-      List<String> partitions = new ArrayList<>();
-      for (String name : disk.list(path)) {
-        if (PARTITION_FOLDER.matcher(name).matches()
-            && !name.equals(MetadataLog.FOLDER)
-            && disk.isDirectory(path.resolve(name))) {
-          partitions.add(name);
-        }
-      }
       Path metadata = path.resolve(MetadataLog.FOLDER);
       boolean folder = disk.isDirectory(metadata);
       return new DirectoryScan(
-          path, owner, folder, folder && hasLog(disk, metadata), partitions, null, false);
+          path,
+          owner,
+          folder,
+          folder && hasLog(disk, metadata),
+          firstPartition(disk, path),
+          null,
+          false);
     } catch (MetaPropertiesFile.Malformed e) {
       return unusable(path, e.getMessage(), false);
     } catch (IOException e) {
       return unusable(path, path + " cannot be read: " + e.getMessage(), true);
     }
+  }
+
+  private static @Nullable String firstPartition(Disk disk, Path path) throws IOException {
+    for (String name : disk.list(path)) {
+      if (PARTITION_FOLDER.matcher(name).matches()
+          && !name.equals(MetadataLog.FOLDER)
+          && disk.isDirectory(path.resolve(name))) {
+        return name;
+      }
+    }
+    return null;
+  }
+
+  boolean hasPartitions() {
+    return firstPartition != null;
   }
 
   private static boolean hasLog(Disk disk, Path metadata) throws IOException {
@@ -70,7 +81,7 @@ record DirectoryScan(
   }
 
   private static DirectoryScan unusable(Path path, @Nullable String problem, boolean failed) {
-    return new DirectoryScan(path, null, false, false, List.of(), String.valueOf(problem), failed);
+    return new DirectoryScan(path, null, false, false, null, String.valueOf(problem), failed);
   }
 
   boolean isFormatted() {

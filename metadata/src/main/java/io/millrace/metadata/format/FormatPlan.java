@@ -125,7 +125,7 @@ record FormatPlan(
       if (!request.controller() || metadata.metadataLog()) {
         return;
       }
-      boolean used = scans.stream().anyMatch(scan -> !scan.partitions().isEmpty());
+      boolean used = scans.stream().anyMatch(DirectoryScan::hasPartitions);
       boolean alone = request.staticVoters().isEmpty() && request.bootstrapServers().isEmpty();
       if (used || (alone && !metadata.metadataFolder())) {
         problems.add(
@@ -143,7 +143,7 @@ record FormatPlan(
       boolean neverUsed =
           !metadataLost
               && !metadataScan().metadataLog()
-              && scans.stream().allMatch(scan -> scan.partitions().isEmpty());
+              && scans.stream().noneMatch(DirectoryScan::hasPartitions);
       if (neverUsed) {
         return plan(owner.clusterId(), nodeId, levels(request.staticVoters().isEmpty()), null);
       }

@@ -14,6 +14,7 @@ import io.millrace.runtime.Volume;
 import io.millrace.runtime.real.kernel.LibC;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -80,6 +81,17 @@ public final class NioDisk implements Disk {
     } catch (IOException e) {
       channel.close();
       throw failed("cannot open", path, e);
+    }
+  }
+
+  @Override
+  public void overwrite(Path path, byte[] content) throws IOException {
+    // Without a channel and its bookkeeping: each new partition makes three such files.
+    try (FileOutputStream file = new FileOutputStream(path.toFile())) {
+      file.write(content);
+    } catch (IOException _) {
+      // The channel tells a full disk and too many open files from other failures.
+      Disk.super.overwrite(path, content);
     }
   }
 
