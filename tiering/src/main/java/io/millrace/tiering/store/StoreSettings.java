@@ -24,6 +24,7 @@ public final class StoreSettings extends AbstractConfig {
   public static final String S3_ENDPOINT = "tier.s3.endpoint";
   public static final String S3_REGION = "tier.s3.region";
   public static final String S3_PATH_STYLE = "tier.s3.path.style";
+  public static final String S3_CA_FILE = "tier.s3.ca.file";
   public static final String S3_ACCESS_KEY = "tier.s3.access.key.id";
   public static final String S3_SECRET_KEY = "tier.s3.secret.access.key";
 
@@ -43,6 +44,7 @@ public final class StoreSettings extends AbstractConfig {
         readBy(StoreSettings::checkEndpoint, "http://host:port or https://host:port"));
     define(S3_REGION, Type.STRING, "", null);
     define(S3_PATH_STYLE, Type.BOOLEAN, null, null);
+    define(S3_CA_FILE, Type.STRING, "", null);
     define(S3_ACCESS_KEY, Type.STRING, "", null);
     define(S3_SECRET_KEY, Type.PASSWORD, "", null);
   }

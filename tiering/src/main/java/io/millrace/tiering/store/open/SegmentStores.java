@@ -8,6 +8,7 @@ import io.millrace.tiering.store.StoreAddress;
 import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.objects.KeyRing;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
+import io.millrace.tiering.store.real.Authorities;
 import io.millrace.tiering.store.real.FolderStore;
 import io.millrace.tiering.store.real.PluginStore;
 import io.millrace.tiering.store.real.S3Store;
@@ -33,11 +34,12 @@ public final class SegmentStores {
         : new PluginStore(nodeSettings, world, scratchDirectory);
   }
 
-  /// Loads the keys or the plugin's class as [#open] would, and starts nothing.
+  /// Loads the keys and certificates, or the plugin's class, as [#open] would, and starts nothing.
   public static void check(Map<String, String> nodeSettings, Disk disk) {
     StoreSettings settings = new StoreSettings(nodeSettings);
     if (settings.text(StoreSettings.STORE).isPresent()) {
       settings.text(StoreSettings.KEY_FILE).ifPresent(file -> keys(file, disk));
+      settings.text(StoreSettings.S3_CA_FILE).ifPresent(Authorities::in);
     } else {
       PluginStore.check(nodeSettings);
     }

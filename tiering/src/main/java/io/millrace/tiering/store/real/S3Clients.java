@@ -36,11 +36,17 @@ final class S3Clients {
             .text(StoreSettings.S3_ENDPOINT)
             .or(() -> variable("AWS_ENDPOINT_URL_S3"))
             .or(() -> variable("AWS_ENDPOINT_URL"));
+    Optional<String> authorities =
+        settings.text(StoreSettings.S3_CA_FILE).or(() -> variable("AWS_CA_BUNDLE"));
+    Apache5HttpClient.Builder http = Apache5HttpClient.builder();
+    authorities
+        .map(Authorities::in)
+        .ifPresent(trusted -> http.tlsTrustManagersProvider(() -> trusted));
     // Many S3-compatible servers know neither signed chunks nor the newer checksums.
     S3ClientBuilder builder =
         S3Client.builder()
             .httpClientBuilder(
-                new Connections(Duration.ofMillis(settings.getInt(StoreSettings.TIMEOUT_MS))))
+                new Connections(http, Duration.ofMillis(settings.getInt(StoreSettings.TIMEOUT_MS))))
             .forcePathStyle(
                 Objects.requireNonNullElse(
                     settings.getBoolean(StoreSettings.S3_PATH_STYLE), endpoint.isPresent()))
@@ -79,12 +85,12 @@ final class S3Clients {
   }
 
   /// A silent connection is given up early enough for the SDK to try another.
-  private record Connections(Duration timeout) implements SdkHttpClient.Builder<Connections> {
+  private record Connections(Apache5HttpClient.Builder http, Duration timeout)
+      implements SdkHttpClient.Builder<Connections> {
     @Override
     public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
       return new Deadlines(
-          Apache5HttpClient.builder()
-              .maxConnections(2 * StoreThreads.MOST)
+          http.maxConnections(2 * StoreThreads.MOST)
               .socketTimeout(timeout.dividedBy(2))
               .buildWithDefaults(defaults),
           timeout.multipliedBy(2));

@@ -6,10 +6,12 @@ import io.millrace.tiering.store.StoreSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
+import java.security.cert.CertificateException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLHandshakeException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -118,14 +120,19 @@ public final class S3Store implements ObjectStore {
       } catch (NoSuchKeyException e) {
         throw new NoSuchFileException(url, null, "no such object");
       } catch (SdkException e) {
-        throw new IOException(
-            url
-                + ": "
-                + e.getMessage()
-                + (e instanceof S3Exception refusal ? remedy(refusal.statusCode()) : ""),
-            e);
+        throw new IOException(url + ": " + e.getMessage() + remedy(e), e);
       }
     };
+  }
+
+  private static String remedy(SdkException failure) {
+    if (failure instanceof S3Exception refusal) {
+      return remedy(refusal.statusCode());
+    }
+    return failure.getCause() instanceof SSLHandshakeException handshake
+            && handshake.getCause() instanceof CertificateException
+        ? ". Set " + StoreSettings.S3_CA_FILE + " to the authority of the server's certificate"
+        : "";
   }
 
   private static String remedy(int status) {
