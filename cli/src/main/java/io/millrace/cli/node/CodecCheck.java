@@ -2,6 +2,7 @@ package io.millrace.cli.node;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.compress.Compression;
@@ -29,21 +30,41 @@ final class CodecCheck {
         .priority(Thread.MIN_PRIORITY)
         .start(() -> {
           LockSupport.parkNanos(DELAY_NANOS);
-          for (CompressionType codec : List.of(CompressionType.ZSTD, CompressionType.SNAPPY)) {
-            try (OutputStream out =
-                Compression.of(codec)
-                    .build()
-                    .wrapForOutput(new ByteBufferOutputStream(64), (byte) 2)) {
-              out.write(0);
-            } catch (IOException | RuntimeException | Error e) {
-              LOG.warn(
-                  "{} cannot be used: its native library does not load ({}). Keep lib/native of the"
-                      + " distribution where files may be executed (mounted without noexec).",
-                  codec.name,
-                  rootOf(e));
-            }
+          if (!loadAsFiles()) {
+            List.of(CompressionType.ZSTD, CompressionType.SNAPPY).forEach(CodecCheck::use);
           }
         });
+  }
+
+  /// Whether the libraries load from where the launcher has them. Using a codec would tell as much,
+  /// but opens every jar: 0.1 s of CPU, and memory that stays.
+  @SuppressWarnings("restricted")
+  private static boolean loadAsFiles() {
+    String zstd = System.getProperty("ZstdNativePath");
+    String snappyFolder = System.getProperty("org.xerial.snappy.lib.path");
+    if (zstd == null || snappyFolder == null) {
+      return false;
+    }
+    try {
+      System.load(zstd);
+      System.load(Path.of(snappyFolder, System.mapLibraryName("snappyjava")).toString());
+      return true;
+    } catch (UnsatisfiedLinkError _) {
+      return false;
+    }
+  }
+
+  private static void use(CompressionType codec) {
+    try (OutputStream out =
+        Compression.of(codec).build().wrapForOutput(new ByteBufferOutputStream(64), (byte) 2)) {
+      out.write(0);
+    } catch (IOException | RuntimeException | Error e) {
+      LOG.warn(
+          "{} cannot be used: its native library does not load ({}). Keep lib/native of the"
+              + " distribution where files may be executed (mounted without noexec).",
+          codec.name,
+          rootOf(e));
+    }
   }
 
   private static String rootOf(Throwable thrown) {

@@ -2,12 +2,11 @@ package io.millrace.cli.node;
 
 import io.millrace.metadata.raft.RecordComparisons;
 import io.millrace.runtime.real.RealWorld;
-import java.lang.management.ManagementFactory;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.Type;
 
-/// What a node needs later in its start and what takes long, begun on threads of its own while the
+/// What a node needs later in its start and what takes long, begun on a thread of its own while the
 /// start goes its way. Whoever needs it meanwhile waits, as for any initialization.
 final class Preloading {
   private static final String SELECTORS = "java.nio.channels.spi.SelectorProvider";
@@ -16,12 +15,10 @@ final class Preloading {
 
   /// Begins; returns at once.
   static void begin() {
-    DeferredMBeanServer.install();
     nameTheSelectors();
     // Its initializer needs its subclasses, so two threads that begin at both ends would deadlock.
     var _ = Type.INT8;
-    run("preload", Preloading::inOrderOfNeed);
-    run("preload-jmx", ManagementFactory::getPlatformMBeanServer);
+    Thread.ofPlatform().daemon().name("preload").start(Preloading::inOrderOfNeed);
   }
 
   private static void inOrderOfNeed() {
@@ -36,9 +33,5 @@ final class Preloading {
     if (System.getProperty("os.name").equals("Linux") && System.getProperty(SELECTORS) == null) {
       System.setProperty(SELECTORS, "sun.nio.ch.EPollSelectorProvider");
     }
-  }
-
-  private static void run(String name, Runnable work) {
-    Thread.ofPlatform().daemon().name(name).start(work);
   }
 }

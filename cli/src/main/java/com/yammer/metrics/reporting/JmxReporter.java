@@ -1,0 +1,30 @@
+package com.yammer.metrics.reporting;
+
+import com.yammer.metrics.core.Metric;
+import com.yammer.metrics.core.MetricName;
+import com.yammer.metrics.core.MetricsRegistry;
+import com.yammer.metrics.core.MetricsRegistryListener;
+
+/// Reports nothing to JMX, in the place of Yammer's class of this name. The command's jar is the
+/// first of the class path.
+///
+/// Kafka's controller names its metrics through `KafkaYammerMetrics`, whose initializer starts a
+/// reporter. Yammer's would bring up the JVM's platform beans, a tenth of a start (decision 10).
+/// Millrace has no metrics in JMX. Whoever attaches, such as `jconsole`, finds the JVM's beans.
+public class JmxReporter extends AbstractReporter implements MetricsRegistryListener {
+
+  public JmxReporter(MetricsRegistry registry) {
+    super(registry);
+  }
+
+  public void start() {}
+
+  @Override
+  public void shutdown() {}
+
+  @Override
+  public void onMetricAdded(MetricName name, Metric metric) {}
+
+  @Override
+  public void onMetricRemoved(MetricName name) {}
+}
