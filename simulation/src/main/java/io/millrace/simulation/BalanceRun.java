@@ -114,24 +114,24 @@ public final class BalanceRun {
     disk.faults().calm();
   }
 
-  /// What a leader has committed goes beyond what it has acknowledged.
+  /// Each leader has what was acknowledged. A move may just have ended, and a new leader's high
+  /// watermark is a fetch behind, so its log end counts.
   private void nothingIsLost() {
     for (SteadyClient client : stage.clients) {
       long acknowledged = client.lastOffset();
-      long committed =
-          cluster.nodes().stream().mapToLong(node -> committed(node, client)).max().orElse(-1);
-      if (acknowledged < 0 || committed <= acknowledged) {
+      long end = cluster.nodes().stream().mapToLong(node -> logEnd(node, client)).max().orElse(-1);
+      if (acknowledged < 0 || end <= acknowledged) {
         throw new InvariantBroken(
             AcknowledgedStays.class,
-            client.partition() + ": " + acknowledged + " is acknowledged, committed " + committed);
+            client.partition() + ": " + acknowledged + " is acknowledged, the log ends at " + end);
       }
     }
   }
 
-  private static long committed(SimulatedNode node, SteadyClient client) {
+  private static long logEnd(SimulatedNode node, SteadyClient client) {
     NodeAssembly assembly = node.assembly();
     Partition partition = assembly == null ? null : assembly.hosted().partition(client.partition());
-    return partition == null || !partition.isLeader() ? -1 : partition.highWatermark();
+    return partition == null || !partition.isLeader() ? -1 : partition.logEndOffset();
   }
 
   /// It is expected back, and has what it had.
