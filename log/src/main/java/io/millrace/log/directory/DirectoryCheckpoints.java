@@ -9,9 +9,11 @@ import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,15 @@ final class DirectoryCheckpoints {
 
     Map<TopicPartition, Long> file(String name) {
       return files.getOrDefault(name, Map.of());
+    }
+
+    boolean hasOffsets(TopicPartition partition) {
+      for (Map<TopicPartition, Long> file : files.values()) {
+        if (file.getOrDefault(partition, 0L) > 0) {
+          return true;
+        }
+      }
+      return false;
     }
   }
 
@@ -203,6 +214,33 @@ final class DirectoryCheckpoints {
     }
   }
 
+  /// A log is about to begin in the directory. The files name partitions without their topic ids,
+  /// so they must lose what they say of an earlier log of that name. All of the topic's partitions
+  /// that are gone go at once: it may have thousands. Blocks.
+  void clearFor(LogDirectory directory, TopicPartition partition) throws IOException {
+    synchronized (guard) {
+      Stored at = of(directory);
+      at.lowered++;
+      if (!at.hasOffsets(partition)) {
+        return;
+      }
+    }
+    synchronized (startsRound) {
+      Set<TopicPartition> here = new HashSet<>();
+      owner.entriesIn(directory).forEach(entry -> here.add(entry.hosted.partition()));
+      synchronized (guard) {
+        of(directory).lowered++;
+        for (String name : OffsetCheckpoint.ALL) {
+          Map<TopicPartition, Long> left = copy(directory, name);
+          if (left.keySet()
+              .removeIf(each -> each.topic().equals(partition.topic()) && !here.contains(each))) {
+            replace(directory, name, left);
+          }
+        }
+      }
+    }
+  }
+
   private Map<TopicPartition, Long> copy(LogDirectory directory, String name) {
     Map<TopicPartition, Long> copy = new TreeMap<>(BY_NAME);
     copy.putAll(of(directory).file(name));
@@ -211,6 +249,7 @@ final class DirectoryCheckpoints {
 
   /// Writes the high watermarks if one has changed. Blocks.
   void writeHighWatermarks(LogDirectory directory) throws IOException {
+    int loweredBefore = lowered(directory);
     Map<TopicPartition, Long> watermarks = new TreeMap<>(BY_NAME);
     for (LogEntry entry : owner.entriesIn(directory)) {
       LogOwner guardian = entry.owner;
@@ -220,7 +259,9 @@ final class DirectoryCheckpoints {
           guardian == null ? highWatermarkAtLoad(directory, partition) : guardian.highWatermark());
     }
     synchronized (guard) {
-      replace(directory, OffsetCheckpoint.HIGH_WATERMARKS, watermarks);
+      if (of(directory).lowered == loweredBefore) {
+        replace(directory, OffsetCheckpoint.HIGH_WATERMARKS, watermarks);
+      }
     }
   }
 
@@ -270,19 +311,15 @@ final class DirectoryCheckpoints {
     TopicPartition partition = DirectoryLoad.partitionOf(String.valueOf(log.dir().getFileName()));
     for (LogDirectory directory : owner.directories()) {
       if (partition != null && directory.path().equals(log.dir().getParent())) {
-        lower(directory, partition, log);
+        synchronized (guard) {
+          of(directory).lowered++;
+          lower(directory, OffsetCheckpoint.RECOVERY_POINTS, partition, log.checkpointOffset());
+          lower(
+              directory, OffsetCheckpoint.COMPACTED, partition, log.compactable().compactedBelow());
+          lower(directory, OffsetCheckpoint.HIGH_WATERMARKS, partition, log.logEndOffset());
+        }
         return;
       }
-    }
-  }
-
-  /// The same, for who knows where the log lies.
-  void lower(LogDirectory directory, TopicPartition partition, PartitionLog log)
-      throws IOException {
-    synchronized (guard) {
-      of(directory).lowered++;
-      lower(directory, OffsetCheckpoint.RECOVERY_POINTS, partition, log.checkpointOffset());
-      lower(directory, OffsetCheckpoint.COMPACTED, partition, log.compactable().compactedBelow());
     }
   }
 

@@ -99,6 +99,7 @@ public final class FutureLogs {
       LogDirectory directory,
       LogConfig config)
       throws IOException {
+    owner.checkpoints().clearFor(directory, partition);
     String name = DirectoryLoad.markedName(partition, environment.world().entropy().uuid(), SUFFIX);
     Found folder = new Found(partition, topicId, directory, directory.path().resolve(name));
     return open(environment, folder, config);

@@ -318,6 +318,7 @@ public final class LogDirectories {
       return existing;
     }
     admit(logConfig);
+    checkpoints.clearFor(directory, partition);
     PartitionLog log =
         PartitionLog.open(
             environment,
@@ -325,8 +326,6 @@ public final class LogDirectories {
             logConfig,
             LogOpenState.unknown(topicId));
     HostedLog hosted = new HostedLog(partition, topicId, directory, log);
-    // One of the same name may have been deleted a moment ago.
-    checkpoints.lower(directory, partition, log);
     add(hosted);
     return hosted;
   }
