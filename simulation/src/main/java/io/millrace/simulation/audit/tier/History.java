@@ -5,14 +5,17 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
 
 /// All that was ever committed to one partition, and how far its start has come.
 public final class History {
@@ -27,6 +30,9 @@ public final class History {
 
   /// By producer, the records of its open transaction.
   private final Map<Long, List<Record>> open = new HashMap<>();
+
+  /// Producers whose open transaction a consumer has seen already.
+  private final Set<Long> seenEarly = new HashSet<>();
 
   private long startOffset;
   private long endOffset;
@@ -59,9 +65,14 @@ public final class History {
     endOffset = batch.nextOffset();
     if (batch.isControlBatch()) {
       List<Record> decided = open.remove(batch.producerId());
+      boolean wasSeen = seenEarly.remove(batch.producerId());
       if (decided != null
           && ControlRecordType.parse(batch.iterator().next().key()) == ControlRecordType.COMMIT) {
         decided.forEach(this::show);
+      } else if (wasSeen) {
+        throw broken(
+            SameCommittedRecords.class,
+            "a fetch has shown the transaction that is aborted at " + batch.lastOffset());
       }
     } else if (batch.isTransactional()) {
       batch.forEach(open.computeIfAbsent(batch.producerId(), _ -> new ArrayList<>())::add);
@@ -73,6 +84,24 @@ public final class History {
   private void show(Record record) {
     visible.put(record.offset(), record);
     latest.merge(record.key(), record.offset(), Math::max);
+  }
+
+  /// A consumer has got the record at `offset`, which is not visible. Its transaction must commit.
+  ///
+  /// That is no fault after a restart. Kafka's producer snapshots do not say whether a marker was
+  /// replicated, so a replica that has the marker takes the transaction for decided, as it is.
+  ///
+  /// @return the record; null where no open transaction has it
+  @Nullable Record onSeenEarly(long offset) {
+    for (Map.Entry<Long, List<Record>> transaction : open.entrySet()) {
+      for (Record record : transaction.getValue()) {
+        if (record.offset() == offset) {
+          seenEarly.add(transaction.getKey());
+          return record;
+        }
+      }
+    }
+    return null;
   }
 
   /// A DeleteRecords request leaves.

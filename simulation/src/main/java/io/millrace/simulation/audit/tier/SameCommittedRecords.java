@@ -14,15 +14,20 @@ public final class SameCommittedRecords {
   /// A fetch has given the application these records for the offsets `[from, to)`.
   public static void fetched(History history, long from, long to, List<Record> records) {
     Map<Long, Record> visible = history.visible(from, to);
+    int early = 0;
     for (Record record : records) {
       Record original = visible.get(record.offset());
+      if (original == null) {
+        original = history.onSeenEarly(record.offset());
+        early++;
+      }
       if (original == null || !new SimpleRecord(original).equals(new SimpleRecord(record))) {
         throw history.broken(
             SameCommittedRecords.class,
             "a fetch at " + from + " shows " + record + ", which was aborted or never written");
       }
     }
-    if (!history.isOf(TieredTopic.LATEST) && records.size() < visible.size()) {
+    if (!history.isOf(TieredTopic.LATEST) && records.size() - early < visible.size()) {
       throw history.broken(
           SameCommittedRecords.class,
           "a fetch at " + from + " hides " + missing(history, from, to, records));
