@@ -91,7 +91,9 @@ final class Comparison {
     for (int i = 0; i < brokers.size(); i++) {
       prepare(row, brokers.get(i), logs.get(i));
     }
-    int wanted = Math.min(runs, row.mostRuns());
+    // One run of a long row cannot tell two builds apart.
+    boolean asAsked = field.hasTwoBuilds() && options.runs != null;
+    int wanted = asAsked ? runs : Math.min(runs, row.mostRuns());
     for (int round = 1; round <= 2 * wanted && wanting(logs, wanted); round++) {
       String label = round + "/" + wanted;
       if (field.hasTwoBuilds()

@@ -5,6 +5,7 @@ import io.millrace.benchmark.broker.FloorBroker;
 import io.millrace.benchmark.broker.KafkaBroker;
 import io.millrace.benchmark.broker.KafkaLibrary;
 import io.millrace.benchmark.broker.MillraceBroker;
+import io.millrace.benchmark.report.Report;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import java.util.stream.Stream;
 final class Field implements AutoCloseable {
   private static final String NONE = "none";
   private static final String KAFKA = "kafka";
-  private static final String OTHER_BUILD = "other";
 
   private final Path directory;
   private final List<BrokerUnderTest> brokers = new ArrayList<>();
@@ -39,7 +39,7 @@ final class Field implements AutoCloseable {
       if (options.against.equals(KAFKA)) {
         field.add(KafkaBroker.prepare(library(options), field.home(KAFKA), options.jvmOptions));
       } else if (!options.against.equals(NONE)) {
-        field.add(millrace(OTHER_BUILD, options.against, options, field));
+        field.add(millrace(Report.OTHER_BUILD, options.against, options, field));
       }
       return field;
     } catch (IOException | RuntimeException e) {
@@ -54,7 +54,7 @@ final class Field implements AutoCloseable {
 
   /// Whether two builds of Millrace compete, whose differences are small.
   boolean hasTwoBuilds() {
-    return brokers.size() == 2 && brokers.getLast().name().equals(OTHER_BUILD);
+    return brokers.size() == 2 && brokers.getLast().name().equals(Report.OTHER_BUILD);
   }
 
   /// A floor for one row, which the caller closes.

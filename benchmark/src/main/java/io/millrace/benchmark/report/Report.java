@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// @param rows what each row measured, in the order in which they ran
 public record Report(Map<String, String> conditions, List<String> brokers, List<Row> rows) {
 
+  /// The name of a second build of Millrace among the brokers.
+  public static final String OTHER_BUILD = "other";
+
   static final List<String> FLOOR_HEAD = List.of("floor", "to floor");
 
   /// One row.

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.DoubleStream;
 
 /// The runs of one row on one broker, and their medians or other percentiles.
 public final class RunLog {
@@ -63,6 +64,30 @@ public final class RunLog {
       int rank = (int) Math.ceil(sorted.length * metric.percentile() / 100.0);
       return OptionalDouble.of(sorted[rank - 1]);
     }
+    return median(sorted);
+  }
+
+  /// The median ratio of each quiet run to the other broker's run of the same round. The machine
+  /// changes between rounds by more than two builds differ, so this says more than a ratio of
+  /// medians.
+  public OptionalDouble ratioOfPairs(RunLog other, Metric metric) {
+    DoubleStream.Builder ratios = DoubleStream.builder();
+    for (int i = 0; i < Math.min(runs.size(), other.runs.size()); i++) {
+      Measurement ours = runs.get(i);
+      Measurement theirs = other.runs.get(i);
+      if (!ours.noisy(noiseLimit)
+          && !theirs.noisy(noiseLimit)
+          && ours.values().get(metric) instanceof Double own
+          && theirs.values().get(metric) instanceof Double base
+          && base > 0) {
+        ratios.add(own / base);
+      }
+    }
+    double[] sorted = ratios.build().sorted().toArray();
+    return sorted.length == 0 ? OptionalDouble.empty() : median(sorted);
+  }
+
+  private static OptionalDouble median(double[] sorted) {
     int middle = sorted.length / 2;
     return OptionalDouble.of(
         sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2);

@@ -66,6 +66,9 @@ public final class Table {
     if (compares()) {
       head.add("ratio");
     }
+    if (comparesBuilds()) {
+      head.add("pairs");
+    }
     if (report.hasFloor()) {
       head.addAll(Report.FLOOR_HEAD);
     }
@@ -92,6 +95,10 @@ public final class Table {
     if (compares()) {
       line.add(ratio(medians.get(0), medians.get(1)));
     }
+    if (comparesBuilds()) {
+      OptionalDouble pairs = row.logs().get(0).ratioOfPairs(row.logs().get(1), metric);
+      line.add(ratio(pairs, OptionalDouble.of(1)));
+    }
     if (report.hasFloor()) {
       line.addAll(row.floorCells(metric));
     }
@@ -109,6 +116,10 @@ public final class Table {
     return report.brokers().size() == 2;
   }
 
+  private boolean comparesBuilds() {
+    return compares() && report.brokers().get(1).equals(Report.OTHER_BUILD);
+  }
+
   private void conditions(String bullet, StringBuilder out) {
     report
         .conditions()
@@ -124,6 +135,9 @@ public final class Table {
           .append(
               "medians; ratio = %s / %s\n"
                   .formatted(report.brokers().get(0), report.brokers().get(1)));
+    }
+    if (comparesBuilds()) {
+      out.append(bullet).append("pairs = the median of each round's ratio\n");
     }
     for (Report.Row row : report.rows()) {
       out.append(bullet).append(row.name()).append(": ").append(row.title()).append('\n');

@@ -26,6 +26,19 @@ class TableTest {
   }
 
   @Test
+  void twoBuildsAreComparedRoundByRound() {
+    RunLog ours = log(run(11, 0), run(33, 0), run(25, 0), run(1, 0.5));
+    RunLog theirs = log(run(10, 0), run(30, 0), run(50, 0), run(90, 0));
+    var row = new Report.Row("produce", "", List.of(ours, theirs));
+
+    String text =
+        new Table(new Report(Map.of(), List.of("millrace", Report.OTHER_BUILD), List.of(row)))
+            .text();
+
+    assertThat(text).containsPattern("ratio +pairs").containsPattern("0\\.63 +1\\.10");
+  }
+
+  @Test
   void aGapsPercentilesAreOfTheRuns() {
     RunLog log = new RunLog(LIMIT);
     for (int i = 1; i <= 200; i++) {
