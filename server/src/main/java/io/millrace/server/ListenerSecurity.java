@@ -11,6 +11,7 @@ import io.millrace.server.config.Listener;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.request.Request.ListenerRole;
 import io.millrace.server.security.Authentication;
+import io.millrace.server.security.LoginCredentials;
 import io.millrace.server.security.NodeCredentials;
 import io.millrace.server.security.RenewableTls;
 import io.millrace.server.security.SaslListener;
@@ -50,6 +51,7 @@ final class ListenerSecurity {
           new DelegationTokenCache(ScramMechanism.mechanismNames()));
 
   private final List<SaslMechanisms> signIns = new ArrayList<>();
+  private final List<LoginCredentials> logins = new ArrayList<>();
 
   ListenerSecurity(NodeConfig config) {
     this.config = config;
@@ -169,6 +171,7 @@ final class ListenerSecurity {
     for (SaslMechanisms mechanisms : signIns) {
       mechanisms.close();
     }
+    logins.forEach(LoginCredentials::close);
   }
 
   /// Follows the users and delegation tokens that the cluster's metadata has.
@@ -215,7 +218,7 @@ final class ListenerSecurity {
 
   /// The ways to other nodes.
   ///
-  /// @throws NodeStartException when the certificates for them cannot be used
+  /// @throws NodeStartException when the certificates or credentials for them cannot be used
   ClusterPeers peers(World world) throws NodeStartException {
     ListenerName controllers = config.listeners().controllerNames().getFirst();
     ListenerName brokers = config.listeners().interBroker();
@@ -236,6 +239,19 @@ final class ListenerSecurity {
 
   private Peers peers(World world, ListenerName listener, @Nullable PeerCredentials credentials)
       throws NodeStartException {
+    if (credentials instanceof LoginCredentials login) {
+      try {
+        login.logIn(world.dedicatedLoop("sign-in-to-" + listener.value()));
+        logins.add(login);
+      } catch (ConfigException e) {
+        throw new NodeStartException(
+            "This node could not sign in to others at the listener "
+                + listener.value()
+                + ", since "
+                + e.getMessage(),
+            e);
+      }
+    }
     return new Peers(world, listener.value(), tls(listener), credentials);
   }
 }

@@ -23,7 +23,6 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -33,7 +32,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /// Clients that come to the brokers as this node does: by the nodes' own listener, with the node's
-/// certificate or password.
+/// certificate, password, token or ticket.
 public final class NodeClients implements ClusterClients, AutoCloseable {
 
   private static final int TIMEOUT_MS = 8_000;
@@ -78,9 +77,7 @@ public final class NodeClients implements ClusterClients, AutoCloseable {
       });
     }
     if (NodeCredentials.isNeeded(protocol)) {
-      connection.put(
-          SaslConfigs.SASL_MECHANISM, NodeCredentials.ofBroker(listener, settings).mechanism());
-      connection.put(SaslConfigs.SASL_JAAS_CONFIG, NodeCredentials.clientText(listener, settings));
+      connection.putAll(NodeCredentials.clientSettings(listener, settings));
     }
     return connection;
   }

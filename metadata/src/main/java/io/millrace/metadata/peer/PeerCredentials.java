@@ -1,53 +1,20 @@
 package io.millrace.metadata.peer;
 
 import io.millrace.runtime.Entropy;
-import java.util.Set;
-import java.util.TreeSet;
-import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
-/// The user name and password that this node signs in to other nodes with. Any thread.
-public final class PeerCredentials {
+/// What this node signs in to other nodes with. Its `toString` is for logs, and holds no secret.
+/// Any thread.
+public interface PeerCredentials {
 
-  private static final String PLAIN = "PLAIN";
+  String mechanism();
 
-  private final String mechanism;
-  private final String user;
-  private final String password;
-  private final SaltedPassword salted;
+  /// What to say to the node on `host`, one time.
+  SaslTokens tokens(Entropy entropy, String host);
 
-  /// @param mechanism one of [#mechanisms]
-  public PeerCredentials(String mechanism, String user, String password) {
-    this.mechanism = mechanism;
-    this.user = user;
-    this.password = password;
-    this.salted = new SaltedPassword(password);
-  }
-
-  /// By which nodes can sign in to each other.
-  public static Set<String> mechanisms() {
-    Set<String> names = new TreeSet<>(ScramMechanism.mechanismNames());
-    names.add(PLAIN);
-    return names;
-  }
-
-  public String mechanism() {
-    return mechanism;
-  }
-
-  /// What to say to one other node, one time.
-  SaslTokens tokens(Entropy entropy) {
-    return mechanism.equals(PLAIN)
-        ? SaslTokens.plain(user, password)
-        : new ScramTokens(
-            ScramMechanism.forMechanismName(mechanism),
-            user,
-            salted,
-            "%s%s".formatted(entropy.uuid(), entropy.uuid()).replace("-", ""));
-  }
-
-  /// Passwords must not get into logs.
-  @Override
-  public String toString() {
-    return user + " by " + mechanism;
+  /// Where tokens are made that may wait for another server. Null where a connection's loop can.
+  default @Nullable Executor tokenMaker() {
+    return null;
   }
 }

@@ -3,13 +3,15 @@ package io.millrace.metadata.peer;
 import java.nio.charset.StandardCharsets;
 import javax.security.sasl.SaslException;
 
-/// The client's side of a SASL mechanism, for one sign-in. Belongs to one loop.
-interface SaslTokens {
+/// The client's side of a SASL mechanism, for one sign-in. One thread at a time.
+public interface SaslTokens {
 
   /// What the client begins with.
-  byte[] first();
+  ///
+  /// @throws SaslException where the client has nothing to show
+  byte[] first() throws SaslException;
 
-  /// Whether the other side owes a token still.
+  /// Whether the client has made its last token, and the other side owes none.
   boolean isComplete();
 
   /// Answers a token of the other side, with nothing after the last one.

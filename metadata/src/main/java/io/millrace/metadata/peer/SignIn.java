@@ -1,6 +1,7 @@
 package io.millrace.metadata.peer;
 
-import io.millrace.runtime.Entropy;
+import io.millrace.runtime.EventLoop;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -35,27 +36,45 @@ final class SignIn {
     void onRefused(String reason);
   }
 
+  /// Makes the client's next token.
+  private interface Step {
+    byte[] token() throws SaslException;
+  }
+
   private final PeerCredentials credentials;
   private final SaslTokens tokens;
+  private final EventLoop loop;
   private final Asker asker;
+  private volatile boolean cancelled;
 
-  SignIn(PeerCredentials credentials, Entropy entropy, Asker asker) {
+  SignIn(PeerCredentials credentials, SaslTokens tokens, EventLoop loop, Asker asker) {
     this.credentials = credentials;
-    this.tokens = credentials.tokens(entropy);
+    this.tokens = tokens;
+    this.loop = loop;
     this.asker = asker;
   }
 
   void begin() {
+    // The token first: the other node gives a sign-in only a short time.
+    make(tokens::first, this::shakeHands);
+  }
+
+  /// The connection is over. A token that is still being made is dropped.
+  void cancel() {
+    cancelled = true;
+  }
+
+  private void shakeHands(byte[] first) {
     SaslHandshakeRequestData choice =
         new SaslHandshakeRequestData().setMechanism(credentials.mechanism());
     asker.ask(
         new PeerRequest(ApiKeys.SASL_HANDSHAKE, HANDSHAKE_VERSION, HANDSHAKE_VERSION, _ -> choice),
-        answer -> onHandshake((SaslHandshakeResponseData) answer));
+        answer -> onHandshake((SaslHandshakeResponseData) answer, first));
   }
 
-  private void onHandshake(SaslHandshakeResponseData answer) {
+  private void onHandshake(SaslHandshakeResponseData answer, byte[] first) {
     if (answer.errorCode() == Errors.NONE.code()) {
-      send(tokens.first());
+      send(first);
     } else {
       asker.onRefused(
           Errors.forCode(answer.errorCode()) + ", it has enabled " + answer.mechanisms());
@@ -73,17 +92,46 @@ final class SignIn {
   private void onToken(SaslAuthenticateResponseData answer) {
     if (answer.errorCode() != Errors.NONE.code()) {
       asker.onRefused(String.valueOf(answer.errorMessage()));
+    } else if (tokens.isComplete()) {
+      asker.onSignedIn(answer.sessionLifetimeMs());
+    } else {
+      make(
+          () -> tokens.answer(answer.authBytes()),
+          next -> {
+            if (tokens.isComplete() && next.length == 0) {
+              asker.onSignedIn(answer.sessionLifetimeMs());
+            } else {
+              send(next);
+            }
+          });
+    }
+  }
+
+  private void make(Step step, Consumer<byte[]> then) {
+    Executor maker = credentials.tokenMaker();
+    if (maker == null) {
+      outcome(step, then).run();
       return;
     }
-    try {
-      byte[] next = tokens.answer(answer.authBytes());
-      if (tokens.isComplete()) {
-        asker.onSignedIn(answer.sessionLifetimeMs());
-      } else {
-        send(next);
+    maker.execute(() -> {
+      if (!cancelled) {
+        Runnable outcome = outcome(step, then);
+        loop.execute(() -> {
+          if (!cancelled) {
+            outcome.run();
+          }
+        });
       }
+    });
+  }
+
+  /// Takes the step, and returns what the loop does next.
+  private Runnable outcome(Step step, Consumer<byte[]> then) {
+    try {
+      byte[] token = step.token();
+      return () -> then.accept(token);
     } catch (SaslException e) {
-      asker.onRefused(String.valueOf(e.getMessage()));
+      return () -> asker.onRefused(String.valueOf(e.getMessage()));
     }
   }
 }

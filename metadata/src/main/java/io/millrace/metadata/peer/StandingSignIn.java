@@ -26,7 +26,8 @@ final class StandingSignIn implements SignIn.Asker {
   private final PeerCredentials credentials;
   private final Entropy entropy;
   private final EventLoop loop;
-  private boolean underWay;
+  private final String host;
+  private @Nullable SignIn underWay;
 
   /// Runs until this node has to sign in again.
   private @Nullable Timer renewal;
@@ -35,7 +36,12 @@ final class StandingSignIn implements SignIn.Asker {
   private @Nullable String refusal;
 
   StandingSignIn(
-      PeerConnection connection, PeerCredentials credentials, Entropy entropy, EventLoop loop) {
+      PeerConnection connection,
+      String host,
+      PeerCredentials credentials,
+      Entropy entropy,
+      EventLoop loop) {
+    this.host = host;
     this.connection = connection;
     this.credentials = credentials;
     this.entropy = entropy;
@@ -44,17 +50,20 @@ final class StandingSignIn implements SignIn.Asker {
 
   /// Whether other requests have to wait.
   boolean isUnderWay() {
-    return underWay;
+    return underWay != null;
   }
 
   void begin() {
-    underWay = true;
-    new SignIn(credentials, entropy, this).begin();
+    underWay = new SignIn(credentials, credentials.tokens(entropy, host), loop, this);
+    underWay.begin();
   }
 
   /// The connection is over.
   void end() {
-    underWay = false;
+    if (underWay != null) {
+      underWay.cancel();
+      underWay = null;
+    }
     if (renewal != null) {
       renewal.cancel();
       renewal = null;
@@ -68,14 +77,14 @@ final class StandingSignIn implements SignIn.Asker {
 
   @Override
   public void onSignedIn(long sessionMs) {
-    underWay = false;
+    underWay = null;
     refusal = null;
     if (sessionMs > 0) {
       // As early as Kafka's clients do.
       long renewalMs = Math.max(sessionMs * 85 / 100, SHORTEST_MS);
       renewal = loop.schedule(renewalMs * 1_000_000, this::begin);
     }
-    connection.onReady();
+    connection.onSignedIn();
   }
 
   @Override

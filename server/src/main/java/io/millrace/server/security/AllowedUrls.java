@@ -1,5 +1,7 @@
 package io.millrace.server.security;
 
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 
 /// Kafka's classes open a URL only where a system property of the process allows it, since the
@@ -9,19 +11,43 @@ final class AllowedUrls {
 
   private static final String PROPERTY = BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG;
 
+  /// What the property has from us. Guarded by the class.
+  private static final Set<String> OURS = new TreeSet<>();
+
   private AllowedUrls() {}
 
-  /// Does something for which this URL, and no other, is allowed meanwhile.
+  /// Does something for which this URL is allowed meanwhile.
   static synchronized void with(String url, Runnable step) {
-    if (System.getProperty(PROPERTY) != null) {
-      step.run();
-      return;
-    }
-    System.setProperty(PROPERTY, url.trim());
+    boolean added = add(url);
     try {
       step.run();
     } finally {
+      if (added) {
+        OURS.remove(url.trim());
+        publish();
+      }
+    }
+  }
+
+  /// Allows the URL that this node gets its own tokens from. The console's clients ask it, too.
+  static synchronized void forGood(String url) {
+    add(url);
+  }
+
+  private static boolean add(String url) {
+    boolean isOperators = OURS.isEmpty() && System.getProperty(PROPERTY) != null;
+    if (isOperators || !OURS.add(url.trim())) {
+      return false;
+    }
+    publish();
+    return true;
+  }
+
+  private static void publish() {
+    if (OURS.isEmpty()) {
       System.clearProperty(PROPERTY);
+    } else {
+      System.setProperty(PROPERTY, String.join(",", OURS));
     }
   }
 }

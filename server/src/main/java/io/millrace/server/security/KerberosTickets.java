@@ -17,13 +17,13 @@ import org.apache.kafka.common.security.authenticator.SaslServerCallbackHandler;
 import org.apache.kafka.common.security.kerberos.KerberosName;
 import org.apache.kafka.common.security.kerberos.KerberosShortNamer;
 
-/// GSSAPI: clients bring a Kerberos ticket for this node. The node needs its key table only, and
-/// never asks the key distribution center.
+/// GSSAPI: clients bring a Kerberos ticket for this node. To check them the node needs its key
+/// table only, and never asks the key distribution center.
 ///
 /// Loaded only where a listener has the mechanism.
 final class KerberosTickets {
 
-  private static final String MODULE = "com.sun.security.auth.module.Krb5LoginModule";
+  static final String MODULE = "com.sun.security.auth.module.Krb5LoginModule";
 
   private KerberosTickets() {}
 

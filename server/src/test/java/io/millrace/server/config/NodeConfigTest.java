@@ -360,7 +360,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void controllersSignInByPlainOnlyAndByKafkasOwnLoginModule() throws InvalidConfiguration {
+  void controllersDoNotSignInByScramNorByAForeignLoginModule() throws InvalidConfiguration {
     String security = "org.apache.kafka.common.security.";
     NodeConfig.parse(controllersSignIn("PLAIN", security + "plain.PlainLoginModule"));
 
@@ -372,6 +372,18 @@ class NodeConfigTest {
             assertThat(problem.describe())
                 .contains("with the login module", "PlainLoginModule")
                 .doesNotContain("pencil"));
+  }
+
+  @Test
+  void aNodeThatSignsInByTokensSaysWhereItGetsThem() throws InvalidConfiguration {
+    Map<String, String> config =
+        controllersSignIn(
+            "OAUTHBEARER", "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule");
+    String key = "sasl.oauthbearer.token.endpoint.url";
+
+    assertThat(problemsOf(config))
+        .anySatisfy(problem -> assertThat(problem.describe()).contains(key));
+    NodeConfig.parse(with(config, "listener.name.controller." + key, "https://id.example/token"));
   }
 
   @Test

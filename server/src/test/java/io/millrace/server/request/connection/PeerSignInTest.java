@@ -2,6 +2,7 @@ package io.millrace.server.request.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.peer.PasswordCredentials;
 import io.millrace.metadata.peer.PeerConnection;
 import io.millrace.metadata.peer.PeerCredentials;
 import io.millrace.metadata.peer.PeerFailure;
@@ -105,7 +106,7 @@ class PeerSignInTest {
   }
 
   private PeerConnection connect(String mechanism, String password) {
-    PeerCredentials credentials = new PeerCredentials(mechanism, "node=1", password);
+    PeerCredentials credentials = new PasswordCredentials(mechanism, "node=1", password);
     return new Peers(node, NODES.value(), null, credentials)
         .connection(
             "server",
@@ -168,6 +169,7 @@ class PeerSignInTest {
 
   @Test
   void credentialsDoNotTellTheirPassword() {
-    assertThat(new PeerCredentials("PLAIN", "node1", "pencil").toString()).doesNotContain("pencil");
+    assertThat(new PasswordCredentials("PLAIN", "node1", "pencil").toString())
+        .doesNotContain("pencil");
   }
 }
