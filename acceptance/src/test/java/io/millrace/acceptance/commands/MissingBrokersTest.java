@@ -42,6 +42,9 @@ class MissingBrokersTest {
 
     CLUSTER.kill(3);
     try (Program.Running impatient = produce(lines, 8)) {
+      // Until the broker is fenced, its partitions still have a leader.
+      Await.untilTrue(
+          "the broker is missed", () -> impatient.err().contains("NOT_ENOUGH_REPLICAS"));
       Program.Ended away = CLUSTER.run("consume", "single", "--from-beginning", "-e");
       assertThat(away.exitCode()).isEqualTo(3);
       assertThat(away.err()).contains("no broker that runs has single").doesNotContain("\tat ");
