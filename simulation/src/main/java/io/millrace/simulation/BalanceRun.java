@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /// A cluster of four brokers that balances itself gets a fifth, which is empty, while producers
 /// write; then a disk fills; then the new broker is lost again.
@@ -114,24 +115,39 @@ public final class BalanceRun {
     disk.faults().calm();
   }
 
-  /// Each leader has what was acknowledged. A move may just have ended, and a new leader's high
-  /// watermark is a fetch behind, so its log end counts.
+  /// Each leader has what was acknowledged, and has committed it. A move may just have ended, and a
+  /// new leader's high watermark is a fetch behind: that alone may take a moment.
   private void nothingIsLost() {
     for (SteadyClient client : stage.clients) {
       long acknowledged = client.lastOffset();
-      long end = cluster.nodes().stream().mapToLong(node -> logEnd(node, client)).max().orElse(-1);
-      if (acknowledged < 0 || end <= acknowledged) {
-        throw new InvariantBroken(
-            AcknowledgedStays.class,
-            client.partition() + ": " + acknowledged + " is acknowledged, the log ends at " + end);
-      }
+      requireBeyond(client, acknowledged, Partition::logEndOffset, "the log ends at");
+      stage.world.runUntil(
+          () -> atLeader(client, Partition::highWatermark) > acknowledged, SECOND / 10);
+      requireBeyond(client, acknowledged, Partition::highWatermark, "committed");
     }
   }
 
-  private static long logEnd(SimulatedNode node, SteadyClient client) {
-    NodeAssembly assembly = node.assembly();
-    Partition partition = assembly == null ? null : assembly.hosted().partition(client.partition());
-    return partition == null || !partition.isLeader() ? -1 : partition.logEndOffset();
+  private void requireBeyond(
+      SteadyClient client, long acknowledged, ToLongFunction<Partition> offset, String name) {
+    long found = atLeader(client, offset);
+    if (acknowledged < 0 || found <= acknowledged) {
+      throw new InvariantBroken(
+          AcknowledgedStays.class,
+          client.partition() + ": " + acknowledged + " is acknowledged, " + name + " " + found);
+    }
+  }
+
+  /// -1 without a leader.
+  private long atLeader(SteadyClient client, ToLongFunction<Partition> offset) {
+    long most = -1;
+    for (SimulatedNode node : cluster.nodes()) {
+      if (node.assembly() instanceof NodeAssembly assembly
+          && assembly.hosted().partition(client.partition()) instanceof Partition partition
+          && partition.isLeader()) {
+        most = Math.max(most, offset.applyAsLong(partition));
+      }
+    }
+    return most;
   }
 
   /// It is expected back, and has what it had.
