@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -201,16 +202,10 @@ final class DirectoryCheckpoints {
   /// take for its own: that one may begin at 0, and nothing of it is compacted. Blocks.
   void forget(LogDirectory directory, TopicPartition partition) throws IOException {
     synchronized (startsRound) {
-      synchronized (guard) {
-        of(directory).lowered++;
-        for (String name :
-            List.of(OffsetCheckpoint.LOG_START_OFFSETS, OffsetCheckpoint.COMPACTED)) {
-          Map<TopicPartition, Long> left = copy(directory, name);
-          if (left.remove(partition) != null) {
-            replace(directory, name, left);
-          }
-        }
-      }
+      drop(
+          directory,
+          List.of(OffsetCheckpoint.LOG_START_OFFSETS, OffsetCheckpoint.COMPACTED),
+          partition::equals);
     }
   }
 
@@ -228,14 +223,21 @@ final class DirectoryCheckpoints {
     synchronized (startsRound) {
       Set<TopicPartition> here = new HashSet<>();
       owner.entriesIn(directory).forEach(entry -> here.add(entry.hosted.partition()));
-      synchronized (guard) {
-        of(directory).lowered++;
-        for (String name : OffsetCheckpoint.ALL) {
-          Map<TopicPartition, Long> left = copy(directory, name);
-          if (left.keySet()
-              .removeIf(each -> each.topic().equals(partition.topic()) && !here.contains(each))) {
-            replace(directory, name, left);
-          }
+      drop(
+          directory,
+          OffsetCheckpoint.ALL,
+          each -> each.topic().equals(partition.topic()) && !here.contains(each));
+    }
+  }
+
+  private void drop(LogDirectory directory, List<String> files, Predicate<TopicPartition> gone)
+      throws IOException {
+    synchronized (guard) {
+      of(directory).lowered++;
+      for (String name : files) {
+        Map<TopicPartition, Long> left = copy(directory, name);
+        if (left.keySet().removeIf(gone)) {
+          replace(directory, name, left);
         }
       }
     }

@@ -106,8 +106,7 @@ public final class NodeCredentials {
     Map<String, Object> client = new TreeMap<>();
     if (!hasPassword(mechanism)) {
       for (String key : new ConfigDef().withClientSaslSupport().names()) {
-        Object own = settings.get(ListenerName.saslMechanismPrefix(mechanism) + key);
-        Object value = own == null ? settings.get(key) : own;
+        Object value = SaslCallbacks.setting(settings, mechanism, key);
         if (value != null && OF_VALIDATION.stream().noneMatch(key::startsWith)) {
           client.put(key, value);
         }
@@ -172,9 +171,11 @@ public final class NodeCredentials {
       Map<String, ?> options = entry.getOptions();
       if (!entry.getLoginModuleName().equals(module)) {
         continue;
-      } else if (!hasPassword(mechanism)) {
+      }
+      if (!hasPassword(mechanism)) {
         return entry;
-      } else if (options.get("username") instanceof String user
+      }
+      if (options.get("username") instanceof String user
           && options.get("password") instanceof String password) {
         // Without the passwords of other users.
         return new AppConfigurationEntry(

@@ -52,6 +52,10 @@ final class SaslCallbacks {
 
   /// A setting of one mechanism, or of all of the listener; null where there is neither.
   @Nullable Object setting(String mechanism, String key) {
+    return setting(settings, mechanism, key);
+  }
+
+  static @Nullable Object setting(Map<String, ?> settings, String mechanism, String key) {
     Object own = settings.get(mechanism.toLowerCase(Locale.ROOT) + "." + key);
     return own == null ? settings.get(key) : own;
   }
