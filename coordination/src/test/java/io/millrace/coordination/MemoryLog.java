@@ -33,9 +33,14 @@ final class MemoryLog implements CoordinatorLog {
   private Errors nextAppend = Errors.NONE;
   private boolean replicating = true;
   private int appends;
+  private boolean wasRead;
 
   MemoryLog(EventLoop loop) {
     this.loop = loop;
+  }
+
+  boolean wasRead() {
+    return wasRead;
   }
 
   void failNextAppend(Errors error) {
@@ -139,6 +144,7 @@ final class MemoryLog implements CoordinatorLog {
 
   @Override
   public Found read(long offset, ByteBuffer into) {
+    wasRead = true;
     if (offset < logStartOffset) {
       return new Found.BeforeStart();
     }

@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.execution.ShardLoops;
 import io.millrace.coordination.execution.WorldTime;
+import io.millrace.coordination.log.CoordinatorLog;
+import io.millrace.coordination.log.CoordinatorLogs;
 import io.millrace.coordination.replay.ReplayLoader;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -23,6 +28,7 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,9 +39,24 @@ final class ReplayLoaderTest {
   private final VirtualWorld world = VirtualWorld.builder(1).loops(1).build();
   private final VirtualNode node = world.node("node");
   private final List<MemoryLog> logs = new ArrayList<>();
+
+  /// Shards whose replicas do not lead, and those of them that the metadata names no more.
+  private final Set<Integer> late = new HashSet<>();
+
+  private final Set<Integer> deposed = new HashSet<>();
   private final ReplayLoader loader =
       new ReplayLoader(
-          partition -> logs.get(partition.partition()),
+          new CoordinatorLogs() {
+            @Override
+            public @Nullable CoordinatorLog leading(TopicPartition shard) {
+              return late.contains(shard.partition()) ? null : logs.get(shard.partition());
+            }
+
+            @Override
+            public boolean isElected(TopicPartition shard) {
+              return !deposed.contains(shard.partition());
+            }
+          },
           new ShardLoops(node.loops()),
           node.workers(),
           new WorldTime(node.clock()),
@@ -90,6 +111,21 @@ final class ReplayLoaderTest {
     world.runFor(5_000_000_000L);
     assertThat(loads.get(1).join().numRecords()).isEqualTo(1);
     assertThat(loads.get(0)).isNotDone();
+  }
+
+  @Test
+  void aShardWaitsForItsReplicaToLeadWhileTheMetadataNamesIt() {
+    late.addAll(List.of(0, 1));
+    List<CompletableFuture<LoadSummary>> loads = loadAll();
+    world.runFor(60_000_000_000L);
+    assertThat(loads.subList(0, 2)).noneMatch(CompletableFuture::isDone);
+    assertThat(loads.subList(2, SHARDS)).allMatch(CompletableFuture::isDone);
+
+    late.remove(0);
+    deposed.add(1);
+    world.runFor(100_000_000);
+    assertThat(loads.get(0).join().numRecords()).isEqualTo(1);
+    assertThat(loads.get(1).exceptionNow()).isInstanceOf(NotLeaderOrFollowerException.class);
   }
 
   /// More of them than may load at a time.

@@ -244,7 +244,7 @@ final class ReplayTest {
       log.store(plain(commit(group, i % 10, i)));
     }
     cluster.beginStart();
-    cluster.world.runUntil(() -> commitNow() == Errors.COORDINATOR_LOAD_IN_PROGRESS, 1_000_000);
+    cluster.world.runUntil(log::wasRead, 1_000_000_000);
     cluster.stopServing(partition);
     cluster.advance(1_000);
     assertThat(commitNow()).isEqualTo(Errors.NOT_COORDINATOR);

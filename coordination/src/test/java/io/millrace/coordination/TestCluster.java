@@ -32,6 +32,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
 import org.apache.kafka.image.writer.ImageWriter;
 import org.apache.kafka.image.writer.ImageWriterOptions;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
@@ -221,5 +222,11 @@ final class TestCluster implements CoordinatorLogs {
   @Override
   public @Nullable CoordinatorLog leading(TopicPartition partition) {
     return notServed.contains(partition.partition()) ? null : logs.get(partition);
+  }
+
+  @Override
+  public boolean isElected(TopicPartition partition) {
+    PartitionRegistration known = image.topics().getPartition(OFFSETS, partition.partition());
+    return known != null && known.leader == NODE;
   }
 }

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.ConfigurationsDelta;
@@ -49,8 +50,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Changes come on the metadata loop, one image at a time, and are complete (files created, leaders
 /// leading) before the image is shown to clients, so that the metadata never names a leader here
-/// that does not serve yet. The first image loads the logs; images that arrive meanwhile wait for
-/// that. Readers take the [TopicTable].
+/// that does not serve yet. Two replicas lead later: one whose log is being truncated, and one that
+/// could not be created ([LateReplicas]). The first image loads the logs; images that arrive
+/// meanwhile wait for that. Readers take the [TopicTable].
 public final class Partitions implements ImageListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(Partitions.class);
@@ -73,7 +75,7 @@ public final class Partitions implements ImageListener {
   /// On the metadata loop.
   private final ReplicaFetchers fetchers;
 
-  private MetadataImage lastImage = MetadataImage.EMPTY;
+  private volatile MetadataImage lastImage = MetadataImage.EMPTY;
 
   // On the metadata loop.
   private final ArrayDeque<Runnable> waitingForLoad = new ArrayDeque<>();
@@ -155,6 +157,13 @@ public final class Partitions implements ImageListener {
   /// What this broker hosts. Any thread.
   public TopicTable table() {
     return table;
+  }
+
+  /// Whether the metadata names this broker as the partition's leader. Any thread.
+  public boolean isElected(TopicPartition id) {
+    TopicImage topic = lastImage.topics().getTopic(id.topic());
+    PartitionRegistration known = topic == null ? null : topic.partitions().get(id.partition());
+    return !stopped && known != null && known.leader == brokerId;
   }
 
   /// How many fetches of this broker's followers another broker has answered. Any thread.

@@ -34,4 +34,9 @@ public final class PartitionLogs implements CoordinatorLogs {
                 ? log
                 : new HostedPartitionLog(partition, epoch));
   }
+
+  @Override
+  public boolean isElected(TopicPartition id) {
+    return partitions.isElected(id);
+  }
 }

@@ -47,6 +47,8 @@ import org.slf4j.LoggerFactory;
 /// 5. A later load of the shard ends this one without an answer ([ReplayLoader]).
 /// 6. A log whose start moves past the replay is followed there, and an empty log that does not
 ///    begin at zero leaves the shard at its end, so that the first write is not taken for a gap.
+/// 7. The replica may lead later than the metadata says. The load waits for that, since nobody
+///    would ask for another.
 final class LogReplay {
   private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
 
@@ -54,6 +56,7 @@ final class LogReplay {
   private static final long RETRY_NANOS = 250_000_000L;
   private static final int RETRIES_BEFORE_REST = 120;
   private static final long REST_NANOS = 5_000_000_000L;
+  private static final long LEADER_NANOS = 20_000_000L;
 
   private final ReplayLoader loader;
   private final TopicPartition shard;
@@ -131,7 +134,9 @@ final class LogReplay {
         return;
       }
       CoordinatorLog log = loader.leading(shard);
-      if (log == null) {
+      if (log == null && resumeAt < 0 && loader.isElected(shard)) {
+        restFor(LEADER_NANOS);
+      } else if (log == null) {
         fail(notLeading());
       } else if (resumeAt >= 0) {
         readFrom(resumeAt);
@@ -244,9 +249,13 @@ final class LogReplay {
           reason);
     }
     resumeAt = offset;
+    restFor(REST_NANOS);
+  }
+
+  private void restFor(long nanos) {
     letOthersLoad();
     loop.schedule(
-        REST_NANOS,
+        nanos,
         () -> {
           resting = false;
           if (!ended) {

@@ -92,6 +92,10 @@ public final class ReplayLoader implements CoordinatorLoader<CoordinatorRecord> 
     return logs.leading(shard);
   }
 
+  boolean isElected(TopicPartition shard) {
+    return !closed && logs.isElected(shard);
+  }
+
   Workers workers() {
     return workers;
   }
