@@ -11,6 +11,7 @@ import io.millrace.simulation.audit.quota.NobodyStarves;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -267,6 +268,10 @@ public final class WireClient implements ConnectionHandler {
     held.clear();
     for (Pending request : pending.toArray(Pending[]::new)) {
       pending.remove(request);
+      if (quotas != null && request.request() instanceof FetchRequestData fetch) {
+        // The broker may have counted an answer that was lost.
+        quotas.used(clientId, fetch.maxBytes());
+      }
       request.onAnswer().accept(null);
     }
   }

@@ -9,7 +9,9 @@ import org.apache.kafka.image.MetadataImage;
 /// A slow link or a starved process costs speed and nothing else: every broker that serves keeps
 /// its session and follows the metadata, and nobody is elected while no controller has ended.
 ///
-/// Judged in runs where nothing worse happens than that nodes end and come back.
+/// Judged in runs where nothing worse happens than that nodes end and come back. A new controller
+/// may fence a broker for a moment: it cannot tell a link that has just become slow from a lost
+/// machine.
 public final class SlowIsNotDead {
 
   private static final long SECOND = 1_000_000_000L;
@@ -27,17 +29,18 @@ public final class SlowIsNotDead {
 
   private long blowNanos;
   private int epoch;
+  private long electedNanos;
 
   /// Looks between two steps.
   ///
   /// @param now virtual time
   public void look(List<SimulatedNode> nodes, long now) {
+    if (!nodes.stream().allMatch(SimulatedNode::isReady)) {
+      blowNanos = now;
+    }
     MetadataImage image = ReplicaStates.newest(nodes);
     if (image == null) {
       return;
-    }
-    if (!nodes.stream().allMatch(SimulatedNode::isReady)) {
-      blowNanos = now;
     }
     noElection(ReplicaStates.quorumEpoch(nodes), now);
     newest.add(new Known(now, image.offset()));
@@ -49,7 +52,7 @@ public final class SlowIsNotDead {
     List<Integer> fenced = ReplicaStates.fenced(nodes);
     for (SimulatedNode node : nodes) {
       if (node.hasServedSince(now - FOLLOWING_NANOS)) {
-        if (fenced.contains(node.id())) {
+        if (fenced.contains(node.id()) && now - electedNanos > FOLLOWING_NANOS) {
           throw broken(node.name() + " is fenced, and it lives");
         }
         follows(node, due.offset());
@@ -60,6 +63,9 @@ public final class SlowIsNotDead {
   private void noElection(int now, long nanos) {
     if (epoch > 0 && now > epoch && nanos - blowNanos > ELECTING_NANOS) {
       throw broken("an election that nobody needed: epoch " + now + " after " + epoch);
+    }
+    if (epoch > 0 && now > epoch) {
+      electedNanos = nanos;
     }
     epoch = now;
   }
