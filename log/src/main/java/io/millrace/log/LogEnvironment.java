@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import io.millrace.log.segment.LookupMemory;
+import io.millrace.log.segment.ScanMemory;
 import io.millrace.runtime.World;
 import java.util.function.IntSupplier;
 
@@ -8,13 +9,13 @@ import java.util.function.IntSupplier;
 ///
 /// @param producerExpiration `producer.id.expiration.ms`, which may change while the node runs: a
 ///   producer silent for longer is forgotten
-/// @param segmentRecoveryBufferBytes size of the buffer that recovery reads files through
+/// @param recovery what recovery reads files through
 /// @param lookups what batches are looked up with
 public record LogEnvironment(
     World world,
     LogReports reports,
     IntSupplier producerExpiration,
-    int segmentRecoveryBufferBytes,
+    ScanMemory recovery,
     LookupMemory lookups) {
 
   public LogEnvironment(
@@ -22,7 +23,12 @@ public record LogEnvironment(
       LogReports reports,
       IntSupplier producerExpiration,
       int segmentRecoveryBufferBytes) {
-    this(world, reports, producerExpiration, segmentRecoveryBufferBytes, new LookupMemory());
+    this(
+        world,
+        reports,
+        producerExpiration,
+        new ScanMemory(segmentRecoveryBufferBytes),
+        new LookupMemory());
   }
 
   /// With Kafka's defaults.

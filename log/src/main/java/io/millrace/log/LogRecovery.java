@@ -9,11 +9,13 @@ import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentRecovery;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.shutdown.LastStop;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -278,15 +280,22 @@ final class LogRecovery {
   }
 
   private SegmentRecovery recover(Segment segment, int index) throws IOException {
+    try (ScanMemory.Loan memory = log.environment.recovery().lend()) {
+      return recover(segment, index, memory.buffer());
+    }
+  }
+
+  private SegmentRecovery recover(Segment segment, int index, ByteBuffer buffer)
+      throws IOException {
     boolean last = index + 1 == log.segments.count();
     long limit = last ? Long.MAX_VALUE : log.segments.get(index + 1).baseOffset();
     if (stored.lastStop() == LastStop.KILLED && !isKafkas(segment)) {
-      SegmentRecovery quick = recovery(segment);
+      SegmentRecovery quick = recovery(segment, buffer);
       if (quick.runAsWritten(trustedBelow, limit)) {
         return quick;
       }
     }
-    SegmentRecovery thorough = recovery(segment);
+    SegmentRecovery thorough = recovery(segment, buffer);
     boolean followed = !last && beginsWithBatch(log.segments.get(index + 1));
     thorough.run(trustedBelow, lastWrites(), followed, limit);
     return thorough;
@@ -296,9 +305,8 @@ final class LogRecovery {
     return segment.hasPaddedIndexes(log.config.segmentIndexBytes());
   }
 
-  private SegmentRecovery recovery(Segment segment) {
-    return new SegmentRecovery(
-        segment, log.environment.segmentRecoveryBufferBytes(), log.config.indexIntervalBytes());
+  private SegmentRecovery recovery(Segment segment, ByteBuffer buffer) {
+    return new SegmentRecovery(segment, buffer, log.config.indexIntervalBytes());
   }
 
   /// After a power failure, where pages reach the device in any order, a batch that is not whole

@@ -10,6 +10,7 @@ import io.millrace.log.journal.Extent;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.runtime.Invariant;
@@ -206,7 +207,7 @@ public final class PartitionLog {
   public int indexedBefore(long offset) throws IOException {
     Segment segment = log.segments.get(Math.max(0, log.segments.floor(offset)));
     try {
-      return (int) segment.search().scanFrom(offset, 1 << 12).position();
+      return segment.search().before(offset);
     } catch (CorruptIndexException e) {
       return 0;
     }
@@ -487,7 +488,10 @@ public final class PartitionLog {
   /// Writes again what lies behind the recovery point, the last `mostBytes` of it. After a failed
   /// sync Linux takes pages for clean that the device lacks, and no later sync writes them. Blocks.
   public void rewriteTail(long mostBytes) throws IOException {
-    log.segments.rewriteFrom(log.recoveryPoint, indexedBefore(log.recoveryPoint), mostBytes);
+    try (ScanMemory.Loan memory = log.environment.recovery().lend()) {
+      log.segments.rewriteFrom(
+          log.recoveryPoint, indexedBefore(log.recoveryPoint), mostBytes, memory.buffer());
+    }
   }
 
   /// Flushes everything and closes the files: the next open needs no recovery, unless the disk is

@@ -4,6 +4,7 @@ import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentRecovery;
 import io.millrace.runtime.DiskFile;
@@ -107,7 +108,15 @@ final class ProducerRecovery {
 
   private void replay(Segment segment, int index, long from, long transactionsBelow)
       throws IOException {
-    BatchScanner scanner = segment.search().scanFrom(from, 1 << 16);
+    try (ScanMemory.Loan memory = log.environment.recovery().lend()) {
+      BatchScanner scanner = segment.scan(segment.search().before(from), memory.buffer(), false);
+      replay(scanner, segment, index, from, transactionsBelow);
+    }
+  }
+
+  private void replay(
+      BatchScanner scanner, Segment segment, int index, long from, long transactionsBelow)
+      throws IOException {
     boolean more = next(scanner, segment, index);
     while (more) {
       if (scanner.lastOffset() < from) {
@@ -157,10 +166,11 @@ final class ProducerRecovery {
   /// Finds the segment's first damage of which nobody knew yet, and goes on behind it.
   private boolean goesOnBehindDamage(BatchScanner scanner, Segment segment, int index)
       throws IOException {
-    SegmentRecovery found =
-        new SegmentRecovery(
-            segment, log.environment.segmentRecoveryBufferBytes(), log.config.indexIntervalBytes());
-    found.findDamage(log.segments.endOffset(index, log.nextOffset));
+    SegmentRecovery found;
+    try (ScanMemory.Loan memory = log.environment.recovery().lend()) {
+      found = new SegmentRecovery(segment, memory.buffer(), log.config.indexIntervalBytes());
+      found.findDamage(log.segments.endOffset(index, log.nextOffset));
+    }
     if (found.damage().isEmpty()) {
       return false;
     }

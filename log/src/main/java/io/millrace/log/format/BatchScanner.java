@@ -73,7 +73,7 @@ public final class BatchScanner {
     this.end = end;
     this.verify = verify;
     this.buffer = buffer;
-    this.step = verify ? buffer.capacity() : Math.min(buffer.capacity(), FIRST_STEP);
+    this.step = Math.min(buffer.capacity(), FIRST_STEP);
     this.position = from;
     this.bufferStart = from;
   }
@@ -228,9 +228,7 @@ public final class BatchScanner {
           ByteBuffer.allocate(
               length <= LARGEST_BUFFER_STEP ? Integer.highestOneBit(length - 1) << 1 : length);
     }
-    if (!verify) {
-      adaptStep();
-    }
+    adaptStep();
     bufferStart = position;
     bufferLength = 0;
     buffer
@@ -246,9 +244,12 @@ public final class BatchScanner {
     return bufferLength >= length;
   }
 
-  /// Many batches in what was read: read more the next time. One or none: read less.
+  /// A walk that compares checksums reads more each time. A walk over headers does so after many
+  /// batches in what was read, and reads less after one or none.
   private void adaptStep() {
-    if (batchesInStep >= 8) {
+    if (verify) {
+      step = (int) Math.min(buffer.capacity(), batchesInStep > 0 ? 8L * step : step);
+    } else if (batchesInStep >= 8) {
       step = Math.min(buffer.capacity(), step * 2);
     } else if (batchesInStep <= 1) {
       step = Math.min(step, Math.max(SMALLEST_STEP, step / 2));

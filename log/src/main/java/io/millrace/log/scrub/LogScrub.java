@@ -3,7 +3,9 @@ package io.millrace.log.scrub;
 import io.millrace.log.ScrubView;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.segment.ScanMemory;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ final class LogScrub {
   private final OwnedLog target;
   private final ScrubFigures figures;
   private final ScrubListener listener;
+  private final ScanMemory memory;
 
   private final long fromOffset;
 
@@ -38,24 +41,31 @@ final class LogScrub {
       long fromOffset,
       boolean suspected,
       ScrubFigures figures,
-      ScrubListener listener) {
+      ScrubListener listener,
+      ScanMemory memory) {
     this.target = target;
     this.fromOffset = fromOffset;
     this.segment = fromOffset;
     this.suspected = suspected;
     this.figures = figures;
     this.listener = listener;
+    this.memory = memory;
   }
 
   /// Of all of a log.
-  static LogScrub whole(OwnedLog target, ScrubFigures figures, ScrubListener listener) {
-    return new LogScrub(target, 0, false, figures, listener);
+  static LogScrub whole(
+      OwnedLog target, ScrubFigures figures, ScrubListener listener, ScanMemory memory) {
+    return new LogScrub(target, 0, false, figures, listener, memory);
   }
 
   /// From the last indexed batch at or below an offset that somebody suspects on.
   static LogScrub suspected(
-      OwnedLog target, long offset, ScrubFigures figures, ScrubListener listener) {
-    return new LogScrub(target, offset, true, figures, listener);
+      OwnedLog target,
+      long offset,
+      ScrubFigures figures,
+      ScrubListener listener,
+      ScanMemory memory) {
+    return new LogScrub(target, offset, true, figures, listener, memory);
   }
 
   /// Reads about `bytes`. Blocks.
@@ -66,11 +76,11 @@ final class LogScrub {
     if (view == null) {
       return -1;
     }
-    try {
+    try (ScanMemory.Loan loan = memory.lend()) {
       if (!begun || view.revision() != revision || view.baseOffset() != segment) {
         begin(view);
       }
-      return read(view, bytes);
+      return read(view, bytes, loan.buffer());
     } finally {
       view.file().release();
     }
@@ -111,14 +121,17 @@ final class LogScrub {
   }
 
   private boolean isSoundAt(ScrubView view, int at) throws IOException {
-    return new SegmentScrub(view, at, segment, -1).run(at + 1, Long.MAX_VALUE) == null;
+    try (ScanMemory.Loan loan = memory.lend()) {
+      return new SegmentScrub(view, at, segment, -1, loan.buffer()).run(at + 1, Long.MAX_VALUE)
+          == null;
+    }
   }
 
-  private int read(ScrubView view, int bytes) throws IOException {
+  private int read(ScrubView view, int bytes, ByteBuffer buffer) throws IOException {
     long end = Math.min(view.flushedOffset(), target.owner().highWatermark());
     int from = position;
     int limit = (int) Math.min(view.size(), (long) from + bytes);
-    SegmentScrub scrub = new SegmentScrub(view, from, next, epoch);
+    SegmentScrub scrub = new SegmentScrub(view, from, next, epoch, buffer);
     List<CorruptRange> found = new ArrayList<>();
     while (!scrub.atEnd() && scrub.position() < limit && scrub.next() < end) {
       CorruptRange range = scrub.run(limit, end);
@@ -147,10 +160,13 @@ final class LogScrub {
   }
 
   /// A second look: it may have been repaired meanwhile, or read wrongly.
-  private static boolean isStillCorrupt(ScrubView view, CorruptRange range, int epoch, long end)
+  private boolean isStillCorrupt(ScrubView view, CorruptRange range, int epoch, long end)
       throws IOException {
-    SegmentScrub again = new SegmentScrub(view, range.position(), range.firstOffset(), epoch);
-    return range.equals(again.run(view.size(), end));
+    try (ScanMemory.Loan loan = memory.lend()) {
+      SegmentScrub again =
+          new SegmentScrub(view, range.position(), range.firstOffset(), epoch, loan.buffer());
+      return range.equals(again.run(view.size(), end));
+    }
   }
 
   private void report(ScrubView view, CorruptRange range) throws IOException {

@@ -1,6 +1,7 @@
 package io.millrace.log.scrub;
 
 import io.millrace.log.hosted.OwnedLog;
+import io.millrace.log.segment.ScanMemory;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.io.IOException;
@@ -47,6 +48,7 @@ public final class Scrubber {
   private final Function<TopicPartition, @Nullable OwnedLog> targetOf;
   private final BiConsumer<OwnedLog, IOException> onFailure;
   private final ScrubFigures figures = new ScrubFigures();
+  private final ScanMemory memory = new ScanMemory(PIECE_BYTES);
   private volatile ScrubListener listener = (_, _) -> {};
   private volatile @Nullable EventLoop loop;
   private volatile boolean stopped;
@@ -162,7 +164,7 @@ public final class Scrubber {
       }
     }
     if (underWay == null && (target = left.poll()) != null) {
-      underWay = LogScrub.whole(target, figures, listener);
+      underWay = LogScrub.whole(target, figures, listener, memory);
     }
     LogScrub next = underWay;
     OwnedLog of = target;
@@ -175,7 +177,7 @@ public final class Scrubber {
 
   private Work workFor(Suspicion one, OwnedLog of) {
     if (!one.wrongIndex()) {
-      return LogScrub.suspected(of, one.offset(), figures, listener)::step;
+      return LogScrub.suspected(of, one.offset(), figures, listener, memory)::step;
     }
     return _ -> {
       if (IndexMending.rebuild(of, one.offset())) {

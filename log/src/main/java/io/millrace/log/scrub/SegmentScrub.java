@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// reaches to the next that is. Used by one worker at a time.
 final class SegmentScrub {
 
-  private static final int BUFFER_BYTES = 1 << 20;
+  private static final int SEARCH_BYTES = 1 << 16;
 
   private final ScrubView view;
   private final BatchScanner scanner;
@@ -29,12 +29,13 @@ final class SegmentScrub {
   /// @param position where a batch begins
   /// @param next the least offset that it may have
   /// @param epoch of the batch before, -1 when not known
-  SegmentScrub(ScrubView view, int position, long next, int epoch) {
+  /// @param buffer lent for as long as this is used
+  SegmentScrub(ScrubView view, int position, long next, int epoch, ByteBuffer buffer) {
     this.view = view;
     this.position = position;
     this.next = next;
     this.epoch = epoch;
-    this.scanner = new BatchScanner(view.file(), position, view.size(), BUFFER_BYTES, true);
+    this.scanner = new BatchScanner(view.file(), position, view.size(), buffer, true);
     this.ahead = new BatchScanner(view.file(), 0, view.size(), BatchHeader.SIZE, false);
   }
 
@@ -121,7 +122,7 @@ final class SegmentScrub {
 
   /// Position of the first sound batch at or behind `from`, the segment's size where there is none.
   private int findSound(int from) throws IOException {
-    ByteBuffer chunk = ByteBuffer.allocate(BUFFER_BYTES);
+    ByteBuffer chunk = ByteBuffer.allocate(SEARCH_BYTES);
     for (int at = from; at + BatchHeader.SIZE <= view.size(); ) {
       chunk.clear().limit(Math.min(chunk.capacity(), view.size() - at));
       while (chunk.hasRemaining() && view.file().read(chunk, at + chunk.position()) > 0) {}

@@ -107,13 +107,14 @@ public final class LogSegments {
   ///
   /// @param position where to begin in the segment that holds `offset`
   /// @param mostBytes counted from the log's end
-  public void rewriteFrom(long offset, int position, long mostBytes) throws IOException {
+  /// @param piece lent
+  public void rewriteFrom(long offset, int position, long mostBytes, ByteBuffer piece)
+      throws IOException {
     int first = Math.max(0, floor(offset));
     long left = mostBytes;
     for (int i = count() - 1; i >= first && left > 0; i--) {
       Segment segment = get(i);
       int length = (int) Math.min(left, segment.size() - (i == first ? position : 0));
-      ByteBuffer piece = ByteBuffer.allocate(Math.min(length, 1 << 18));
       for (long at = segment.size() - length; at < segment.size(); at += piece.capacity()) {
         segment.file().read(piece.clear(), at);
         segment.file().write(piece.flip(), at);

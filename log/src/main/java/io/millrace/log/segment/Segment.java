@@ -281,6 +281,11 @@ public final class Segment {
     return new BatchScanner(file(), position, size, bufferBytes, verify);
   }
 
+  /// The same through a buffer that is lent.
+  public BatchScanner scan(int position, ByteBuffer buffer, boolean verify) throws IOException {
+    return new BatchScanner(file(), position, size, buffer, verify);
+  }
+
   /// Cuts the file at a batch border and the indexes at the offset that the border stands for.
   public void truncateToPosition(int position, long offset) throws IOException {
     Invariant.check(position <= size, "cut at %s of %s", position, size);

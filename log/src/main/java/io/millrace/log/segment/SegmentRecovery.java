@@ -33,7 +33,7 @@ public final class SegmentRecovery {
   private static final int SECTOR = 512;
 
   private final Segment segment;
-  private final int bufferBytes;
+  private final ByteBuffer buffer;
   private final int indexIntervalBytes;
   private final LeaderEpochs epochs = new LeaderEpochs();
   private final List<CorruptRange> damage = new ArrayList<>();
@@ -55,9 +55,10 @@ public final class SegmentRecovery {
     UNPROMISED
   }
 
-  public SegmentRecovery(Segment segment, int bufferBytes, int indexIntervalBytes) {
+  /// @param buffer lent for the walk
+  public SegmentRecovery(Segment segment, ByteBuffer buffer, int indexIntervalBytes) {
     this.segment = segment;
-    this.bufferBytes = bufferBytes;
+    this.buffer = buffer;
     this.indexIntervalBytes = indexIntervalBytes;
   }
 
@@ -86,7 +87,7 @@ public final class SegmentRecovery {
   /// @return false where anything is not as it was written: then it needs one of the other walks,
   ///   by a new instance
   public boolean runAsWritten(long trustedBelow, long limitOffset) throws IOException {
-    BatchScanner scanner = segment.scan(beginAsWritten(trustedBelow), 1 << 16, false);
+    BatchScanner scanner = segment.scan(beginAsWritten(trustedBelow), buffer, false);
     nextOffset = Math.max(nextOffset, segment.baseOffset());
     lastEpoch = -1;
     int last = -1;
@@ -98,7 +99,7 @@ public final class SegmentRecovery {
       note(scanner);
     }
     if (scanner.stop() != BatchScanner.Stop.END
-        || (last >= 0 && !segment.scan(last, BatchHeader.SIZE, true).next())) {
+        || (last >= 0 && !segment.scan(last, buffer, true).next())) {
       return false;
     }
     segment.endRebuild(segment.size(), false);
@@ -129,7 +130,7 @@ public final class SegmentRecovery {
       throws IOException {
     int size = segment.size();
     boolean remnant = false;
-    BatchScanner scanner = segment.scan(begin(trustedBelow), bufferBytes, true);
+    BatchScanner scanner = segment.scan(begin(trustedBelow), buffer, true);
     nextOffset = Math.max(nextOffset, segment.baseOffset());
     lastEpoch = -1;
     while (true) {
@@ -212,7 +213,7 @@ public final class SegmentRecovery {
   public void findDamage(long limitOffset) throws IOException {
     nextOffset = segment.baseOffset();
     lastEpoch = -1;
-    BatchScanner scanner = segment.scan(0, bufferBytes, true);
+    BatchScanner scanner = segment.scan(0, buffer, true);
     while (segment.corruption().next(scanner) && continuesLog(scanner, limitOffset)) {
       nextOffset = scanner.lastOffset() + 1;
       lastEpoch = Math.max(lastEpoch, scanner.leaderEpoch());
@@ -276,7 +277,7 @@ public final class SegmentRecovery {
     if (entry.index() < 0 || entry.position() < 0 || entry.position() >= segment.size()) {
       return false;
     }
-    BatchScanner probe = segment.scan(entry.position(), Math.min(bufferBytes, 1 << 12), true);
+    BatchScanner probe = segment.scan(entry.position(), buffer, true);
     if (!probe.next() || probe.lastOffset() != entry.lastOffset()) {
       return false;
     }
@@ -327,7 +328,7 @@ public final class SegmentRecovery {
 
   /// Position of the first valid batch at or behind `from` that continues the log; -1 without one.
   private long findValid(long from, int size, long limitOffset) throws IOException {
-    BatchScanner candidate = segment.scan((int) Math.min(from, size), bufferBytes, true);
+    BatchScanner candidate = segment.scan((int) Math.min(from, size), buffer.capacity(), true);
     PageReader bytes = new PageReader(segment.file(), size);
     for (long at = from; at + BatchHeader.SIZE <= size; at++) {
       // Cheap tests first: the magic, then an offset that can be.

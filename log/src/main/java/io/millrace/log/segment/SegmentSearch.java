@@ -51,12 +51,11 @@ public final class SegmentSearch {
     }
   }
 
-  /// A scanner that comes by every batch that reaches `offset` or lies behind it, and a few before.
-  public BatchScanner scanFrom(long offset, int bufferBytes) throws IOException {
+  /// The position from which a walk comes by every batch that reaches `offset`, and a few before.
+  public int before(long offset) throws IOException {
     ByteBuffer buffer = lookups.take();
     try {
-      int position = (int) scannerFrom(offset, buffer).position();
-      return segment.scan(position, bufferBytes, false);
+      return (int) scannerFrom(offset, buffer).position();
     } finally {
       lookups.giveBack(buffer);
     }
