@@ -4,6 +4,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// Where shards find their partitions.
+@FunctionalInterface
 public interface CoordinatorLogs {
 
   /// The partition while this node serves it as its leader, else null. Any thread, any time.
@@ -11,5 +12,7 @@ public interface CoordinatorLogs {
 
   /// Whether the metadata names this node as the partition's leader. The replica may serve only
   /// later: its log is being truncated, or a full disk has no room for it. Any thread, any time.
-  boolean isElected(TopicPartition partition);
+  default boolean isElected(TopicPartition partition) {
+    return leading(partition) != null;
+  }
 }
