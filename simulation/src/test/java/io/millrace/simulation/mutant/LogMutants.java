@@ -22,30 +22,21 @@ final class LogMutants {
   private static final String QUIET =
       "nodes=1 durability=page-cache seconds=6 " + Mutant.PLAIN + " faults=none";
 
-  /// Of every other seed the segments roll, and groups' commits are compacted.
-  private static final String GROUPS =
-      "nodes=3 durability=page-cache seconds=24 workloads=idempotent,classic-group,consumer-group"
-          + " faults=";
-
   private static final String TRANSACTIONS =
       "nodes=3 durability=page-cache seconds=20 workloads=transactions faults=";
-
-  /// A group has lost what it had committed, or who owns what.
-  private static final Set<String> FORGOTTEN =
-      Set.of("CommitStays", "Unseen", "Progress", "OneOwnerAGeneration", "EveryRequestAnswered");
 
   private LogMutants() {}
 
   static List<Mutant> all() {
     return List.of(
         // Only a hostile client sends such a batch. Followers refuse it for ever, and requests that
-        // wait for them stay.
+        // wait for them stay. A handler that reads it fails.
         Mutant.of(
                 "stores a client's batch with a wrong checksum",
                 "nodes=3 seconds=60 workloads=idempotent,reader,hostile faults=none",
                 in("log.append.LeaderValidator", "soundSize")
                     .takes("BatchHeader.checksumHolds", true))
-            .caught(9, Mutant.LEAKED),
+            .caught(9, Set.of("NothingLeaks", "NoHandlerFails")),
         Mutant.of(
                 "stores a repeated batch again",
                 THREE + "kill,cut,pause,reset",
@@ -77,11 +68,6 @@ final class LogMutants {
                 TRANSACTIONS + "kill,cut,pause",
                 in("log.producer.ProducerTable", "check").takes("refuseEpoch", "ACCEPT"))
             .caught(1, Mutant.UNFENCED),
-        Mutant.of(
-                "keeps producers of what it cut",
-                THREE + "kill,cut,pause,reset,cut-one-way",
-                in("log.LogTruncation", "cut").doesNotCall("afterTruncation"))
-            .caught(2, Mutant.LOST),
         Mutant.of(
                 "a follower does not note producers",
                 THREE + "kill,cut,pause,reset",
@@ -119,11 +105,6 @@ final class LogMutants {
                 ROT,
                 in("log.RangeWrite", "run").isOff("CorruptRange.position", 1))
             .caught(1, Set.of("EveryRequestAnswered", "OffsetsAgree", "LogMatching", "Progress")),
-        Mutant.of(
-                "compaction takes the last record of a key, too",
-                GROUPS + "restart,kill",
-                in("log.compact.Survivors", "shouldRetainRecord").takes("get", Long.MAX_VALUE))
-            .caught(1, FORGOTTEN),
         Mutant.of(
                 "answers a repeated batch with a wrong offset",
                 THREE + "kill,cut,pause,reset",

@@ -42,6 +42,14 @@ final class SceneMutants {
             "LogScenes.tombstonesGoWhenTheirTimeIsOver",
             in("log.compact.Survivors", "isOver").takes("isPresent", false)),
         of(
+            "compaction takes the last record of a key, too",
+            "LogScenes.compactionKeepsTheLastRecordOfEachKey",
+            in("log.compact.Survivors", "shouldRetainRecord").takes("get", Long.MAX_VALUE)),
+        of(
+            "keeps producers of what it cut",
+            "LogScenes.aTruncatedBatchIsStoredAgain",
+            in("log.LogTruncation", "cut").doesNotCall("afterTruncation")),
+        of(
             "sequence numbers do not wrap",
             "LogScenes.sequencesWrap",
             in("log.format.BatchHeader", "lastSequence").isOff("addToSequence", 1)),

@@ -148,6 +148,22 @@ public final class LogScenes {
     check(!stage.offsets().contains(1L), "the tombstone stays for ever");
   }
 
+  /// Compaction takes what a later record supersedes, and nothing else.
+  public static void compactionKeepsTheLastRecordOfEachKey() {
+    Stage stage =
+        new Stage(
+            LogConfig.DEFAULTS
+                .with("cleanup.policy", "compact")
+                .with("segment.ms", 1_000)
+                .with("min.cleanable.dirty.ratio", 0.01));
+    stage.appended(batch(START_MS, "a", "1"));
+    stage.appended(batch(START_MS, "c", "1"));
+    stage.appended(batch(START_MS, "a", "2"));
+    roll(stage, 3);
+    List<Long> left = stage.offsets().stream().filter(offset -> offset < 3).toList();
+    check(left.equals(List.of(1L, 2L)), "left of the first three records are " + left);
+  }
+
   /// Goes on writing, so that segments end and are compacted.
   private static void roll(Stage stage, int seconds) {
     for (int i = 0; i < seconds; i++) {
@@ -168,6 +184,16 @@ public final class LogScenes {
         "a repetition over the wrap is not known again: " + again);
     check(
         stage.offsets().equals(List.of(0L, 1L, 2L, 3L, 4L, 5L, 6L)), "there is " + stage.offsets());
+  }
+
+  /// A replica loses a batch by truncation, comes to lead, and the producer sends the batch again.
+  public static void aTruncatedBatchIsStoredAgain() {
+    Stage stage = new Stage(LogConfig.DEFAULTS);
+    stage.appended(numbered(0, 1));
+    stage.appended(numbered(1, 1));
+    stage.with(log -> log.truncateTo(1));
+    stage.appended(numbered(1, 1));
+    check(stage.offsets().equals(List.of(0L, 1L)), "there is " + stage.offsets());
   }
 
   private static MemoryRecords numbered(int sequence, int records) {
