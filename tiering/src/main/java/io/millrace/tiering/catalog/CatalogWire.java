@@ -33,7 +33,8 @@ final class CatalogWire {
   /// Another leader's partitions are asked for after this long at the latest.
   private static final int FETCH_WAIT_MS = 500;
 
-  private static final int FETCH_BYTES = 512 << 10;
+  /// A start reads 200 MB for a million segments. An answer of 2 MiB would cause full collections.
+  private static final int FETCH_BYTES = 1_750_000;
 
   /// From this version on Fetch and Produce name topics by their ids.
   private static final short BY_ID = 13;

@@ -3,7 +3,6 @@ package io.millrace.tiering.catalog;
 import java.util.AbstractCollection;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -57,14 +56,18 @@ final class SegmentTable extends AbstractCollection<RemoteSegment> {
     return slot;
   }
 
-  /// Closes the holes, and makes room for half as many again.
+  /// Closes the holes, and makes room for as many again.
   private void rebuild() {
-    List<RemoteSegment> all = stream().toList();
-    inOrder = new RemoteSegment[size + size / 2 + 4];
+    @Nullable RemoteSegment[] before = inOrder;
+    inOrder = new RemoteSegment[2 * size + 4];
     slots = new int[2 * inOrder.length];
     used = 0;
     size = 0;
-    all.forEach(this::put);
+    for (RemoteSegment segment : before) {
+      if (segment != null) {
+        put(segment);
+      }
+    }
   }
 
   @Override

@@ -18,6 +18,7 @@ import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,7 +80,10 @@ final class Shard {
               "a batch of offset " + batch.baseOffset() + " lies there");
         }
         if (!batch.isControlBatch()) {
-          batch.forEach(record -> replay(record, batch.baseOffset(), changed));
+          PartitionSegments before = null;
+          for (Record record : batch) {
+            before = replay(record, batch.baseOffset(), before, changed);
+          }
         }
         position = batch.nextOffset();
       }
@@ -91,7 +95,13 @@ final class Shard {
     return changed;
   }
 
-  private void replay(Record record, long batchOffset, Set<TopicIdPartition> changed) {
+  /// @param before what the batch's last record was about; mostly this one is, too
+  /// @return what this record is about
+  private @Nullable PartitionSegments replay(
+      Record record,
+      long batchOffset,
+      @Nullable PartitionSegments before,
+      Set<TopicIdPartition> changed) {
     Change change;
     SegmentRecords.Writer writer;
     try {
@@ -104,15 +114,19 @@ final class Shard {
           index,
           record.offset(),
           e.toString());
-      return;
+      return null;
     }
     TopicIdPartition partition = change.record().topicIdPartition();
-    if (!partition.topicId().equals(Uuid.ZERO_UUID)) {
-      partitions
-          .computeIfAbsent(partition, PartitionSegments::new)
-          .replay(change, writer, batchOffset);
+    if (partition.topicId().equals(Uuid.ZERO_UUID)) {
+      return null;
+    }
+    PartitionSegments segments = before;
+    if (segments == null || !segments.partition().equals(partition)) {
+      segments = partitions.computeIfAbsent(partition, PartitionSegments::new);
       changed.add(partition);
     }
+    segments.replay(change, writer, batchOffset);
+    return segments;
   }
 
   /// @param then is told by [#endWaits] when the record at the offset is replayed

@@ -6,6 +6,7 @@ import io.millrace.tiering.read.TierView;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentStore.Done;
+import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the partition's manifest in the store up with the catalog, for a restore.
@@ -71,6 +73,21 @@ final class Manifests implements Duty {
     return early || now.equals(written) ? null : then -> write(id, now, then);
   }
 
+  /// A view: Kafka's class takes four times the memory of a segment in the catalog.
+  private static List<RemoteLogSegmentMetadata> metadataOf(List<Chain.Link> links) {
+    return new AbstractList<>() {
+      @Override
+      public RemoteLogSegmentMetadata get(int index) {
+        return links.get(index).segment().metadata();
+      }
+
+      @Override
+      public int size() {
+        return links.size();
+      }
+    };
+  }
+
   private void write(TopicIdPartition id, Content content, Completion<Done> then) {
     PartitionManifest manifest =
         new PartitionManifest(
@@ -80,7 +97,7 @@ final class Manifests implements Duty {
             content.replicas,
             new TreeMap<>(content.settings),
             content.logStartOffset,
-            content.links.stream().map(link -> link.segment().metadata()).toList());
+            metadataOf(content.links));
     written = null;
     reign
         .host()

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.junit.jupiter.api.AfterEach;
@@ -130,6 +131,33 @@ class FolderStoreTest {
         .isEqualTo(manifest(10, segment));
     done(then -> store.deletePartition(PARTITION, then));
     assertThat(folder).isEmptyDirectory();
+  }
+
+  /// The longest has several blocks, which begin within segments.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3_000})
+  void aManifestIsReadAsItWasWritten(int count) throws IOException {
+    List<RemoteLogSegmentMetadata> segments = new ArrayList<>();
+    for (long offset = 0; offset < count; offset++) {
+      segments.add(
+          new RemoteLogSegmentMetadata(
+              RemoteLogSegmentId.generateNew(PARTITION),
+              offset,
+              offset,
+              0,
+              1,
+              0,
+              1,
+              Map.of(0, offset)));
+    }
+    var settings = new TreeMap<>(Map.of("note", "\"]} \u00fc"));
+    var manifest = new PartitionManifest(PARTITION, 1, 1, 3, settings, 0, segments);
+    SegmentStore store = open(OLD_KEY);
+
+    done(then -> store.writeManifest(manifest, then));
+
+    assertThat(await(((ObjectSegmentStore) store).inventory().manifest(PARTITION)))
+        .isEqualTo(manifest);
   }
 
   private static PartitionManifest manifest(int epoch, RemoteLogSegmentMetadata segment) {

@@ -31,7 +31,8 @@ final class ManifestFormat {
 
   private ManifestFormat() {}
 
-  static byte[] write(PartitionManifest manifest) {
+  /// Ends with the empty list of segments, which [ManifestBytes] fills.
+  static byte[] withoutSegments(PartitionManifest manifest) {
     TopicIdPartition id = manifest.partition();
     try {
       return JSON.writeValueAsBytes(
@@ -45,7 +46,7 @@ final class ManifestFormat {
               manifest.replicas(),
               manifest.settings(),
               manifest.logStartOffset(),
-              manifest.segments().stream().map(new RemoteLogMetadataSerde()::serialize).toList()));
+              List.of()));
     } catch (IOException e) {
       throw Invariant.broken("a manifest is text and numbers", e);
     }

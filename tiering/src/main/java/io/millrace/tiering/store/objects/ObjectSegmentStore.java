@@ -119,8 +119,9 @@ public final class ObjectSegmentStore implements SegmentStore {
   public void writeManifest(PartitionManifest manifest, Completion<Done> then) {
     long timeMs = lastManifestMs.updateAndGet(last -> Math.max(last + 1, clock.wallMs()));
     String key = ObjectNames.manifest(manifest.partition(), manifest.leaderEpoch(), timeMs);
+    ManifestBytes content = new ManifestBytes(manifest);
     objects
-        .write(lanes.chores(), key, ManifestFormat.write(manifest))
+        .write(lanes.chores(), key, content.length(), content)
         .start(
             then.after(_ ->
                 deleteIn(
