@@ -38,14 +38,13 @@ public final class CompactionPass {
 
   /// @param dirtyFrom what lies below was compacted before
   /// @param aborted all transactions that touch the batches
-  /// @param memoryBytes for the map of keys
   public CompactionPass(
       TopicPartition partition,
       long dirtyFrom,
       List<AbortedTransaction> aborted,
-      long memoryBytes) {
+      KeyTables tables) {
     this.partition = partition;
-    this.latest = new KeyOffsets(memoryBytes);
+    this.latest = new KeyOffsets(tables);
     this.separate = SeparateKeys.of(partition.topic());
     this.aborted = aborted;
     this.fates = new TransactionFates(aborted);
@@ -118,6 +117,11 @@ public final class CompactionPass {
 
   private boolean mapKey(ByteBuffer key, long offset) {
     return !separate.test(key) || latest.put(key, offset);
+  }
+
+  /// Hands the memory for keys on to the next pass. No rewriter may be used afterwards.
+  void release() {
+    latest.release();
   }
 
   private static ByteBuffer bytes(BatchScanner batches) throws IOException {

@@ -28,6 +28,7 @@ public final class Compactor {
   private final World world;
   private final CompactorSettings settings;
   private final CompactionHost host;
+  private final KeyTables tables;
   private final CompactorFigures figures = new CompactorFigures();
 
   /// Had their turn while others wait for theirs: one that cannot be compacted holds up nobody. On
@@ -40,6 +41,7 @@ public final class Compactor {
     this.world = world;
     this.settings = settings;
     this.host = host;
+    this.tables = new KeyTables(settings.memoryBytes());
   }
 
   public CompactorFigures figures() {
@@ -87,8 +89,7 @@ public final class Compactor {
       loop.execute(() -> lookIn(loop, settings.backoffMs()));
     } else {
       served.add(worst.hosted().partition());
-      LogCompaction next =
-          new LogCompaction(worst, host, world.clock().wallMs(), settings.memoryBytes());
+      LogCompaction next = new LogCompaction(worst, host, world.clock().wallMs(), tables);
       proceed(loop, worst, next);
     }
   }

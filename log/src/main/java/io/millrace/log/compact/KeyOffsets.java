@@ -20,6 +20,7 @@ final class KeyOffsets {
   private final MessageDigest digest;
   private final byte[] hash = new byte[DIGEST_BYTES];
   private final ByteBuffer hashWords = ByteBuffer.wrap(hash);
+  private final KeyTables tables;
   private final long mostPlaces;
 
   /// Two words of hash and the offset plus one, so that 0 is an empty place.
@@ -27,10 +28,10 @@ final class KeyOffsets {
 
   private int count;
 
-  /// @param memoryBytes most that the table takes, also while it grows
-  KeyOffsets(long memoryBytes) {
+  KeyOffsets(KeyTables tables) {
+    this.tables = tables;
     // While it grows there are two, the second one twice as large.
-    long places = Math.max(FIRST_PLACES, memoryBytes / PLACE_BYTES * 2 / 3);
+    long places = Math.max(FIRST_PLACES, tables.memoryBytes() / PLACE_BYTES * 2 / 3);
     mostPlaces = Math.min(Long.highestOneBit(places), 1L << 26);
     try {
       digest = MessageDigest.getInstance("SHA-256");
@@ -67,6 +68,13 @@ final class KeyOffsets {
     return count;
   }
 
+  /// Forgets all keys, and gives their memory back.
+  void release() {
+    tables.giveBack(places);
+    places = new long[FIRST_PLACES * WORDS];
+    count = 0;
+  }
+
   /// Where the key is, or would be.
   private int placeOf(ByteBuffer key) {
     digest.update(key.duplicate());
@@ -96,13 +104,14 @@ final class KeyOffsets {
     if (now >= mostPlaces) {
       return false;
     }
-    long[] larger = new long[places.length * 2];
+    long[] larger = tables.take(places.length * 2);
     for (int at = 0; at < places.length; at += WORDS) {
       if (places[at + 2] != 0) {
         int place = find(larger, places[at], places[at + 1]);
         System.arraycopy(places, at, larger, place, WORDS);
       }
     }
+    tables.giveBack(places);
     places = larger;
     return true;
   }

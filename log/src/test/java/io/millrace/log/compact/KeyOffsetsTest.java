@@ -13,7 +13,7 @@ class KeyOffsetsTest {
 
   @Test
   void knowsTheLastOffsetOfEachKey() {
-    KeyOffsets offsets = new KeyOffsets(1 << 22);
+    KeyOffsets offsets = new KeyOffsets(new KeyTables(1 << 22));
     for (int i = 0; i < 30_000; i++) {
       assertThat(offsets.put(key(i % 10_000), i)).isTrue();
     }
@@ -25,8 +25,28 @@ class KeyOffsetsTest {
   }
 
   @Test
+  void theNextCompactionGetsTheMemoryWithoutTheKeys() {
+    KeyTables tables = new KeyTables(1 << 22);
+    KeyOffsets first = new KeyOffsets(tables);
+    KeyOffsets second = new KeyOffsets(tables);
+    for (int i = 0; i < 10_000; i++) {
+      first.put(key(i), 50_000 + i);
+    }
+
+    first.release();
+    for (int i = 5_000; i < 15_000; i++) {
+      second.put(key(i), i);
+    }
+
+    for (int i = 0; i < 15_000; i++) {
+      assertThat(second.get(key(i))).isEqualTo(i < 5_000 ? -1 : i);
+      assertThat(first.get(key(i))).isEqualTo(-1);
+    }
+  }
+
+  @Test
   void takesNoMoreMemoryThanItMay() {
-    KeyOffsets offsets = new KeyOffsets(100_000);
+    KeyOffsets offsets = new KeyOffsets(new KeyTables(100_000));
     int count = 0;
     while (offsets.put(key(count), count)) {
       count++;

@@ -21,7 +21,7 @@ public final class OnePass implements CompactionHost {
   }
 
   public static void over(OwnedLog log, long nowMs) throws IOException {
-    LogCompaction pass = new LogCompaction(log, new OnePass(log), nowMs, 1 << 20);
+    LogCompaction pass = new LogCompaction(log, new OnePass(log), nowMs, new KeyTables(1 << 20));
     while (pass.step(PIECE_BYTES) >= 0) {}
   }
 

@@ -2,6 +2,7 @@ package io.millrace.tiering.compact;
 
 import io.millrace.log.Compactable.LastBatch;
 import io.millrace.log.compact.CompactionPass;
+import io.millrace.log.compact.KeyTables;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.runtime.DiskFile;
 import io.millrace.tiering.host.TierHost;
@@ -97,7 +98,10 @@ public final class RemoteCompaction {
     TopicPartition partition = plan.links().getFirst().segment().partition().topicPartition();
     CompactionPass pass =
         new CompactionPass(
-            partition, plan.dirtyFrom(), aborted, host.settings().compaction().memoryBytes());
+            partition,
+            plan.dirtyFrom(),
+            aborted,
+            new KeyTables(host.settings().compaction().memoryBytes()));
     boolean[] hadRoom = {true};
     new ChainWalk(
             source,
