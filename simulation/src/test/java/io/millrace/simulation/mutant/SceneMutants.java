@@ -44,7 +44,7 @@ final class SceneMutants {
         of(
             "compaction takes the last record of a key, too",
             "LogScenes.compactionKeepsTheLastRecordOfEachKey",
-            in("log.compact.Survivors", "shouldRetainRecord").takes("get", Long.MAX_VALUE)),
+            in("log.compact.Survivors", "stays").takes("get", Long.MAX_VALUE)),
         of(
             "keeps producers of what it cut",
             "LogScenes.aTruncatedBatchIsStoredAgain",
