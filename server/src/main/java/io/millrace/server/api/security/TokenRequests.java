@@ -3,6 +3,7 @@ package io.millrace.server.api.security;
 import io.millrace.server.request.Request;
 import io.millrace.server.security.Authorization;
 import io.millrace.server.security.Caller;
+import java.util.Objects;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
@@ -69,7 +70,7 @@ public final class TokenRequests {
     String name = create.ownerPrincipalName();
     return name == null || name.isEmpty()
         ? request.principal()
-        : new KafkaPrincipal(create.ownerPrincipalType(), name);
+        : new KafkaPrincipal(Objects.requireNonNullElse(create.ownerPrincipalType(), ""), name);
   }
 
   private static Errors refusal(
@@ -77,6 +78,9 @@ public final class TokenRequests {
       Request request,
       CreateDelegationTokenRequestData create,
       KafkaPrincipal owner) {
+    if (owner.getPrincipalType().isEmpty()) {
+      return Errors.INVALID_PRINCIPAL_TYPE;
+    }
     if (!owner.equals(request.principal())
         && !authorization.allows(
             request.caller(), AclOperation.CREATE_TOKENS, ResourceType.USER, owner.toString())) {
