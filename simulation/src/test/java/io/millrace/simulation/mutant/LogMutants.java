@@ -29,14 +29,6 @@ final class LogMutants {
 
   static List<Mutant> all() {
     return List.of(
-        // Only a hostile client sends such a batch. Followers refuse it for ever, and requests that
-        // wait for them stay. A handler that reads it fails.
-        Mutant.of(
-                "stores a client's batch with a wrong checksum",
-                "nodes=3 seconds=60 workloads=idempotent,reader,hostile faults=none",
-                in("log.append.LeaderValidator", "soundSize")
-                    .takes("BatchHeader.checksumHolds", true))
-            .caught(9, Set.of("NothingLeaks", "NoHandlerFails")),
         Mutant.of(
                 "stores a repeated batch again",
                 THREE + "kill,cut,pause,reset",

@@ -46,6 +46,10 @@ final class SceneMutants {
             "LogScenes.compactionKeepsTheLastRecordOfEachKey",
             in("log.compact.Survivors", "stays").takes("get", Long.MAX_VALUE)),
         of(
+            "stores a client's batch with a wrong checksum",
+            "LogScenes.aCorruptBatchIsRefused",
+            in("log.append.LeaderValidator", "soundSize").takes("BatchHeader.checksumHolds", true)),
+        of(
             "keeps producers of what it cut",
             "LogScenes.aTruncatedBatchIsStoredAgain",
             in("log.LogTruncation", "cut").doesNotCall("afterTruncation")),

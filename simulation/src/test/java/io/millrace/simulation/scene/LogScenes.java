@@ -172,6 +172,18 @@ public final class LogScenes {
     }
   }
 
+  /// A client's batch has lost a bit of its value on the way.
+  public static void aCorruptBatchIsRefused() {
+    Stage stage = new Stage(LogConfig.DEFAULTS);
+    MemoryRecords records = batch(START_MS, "k", "value");
+    records.buffer().put(records.sizeInBytes() - 2, (byte) 'd');
+    AppendOutcome outcome = stage.append(records, AppendOrigin.CLIENT);
+    check(
+        outcome instanceof AppendOutcome.Refused refused
+            && refused.error() == Errors.CORRUPT_MESSAGE,
+        "a batch with a wrong checksum: " + outcome);
+  }
+
   /// A producer's sequence numbers go on at 0 after the largest.
   public static void sequencesWrap() {
     Stage stage = new Stage(LogConfig.DEFAULTS);
