@@ -240,6 +240,10 @@ final class LogRecovery {
       log.disk.syncDirectory(log.dir);
     }
     trustedBelow = Math.max(0, stored.recoveryPoint());
+    if (stored.recoveryPoint() >= 0) {
+      // The file may name epochs that were truncated since the last flush. The batches decide.
+      log.epochs.truncateFromEnd(Math.max(trustedBelow, log.segments.first().baseOffset()));
+    }
     // Also the segment that ends there: its indexes got their last entries behind that point.
     int index = Math.max(0, log.segments.floor(trustedBelow - 1));
     long next = -1;

@@ -127,6 +127,8 @@ final class LogTruncation {
 
   void fullyTo(long offset) throws IOException {
     lowerPoints(Math.min(offset, log.logStartOffset));
+    // A durable start without the id could be taken over by a later topic of the same name.
+    LogFlush.syncIfThere(log.disk, log.dir.resolve(LogFiles.PARTITION_METADATA));
     log.deleteNow(log.segments.removeFrom(0));
     log.segments.add(
         Segment.create(

@@ -7,6 +7,7 @@ import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.LogDirectory;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +82,17 @@ class DamagedTopicIdTest {
       assertThat(hosted.directories().log(ORDERS)).as("damage at %s", position).isNull();
       write();
     }
+  }
+
+  @Test
+  void aLogThatBeginsAnewKeepsItsIdThroughAPowerFailure() {
+    TopicPartition fresh = new TopicPartition("orders", 1);
+    hosted.create(fresh, HostedWorld.DATA);
+    List<Path> synced = hosted.watchSyncs();
+
+    hosted.run(() -> hosted.log(fresh).truncateFullyAndStartAt(204));
+
+    assertThat(synced).contains(hosted.log(fresh).dir().resolve(LogFiles.PARTITION_METADATA));
   }
 
   @Test
