@@ -6,6 +6,7 @@ import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.runtime.DiskFile;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -34,6 +35,11 @@ class DamagedTopicIdTest {
   }
 
   private void restartWith(Uuid current) {
+    hosted.kill();
+    startWith(current);
+  }
+
+  private void startWith(Uuid current) {
     hosted.verdict =
         new LogDirectories.Verdict() {
           @Override
@@ -46,7 +52,6 @@ class DamagedTopicIdTest {
             return current;
           }
         };
-    hosted.kill();
     hosted.start();
   }
 
@@ -93,6 +98,42 @@ class DamagedTopicIdTest {
     hosted.run(() -> hosted.log(fresh).truncateFullyAndStartAt(204));
 
     assertThat(synced).contains(hosted.log(fresh).dir().resolve(LogFiles.PARTITION_METADATA));
+  }
+
+  /// The device has written the records by itself, but not the topic id.
+  private void loseTheIdAndThePower() {
+    hosted.run(() -> {
+      DiskFile segment = hosted.disk().open(LogFiles.file(FOLDER, 0, LogFiles.LOG));
+      segment.sync();
+      segment.release();
+      hosted.disk().delete(FILE);
+      hosted.disk().syncDirectory(FOLDER);
+      hosted.disk().syncDirectory(HostedWorld.DATA);
+    });
+    hosted.powerOff();
+  }
+
+  @Test
+  void recordsThatOutliveTheirIdBeforeTheFirstFlushAreSetAside() {
+    loseTheIdAndThePower();
+
+    startWith(CREATED_AGAIN);
+
+    assertThat(hosted.directories().log(ORDERS)).isNull();
+    hosted.run(() ->
+        assertThat(hosted.disk().list(HostedWorld.DATA)).anyMatch(name -> name.endsWith("-stray")));
+  }
+
+  @Test
+  void aFlushedLogWithoutItsIdStaysAfterAPowerFailure() {
+    hosted.stop();
+    hosted.kill();
+    hosted.start();
+    loseTheIdAndThePower();
+
+    startWith(HostedWorld.TOPIC_ID);
+
+    assertKeptAndMended();
   }
 
   @Test

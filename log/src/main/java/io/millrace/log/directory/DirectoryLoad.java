@@ -9,6 +9,7 @@ import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.journal.Claim;
 import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.EventLoop;
@@ -301,7 +302,7 @@ final class DirectoryLoad {
         return;
       }
       Uuid stored = topicId(folder.path());
-      Uuid topicId = identify(folder.path(), stored, verdict.idOf(partition.topic()));
+      Uuid topicId = identify(directory, folder, stored);
       if (topicId == null || !verdict.belongsHere(partition, topicId, directory)) {
         removal.markStray(directory, folder.path(), partition);
         return;
@@ -318,17 +319,37 @@ final class DirectoryLoad {
   /// Whose log a folder holds. The name alone does not tell: the topic may have been deleted and
   /// created again while this node was down.
   ///
-  /// @param current the id of the topic with the folder's name
-  /// @return null where it is another topic's
-  private @Nullable Uuid identify(Path folder, Uuid stored, Uuid current) throws IOException {
+  /// @return null where it is another topic's, or may be
+  private @Nullable Uuid identify(LogDirectory directory, Folder folder, Uuid stored)
+      throws IOException {
+    Uuid current = verdict.idOf(folder.partition().topic());
     if (current.equals(stored) || current.equals(Uuid.ZERO_UUID)) {
       return stored;
     }
-    return switch (PartitionMetadata.likeness(world.disk(), folder, current)) {
+    return switch (PartitionMetadata.likeness(world.disk(), folder.path(), current)) {
       case SAME -> current;
       case OTHER -> null;
-      case UNKNOWN -> stored.equals(Uuid.ZERO_UUID) ? current : null;
+      case UNKNOWN ->
+          stored.equals(Uuid.ZERO_UUID) && !holdsUnflushedRecordsOnly(directory, folder)
+              ? current
+              : null;
     };
+  }
+
+  /// Before a log's first flush, a power failure may take its topic id and leave records. Those
+  /// were never promised to survive it, and nothing tells whose they are.
+  private boolean holdsUnflushedRecordsOnly(LogDirectory directory, Folder folder)
+      throws IOException {
+    if (folder.start().lastStop() != LastStop.UNKNOWN
+        || owner.checkpoints().recoveryPointAtLoad(directory, folder.partition()) != 0) {
+      return false;
+    }
+    List<String> names = world.disk().list(folder.path());
+    Path first = LogFiles.file(folder.path(), 0, LogFiles.LOG);
+    // A flush makes the claim.
+    return names.stream().noneMatch(Claim::isFile)
+        && world.disk().exists(first)
+        && world.disk().size(first) > 0;
   }
 
   private void mendTopicId(Path folder, Uuid topicId) throws IOException {
