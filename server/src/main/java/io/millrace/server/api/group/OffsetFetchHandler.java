@@ -85,6 +85,10 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
           OffsetFetchResponse.groupError(
               group, Errors.GROUP_AUTHORIZATION_FAILED, request.version()));
     }
+    if (group.memberId() == null && group.memberEpoch() >= 0) {
+      // Kafka's coordinator would look the null up among the members, and throw.
+      group.setMemberId("");
+    }
     CompletableFuture<OffsetFetchResponseGroup> answer =
         OffsetFetchRequest.requestAllOffsets(group)
             ? fetchAll(request, group, requireStable)

@@ -379,6 +379,28 @@ final class GroupHandlersTest {
   }
 
   @Test
+  void fetchWithAnEpochButNoMemberIdIsOfAnUnknownMember() {
+    GroupNode node = new GroupNode();
+    heartbeat(node);
+    OffsetFetchRequestData.OffsetFetchRequestGroup group =
+        new OffsetFetchRequestData.OffsetFetchRequestGroup()
+            .setGroupId("modern")
+            .setMemberId(null)
+            .setMemberEpoch(1)
+            .setTopics(null);
+
+    OffsetFetchResponseData answer =
+        node.ask(
+            ApiKeys.OFFSET_FETCH,
+            9,
+            new OffsetFetchRequestData().setGroups(List.of(group)),
+            OffsetFetchResponseData.class);
+
+    assertThat(Errors.forCode(answer.groups().getFirst().errorCode()))
+        .isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+  }
+
+  @Test
   void deletesOffsetsOfWhatExists() {
     GroupNode node = new GroupNode();
     node.ask(
