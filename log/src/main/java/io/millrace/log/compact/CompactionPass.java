@@ -120,7 +120,7 @@ public final class CompactionPass {
   }
 
   /// Hands the memory for keys on to the next pass. No rewriter may be used afterwards.
-  void release() {
+  public void release() {
     latest.release();
   }
 

@@ -2,7 +2,6 @@ package io.millrace.tiering.compact;
 
 import io.millrace.log.Compactable.LastBatch;
 import io.millrace.log.compact.CompactionPass;
-import io.millrace.log.compact.KeyTables;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.runtime.DiskFile;
 import io.millrace.tiering.host.TierHost;
@@ -97,11 +96,7 @@ public final class RemoteCompaction {
   private void map(List<AbortedTransaction> aborted) {
     TopicPartition partition = plan.links().getFirst().segment().partition().topicPartition();
     CompactionPass pass =
-        new CompactionPass(
-            partition,
-            plan.dirtyFrom(),
-            aborted,
-            new KeyTables(host.settings().compaction().memoryBytes()));
+        new CompactionPass(partition, plan.dirtyFrom(), aborted, host.keyTables());
     boolean[] hadRoom = {true};
     new ChainWalk(
             source,
@@ -119,19 +114,19 @@ public final class RemoteCompaction {
       return;
     }
     long tombstoneMs = plan.config().compaction().tombstoneMs();
-    write(
-        pass.rewriter(plan.nowMs(), tombstoneMs, local.lastBatches),
-        0,
-        all ? plan.endOffset() : pass.mappedBelow());
+    CompactionPass.Rewriter rewriter = pass.rewriter(plan.nowMs(), tombstoneMs, local.lastBatches);
+    write(pass, rewriter, 0, all ? plan.endOffset() : pass.mappedBelow());
   }
 
-  private void write(CompactionPass.Rewriter rewriter, long offset, long mappedBelow) {
+  private void write(
+      CompactionPass pass, CompactionPass.Rewriter rewriter, long offset, long mappedBelow) {
     List<Chain.Link> group = plan.group(offset, mappedBelow);
     if (group.isEmpty()) {
+      pass.release();
       then.onDone(Done.DONE);
       return;
     }
-    Runnable next = () -> write(rewriter, group.getLast().to(), mappedBelow);
+    Runnable next = () -> write(pass, rewriter, group.getLast().to(), mappedBelow);
     lane.submit(
         host.scratch()::create,
         lane.then(

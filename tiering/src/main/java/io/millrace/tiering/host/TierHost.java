@@ -1,5 +1,6 @@
 package io.millrace.tiering.host;
 
+import io.millrace.log.compact.KeyTables;
 import io.millrace.runtime.World;
 import io.millrace.tiering.store.SegmentStore;
 import java.util.function.Supplier;
@@ -9,6 +10,7 @@ import java.util.function.Supplier;
 /// @param control where decisions are made; all state belongs to it unless a class says otherwise
 /// @param files where whole segments are read and written
 /// @param downloads where the cache is filled
+/// @param keyTables what compactions map keys in
 /// @param current the settings, of which some change while the broker runs
 public record TierHost(
     int brokerId,
@@ -19,6 +21,7 @@ public record TierHost(
     SegmentStore store,
     Scratch scratch,
     TierTraffic traffic,
+    KeyTables keyTables,
     Supplier<TieringSettings> current) {
 
   /// Starts the lanes.
@@ -37,6 +40,7 @@ public record TierHost(
         store,
         scratch,
         new TierTraffic(),
+        new KeyTables(settings.get().compaction().memoryBytes()),
         settings);
   }
 
