@@ -88,8 +88,7 @@ public final class Clients implements AutoCloseable {
   /// configure the consumer.
   public List<ConsumerRecord<String, String>> readAll(String topic, Object... configs) {
     // A consumer has one fetch under way to a broker. At the end of a partition the broker would
-    // hold
-    // it for half a second, and the next partition would wait.
+    // hold it for half a second, and the next partition would wait.
     Object[] impatient = Arrays.copyOf(configs, configs.length + 2);
     impatient[configs.length] = "fetch.max.wait.ms";
     impatient[configs.length + 1] = 10;

@@ -30,8 +30,7 @@ public final class Sim implements Callable<Integer> {
           "-XX:MetaspaceSize=512m",
           "-XX:ReservedCodeCacheSize=512m",
           // Thousands of methods are warm and none is hot. With the usual inlining, compiling took
-          // more
-          // than half of an exploration's first minutes.
+          // more than half of an exploration's first minutes.
           "-XX:FreqInlineSize=80",
           "-XX:InlineSmallCode=1000",
           "-XX:MaxInlineLevel=8",
