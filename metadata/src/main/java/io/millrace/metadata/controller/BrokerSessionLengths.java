@@ -17,6 +17,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
 /// - A controller that has just become active has heard of nobody. A broker on a slow link has to
 ///   learn of it, to connect and to be greeted first. So each broker gets the longest session once,
 ///   unless this node has talked to it as a controller, and its link is quick.
+/// - The only broker has the longest session where it lives in the controller's process. No other
+///   broker could take its partitions over.
 ///
 /// Any thread.
 final class BrokerSessionLengths {
@@ -68,6 +70,7 @@ final class BrokerSessionLengths {
     }
   }
 
+  private final int nodeId;
   private final Clock clock;
   private final long sessionNanos;
   private final boolean isFixed;
@@ -76,8 +79,11 @@ final class BrokerSessionLengths {
   /// By broker id, since this controller became active.
   private final Map<Integer, Gaps> heard = new ConcurrentHashMap<>();
 
+  /// @param nodeId of this controller
   /// @param isFixed whether the configuration sets the session
-  BrokerSessionLengths(Clock clock, long sessionNanos, boolean isFixed, Extension extension) {
+  BrokerSessionLengths(
+      int nodeId, Clock clock, long sessionNanos, boolean isFixed, Extension extension) {
+    this.nodeId = nodeId;
     this.clock = clock;
     this.sessionNanos = sessionNanos;
     this.isFixed = isFixed;
@@ -92,9 +98,17 @@ final class BrokerSessionLengths {
     long now = clock.nanos();
     Gaps known = heard.putIfAbsent(brokerId, new Gaps(now));
     long longest = known == null ? MOST_NANOS : known.heard(now);
+    if (isAlone()) {
+      longest = MOST_NANOS;
+    }
     if (longest > sessionNanos) {
       extension.extend(brokerId, brokerEpoch, Math.min(longest, MOST_NANOS) - sessionNanos);
     }
+  }
+
+  /// Whether this controller has heard of no broker but that of its own process.
+  boolean isAlone() {
+    return heard.size() == 1 && heard.containsKey(nodeId);
   }
 
   /// This controller is about to become active.

@@ -81,6 +81,7 @@ public final class ControllerHost implements AutoCloseable {
   private volatile boolean closed;
 
   private ControllerHost(
+      int nodeId,
       QuorumController controller,
       RunningClock clock,
       EventLoop loop,
@@ -101,6 +102,7 @@ public final class ControllerHost implements AutoCloseable {
     this.sessionTimeoutNanos = sessionTimeoutNanos;
     this.sessions =
         new BrokerSessionLengths(
+            nodeId,
             clock,
             sessionTimeoutNanos,
             sessionIsFixed,
@@ -165,6 +167,7 @@ public final class ControllerHost implements AutoCloseable {
     try {
       ControllerHost host =
           new ControllerHost(
+              identity.nodeId(),
               builder.build(),
               clock,
               world.loops().getFirst(),
@@ -230,10 +233,11 @@ public final class ControllerHost implements AutoCloseable {
         return new IllegalStateException(message, cause);
       };
 
-  /// As often as the controller looks whose session is over.
+  /// As often as the controller looks whose session is over. A node alone has a long session, and
+  /// is woken less often.
   private void tellThatItRuns() {
     if (!closed) {
-      long again = sessionTimeoutNanos / 8;
+      long again = sessionTimeoutNanos / (sessions.isAlone() ? 2 : 8);
       clock.runs(again);
       loop.schedule(again, this::tellThatItRuns);
     }

@@ -12,6 +12,8 @@ final class BrokerSessionLengthsTest {
   private static final long MS = 1_000_000;
   private static final long SESSION = 1_800 * MS;
 
+  private static final int CONTROLLER = 3;
+
   private long now;
 
   private final Clock clock =
@@ -32,7 +34,7 @@ final class BrokerSessionLengthsTest {
 
   private BrokerSessionLengths lengths(boolean isFixed) {
     return new BrokerSessionLengths(
-        clock, SESSION, isFixed, (_, _, nanos) -> extended.add(nanos / MS));
+        CONTROLLER, clock, SESSION, isFixed, (_, _, nanos) -> extended.add(nanos / MS));
   }
 
   private void beat(BrokerSessionLengths lengths, int times, long everyMs) {
@@ -61,6 +63,23 @@ final class BrokerSessionLengthsTest {
     extended.clear();
     beat(lengths, 20, 500);
     assertThat(extended).isEmpty();
+  }
+
+  @Test
+  void theControllersOwnBrokerHasTheLongestSessionUntilAnotherComes() {
+    BrokerSessionLengths lengths = lengths(false);
+    for (int i = 0; i < 20; i++) {
+      lengths.onHeartbeat(CONTROLLER, 7);
+      now += 500 * MS;
+    }
+    assertThat(extended).hasSize(20).containsOnly(7_200L);
+
+    lengths.onHeartbeat(1, 8);
+    extended.clear();
+    lengths.onHeartbeat(CONTROLLER, 7);
+
+    assertThat(extended).isEmpty();
+    assertThat(lengths.isAlone()).isFalse();
   }
 
   @Test
