@@ -90,7 +90,8 @@ final class LogAppender {
         firstOffset,
         leader.lastOffset(),
         leader.maxTimestamp(),
-        appendTime(nowMs));
+        appendTime(nowMs),
+        nowMs);
   }
 
   private long appendTime(long timestampMs) {
@@ -115,7 +116,8 @@ final class LogAppender {
         follower.firstOffset(),
         follower.lastOffset(),
         follower.maxTimestamp(),
-        -1);
+        -1,
+        log.nowMs());
   }
 
   private @Nullable AppendOutcome refuseWhenUnfit() {
@@ -140,14 +142,15 @@ final class LogAppender {
       long firstOffset,
       long lastOffset,
       long maxTimestamp,
-      long logAppendTimeMs) {
+      long logAppendTimeMs,
+      long nowMs) {
     try {
       Segment segment = log.segments.active();
       if (segment.mustRoll(
           length,
           lastOffset,
           maxTimestamp,
-          log.nowMs(),
+          nowMs,
           log.config.segmentBytes(),
           log.config.rollMs(),
           log.config.segmentIndexBytes())) {
