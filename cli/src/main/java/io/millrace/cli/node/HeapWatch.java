@@ -17,8 +17,11 @@ import java.util.function.LongSupplier;
 /// since libraries may catch an OutOfMemoryError without a word.
 final class HeapWatch {
 
-  /// How often the heap is looked at.
+  /// How often a full heap is looked at.
   static final long STEP_MS = 1_000;
+
+  /// A heap with room is looked at once in so many steps: each look wakes an idle node.
+  private static final int CALM_STEPS = 5;
 
   /// So many looks in a row must find no memory.
   static final int LOOKS = 10;
@@ -50,7 +53,7 @@ final class HeapWatch {
         .name("heap-watch")
         .daemon()
         .start(() -> {
-          sleep(LOOKS * STEP_MS);
+          sleep(CALM_STEPS * STEP_MS);
           ofThisProcess().run(STEP_MS, onExhausted);
         });
   }
@@ -70,7 +73,7 @@ final class HeapWatch {
   /// Returns when `onExhausted` has.
   void run(long stepMs, Runnable onExhausted) {
     do {
-      sleep(stepMs);
+      sleep(fullLooks == 0 ? CALM_STEPS * stepMs : stepMs);
     } while (!looksExhausted());
     onExhausted.run();
   }
