@@ -50,7 +50,7 @@ final class DirectoryJournal {
 
   private volatile @Nullable Journal journal;
   private final List<Member> group = new ArrayList<>();
-  private Set<LogEntry> postponed = new LinkedHashSet<>();
+  private final Set<LogEntry> postponed = new LinkedHashSet<>();
 
   /// Logs with entries since the last trim began.
   private final Set<LogEntry> journaled = new LinkedHashSet<>();
@@ -255,12 +255,16 @@ final class DirectoryJournal {
   }
 
   /// Those first that the last group had no room for.
-  private Set<LogEntry> takeWaiting() {
-    Set<LogEntry> taken = postponed;
-    postponed = new LinkedHashSet<>();
+  private List<LogEntry> takeWaiting() {
+    List<LogEntry> taken;
     synchronized (guard) {
-      taken.addAll(waiting);
+      taken = new ArrayList<>(waiting);
       waiting.clear();
+    }
+    if (!postponed.isEmpty()) {
+      postponed.addAll(taken);
+      taken = new ArrayList<>(postponed);
+      postponed.clear();
     }
     return taken;
   }
