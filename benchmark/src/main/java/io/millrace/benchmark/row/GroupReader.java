@@ -5,12 +5,13 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Properties;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -24,40 +25,42 @@ final class GroupReader {
 
   private final Topic topic;
   private final String group;
-  private final CountDownLatch assigned = new CountDownLatch(1);
-  private final CountDownLatch go = new CountDownLatch(1);
-  private final Thread thread;
-  private volatile long wanted = Long.MAX_VALUE;
+  private final BlockingQueue<Long> wanted = new LinkedBlockingQueue<>();
+
+  /// Gets a permit when the group has formed, after each part, and at a failure.
+  private final Semaphore reached = new Semaphore(0);
+
   private volatile boolean closed;
-  private volatile @Nullable RuntimeException failure;
+  private volatile @Nullable Exception failure;
   private volatile long records;
   private volatile long bytes;
 
   GroupReader(Topic topic, String group) {
     this.topic = topic;
     this.group = group;
-    this.thread = Thread.ofPlatform().daemon().name(group).start(this::consume);
+    Thread.ofPlatform().daemon().name(group).start(this::consume);
   }
 
   /// Waits until the group has given it its partitions.
   void awaitAssigned() {
-    await(assigned);
+    awaitRead();
   }
 
-  /// Lets it read until it has `records` records.
-  void read(long records) {
-    wanted = records;
-    go.countDown();
+  /// Lets it read until it has `records` records in all.
+  void readUpTo(long records) {
+    wanted.add(records);
   }
 
-  void awaitDone() {
+  void awaitRead() {
     try {
-      thread.join(TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
+      if (!reached.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        throw new LoadException("group " + group + " waited too long");
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    if (failure != null || thread.isAlive()) {
-      throw new LoadException("group " + group + " did not read everything", failure);
+    if (failure != null) {
+      throw new LoadException("group " + group + " failed", failure);
     }
   }
 
@@ -72,7 +75,7 @@ final class GroupReader {
 
   void close() {
     closed = true;
-    go.countDown();
+    wanted.add(0L);
   }
 
   private void consume() {
@@ -83,24 +86,29 @@ final class GroupReader {
       while (consumer.assignment().size() < topic.partitions() && !closed) {
         consumer.poll(POLL);
       }
-      assigned.countDown();
-      await(go);
-      consumer.resume(consumer.assignment());
-      long count = 0;
-      long size = 0;
-      while (count < wanted && !closed) {
-        ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
-        for (ConsumerRecord<byte[], byte[]> each : polled) {
-          count++;
-          size += each.serializedValueSize();
-        }
+      reached.release();
+      while (!closed) {
+        read(consumer, wanted.take());
+        reached.release();
       }
-      records = count;
-      bytes = size;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | InterruptedException e) {
       failure = e;
-      assigned.countDown();
+      reached.release();
     }
+  }
+
+  private void read(KafkaConsumer<byte[], byte[]> consumer, long upTo) {
+    consumer.resume(consumer.assignment());
+    long count = records;
+    long size = bytes;
+    while (count < upTo && !closed) {
+      for (ConsumerRecord<byte[], byte[]> each : consumer.poll(POLL)) {
+        count++;
+        size += each.serializedValueSize();
+      }
+    }
+    records = count;
+    bytes = size;
   }
 
   /// Keeps a consumer from fetching anything once it has its partitions.
@@ -123,18 +131,5 @@ final class GroupReader {
     properties.put(ConsumerConfig.GROUP_ID_CONFIG, group);
     properties.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
     return properties;
-  }
-
-  private void await(CountDownLatch latch) {
-    try {
-      if (!latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        throw new LoadException("group " + group + " waited too long");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    if (failure != null) {
-      throw new LoadException("group " + group + " failed", failure);
-    }
   }
 }

@@ -1,8 +1,9 @@
 package io.millrace.benchmark.row;
 
 import io.millrace.benchmark.broker.BrokerUnderTest;
+import io.millrace.benchmark.load.Limit;
 import io.millrace.benchmark.load.LoadException;
-import io.millrace.benchmark.proc.Meter;
+import io.millrace.benchmark.load.Outcome;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
@@ -11,10 +12,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.HdrHistogram.Histogram;
 
 /// Four consumer groups of one Java consumer each, which read the same six partitions at once, from
 /// the beginning. The groups have formed before the clock starts.
-public final class GroupsRow implements Row {
+public final class GroupsRow implements LoadRow {
   private static final int GROUPS = 4;
 
   private final Map<BrokerUnderTest, Filled> filled = new HashMap<>();
@@ -37,22 +39,50 @@ public final class GroupsRow implements Row {
   }
 
   @Override
-  public Measurement run(Trial trial) throws IOException {
+  public Load open(Trial trial) {
     Filled source = filled.get(trial.broker());
     if (source == null) {
       throw new IllegalStateException("not prepared");
     }
-    long records = source.acknowledged().records();
-    List<GroupReader> readers = new ArrayList<>();
-    for (int i = 0; i < GROUPS; i++) {
-      readers.add(new GroupReader(source.topic(), "bench-%d-%d".formatted(trial.number(), i)));
+    return new Readers(trial, source);
+  }
+
+  /// A request of its limits is one record for each group.
+  private static final class Readers implements Load {
+    private final List<GroupReader> readers = new ArrayList<>();
+    private final long records;
+    private long wanted;
+
+    Readers(Trial trial, Filled source) {
+      records = source.acknowledged().records();
+      for (int i = 0; i < GROUPS; i++) {
+        readers.add(new GroupReader(source.topic(), "bench-%d-%d".formatted(trial.number(), i)));
+      }
     }
-    try {
+
+    @Override
+    public void warm(double seconds) {
       readers.forEach(GroupReader::awaitAssigned);
-      Meter meter = trial.meter();
-      readers.forEach(reader -> reader.read(records));
-      readers.forEach(GroupReader::awaitDone);
-      Usage usage = trial.stop(meter);
+    }
+
+    @Override
+    public Limit limit() {
+      return new Limit(records, Limit.none().time());
+    }
+
+    @Override
+    public Outcome run(Limit part) {
+      long began = System.nanoTime();
+      // The last turn takes what the division has left over.
+      boolean last = records - wanted < 2 * part.requests();
+      wanted = last ? records : wanted + part.requests();
+      readers.forEach(reader -> reader.readUpTo(wanted));
+      readers.forEach(GroupReader::awaitRead);
+      return new Outcome(0, (System.nanoTime() - began) / 1e9, new Histogram(1));
+    }
+
+    @Override
+    public Measurement finish(Outcome outcome, Usage usage) {
       long bytes = readers.stream().mapToLong(GroupReader::bytes).sum();
       long read = readers.stream().mapToLong(GroupReader::records).sum();
       if (read != GROUPS * records) {
@@ -63,7 +93,10 @@ public final class GroupsRow implements Row {
       values.put(Metric.SWITCHES_PER_SECOND, usage.switches() / usage.seconds());
       return new Measurement(
           values, usage.foreign(), "%,d records read by each group".formatted(records));
-    } finally {
+    }
+
+    @Override
+    public void close() {
       readers.forEach(GroupReader::close);
     }
   }
