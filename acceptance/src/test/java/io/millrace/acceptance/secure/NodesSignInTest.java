@@ -12,6 +12,11 @@ import io.millrace.acceptance.harness.OpenIdServer;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,12 +35,12 @@ import org.junit.jupiter.api.Test;
 /// tokens.
 ///
 /// There are two nodes, so the quorum and `acks=all` need every link. Only the nodes' own user may
-/// replicate.
+/// replicate. The console reads records as that user.
 @OnlyMillrace
 class NodesSignInTest {
 
   private static final int NODES = 2;
-  private static final List<String> LISTENERS = List.of("CLIENTS", "NODES", "VOTES");
+  private static final List<String> LISTENERS = List.of("CLIENTS", "NODES", "VOTES", "CONSOLE");
 
   /// Longer than a session lasts, and than a token.
   private static final Duration WRITING = Duration.ofSeconds(12);
@@ -74,7 +79,8 @@ class NodesSignInTest {
         sasl.mechanism.controller.protocol=%8$s
         listener.name.nodes.%9$s.sasl.jaas.config=%10$s
         listener.name.votes.%9$s.sasl.jaas.config=%10$s
-        %11$s
+        console.listener=%11$s
+        %12$s
         """
             .formatted(
                 id,
@@ -87,6 +93,7 @@ class NodesSignInTest {
                 mechanism,
                 mechanism.toLowerCase(Locale.ROOT),
                 jaas,
+                address("CONSOLE", id).replace("localhost", "127.0.0.1"),
                 more));
     return Millrace.command(
         "start",
@@ -95,7 +102,9 @@ class NodesSignInTest {
         "--cluster-id",
         cluster,
         "--initial-controllers",
-        voters);
+        voters,
+        "--add-scram",
+        "SCRAM-SHA-256=[name=kafka,password=pencil]");
   }
 
   @AfterEach
@@ -112,7 +121,7 @@ class NodesSignInTest {
   }
 
   @Test
-  void byKerberos() throws IOException {
+  void byKerberos() throws IOException, InterruptedException {
     try (KerberosKdc kdc = new KerberosKdc()) {
       Path keys = kdc.principal("kafka/localhost");
       Program.Ended refused = withTicket(1, kdc, kdc.principal("stranger")).run();
@@ -122,11 +131,12 @@ class NodesSignInTest {
         nodes.add(withTicket(id, kdc, keys).start());
       }
       replicateWhileSessionsEnd();
+      assertThat(newestInConsole()).contains("hello");
     }
   }
 
   @Test
-  void byTokens() throws IOException {
+  void byTokens() throws IOException, InterruptedException {
     String config =
         """
         {"interactiveLogin": false, "tokenCallbacks": [{"issuerId": "ours", "tokenExpiry": 10,
@@ -151,6 +161,7 @@ class NodesSignInTest {
         nodes.add(node(id, "OAUTHBEARER", jaas, more).start());
       }
       replicateWhileSessionsEnd();
+      assertThat(newestInConsole()).contains("hello");
       assertThat(nodes)
           .allSatisfy(node -> assertThat(said(node)).doesNotContain("hush-hush", "eyJ"));
     }
@@ -176,6 +187,31 @@ class NodesSignInTest {
     assertThat(nodes)
         .allSatisfy(node ->
             assertThat(said(node)).doesNotContain("does not let this node sign in", "no effect"));
+  }
+
+  private String newestInConsole() throws IOException, InterruptedException {
+    URI calls =
+        URI.create("http://" + address("CONSOLE", 1).replace("localhost", "127.0.0.1") + "/api/");
+    try (HttpClient browser = HttpClient.newHttpClient()) {
+      HttpRequest signIn =
+          HttpRequest.newBuilder(calls.resolve("session"))
+              .header("X-Millrace", "1")
+              .header("Content-Type", "application/json")
+              .POST(BodyPublishers.ofString("{\"user\":\"kafka\",\"password\":\"pencil\"}"))
+              .build();
+      String cookie =
+          browser
+              .send(signIn, BodyHandlers.discarding())
+              .headers()
+              .firstValue("Set-Cookie")
+              .orElseThrow();
+      HttpRequest read =
+          HttpRequest.newBuilder(calls.resolve("messages?topic=letters"))
+              .header("X-Millrace", "1")
+              .header("Cookie", cookie.split(";", 2)[0])
+              .build();
+      return browser.send(read, BodyHandlers.ofString()).body();
+    }
   }
 
   private static String said(Program.Running node) {
