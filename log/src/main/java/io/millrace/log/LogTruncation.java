@@ -162,6 +162,10 @@ final class LogTruncation {
     log.snapshots.found(end, false);
     try {
       log.snapshots.keepSpare(end);
+      for (Path spare : log.snapshots.takeUnsynced()) {
+        LogFlush.syncIfThere(log.disk, spare);
+      }
+      log.disk.syncDirectory(log.dir);
     } catch (ShortageException e) {
       // No segment lies before it that a start would have to delete.
     }

@@ -179,6 +179,24 @@ class TieredLogTest {
   }
 
   @Test
+  void aNewReplicaOutlivesAPowerFailureAndThenADamagedSnapshot() throws IOException {
+    LogPrefix prefix = Objects.requireNonNull(offloaded().tierable().prefix());
+    for (int seed = 0; seed < 20; seed++) {
+      VirtualWorld world = VirtualWorld.builder(seed).epochMs(StagedWorld.START_MS).build();
+      VirtualNode node = world.node("follower");
+      PartitionLog log = open(node);
+      node.disk().syncDirectory(Path.of("/"));
+      log.tierable().beginBehind(prefix);
+
+      node.powerOff();
+      VirtualNode again = world.node("follower");
+      again.disk().flipBit(LogFiles.file(log.dir(), 30, LogFiles.SNAPSHOT), 150);
+
+      assertKnowsThePrefix(open(again));
+    }
+  }
+
+  @Test
   void aFullDiskLosesSegmentsOneByOneAndNoPowerFailureTakesTheProducers() throws IOException {
     Set<Long> starts = new TreeSet<>();
     for (int seed = 0; seed < 200; seed++) {

@@ -22,6 +22,7 @@ public final class SnapshotFiles {
   private final NavigableSet<Long> offsets = new TreeSet<>();
   private final NavigableSet<Long> unsynced = new TreeSet<>();
   private final NavigableSet<Long> spares = new TreeSet<>();
+  private final NavigableSet<Long> unsyncedSpares = new TreeSet<>();
   private Path dir;
 
   public SnapshotFiles(Disk disk, Path dir) {
@@ -86,6 +87,7 @@ public final class SnapshotFiles {
     }
     write(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT), content);
     spares.add(offset);
+    unsyncedSpares.add(offset);
     return true;
   }
 
@@ -115,6 +117,7 @@ public final class SnapshotFiles {
 
   public void delete(long offset) throws IOException {
     if (spares.remove(offset)) {
+      unsyncedSpares.remove(offset);
       disk.delete(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT));
     }
     if (offsets.remove(offset)) {
@@ -146,7 +149,11 @@ public final class SnapshotFiles {
     for (long offset : unsynced) {
       files.add(LogFiles.file(dir, offset, LogFiles.SNAPSHOT));
     }
+    for (long offset : unsyncedSpares) {
+      files.add(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT));
+    }
     unsynced.clear();
+    unsyncedSpares.clear();
     return files;
   }
 
