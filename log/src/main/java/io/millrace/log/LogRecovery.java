@@ -113,6 +113,9 @@ final class LogRecovery {
     if (log.config.tier().enabled()) {
       log.logStartOffset = stored.logStartOffset();
       trustedBelow = Math.max(trustedBelow, first);
+      if (first > log.logStartOffset) {
+        log.snapshots.renewSpare(first);
+      }
     } else {
       log.logStartOffset = Math.max(stored.logStartOffset(), first);
     }
@@ -167,6 +170,7 @@ final class LogRecovery {
 
   /// Opens what has a `.log` file and removes indexes without one.
   private void openSegments(Set<String> names) throws IOException {
+    boolean killed = stored.lastStop() == LastStop.KILLED;
     for (String name : names) {
       long offset = LogFiles.offsetOf(name);
       String suffix = LogFiles.suffixOf(name);
@@ -187,8 +191,8 @@ final class LogRecovery {
             log.disk.delete(log.dir.resolve(name));
           }
         }
-        case LogFiles.SPARE_SNAPSHOT -> log.snapshots.foundSpare(offset);
-        case LogFiles.SNAPSHOT -> log.snapshots.found(offset, stored.lastStop() == LastStop.KILLED);
+        case LogFiles.SPARE_SNAPSHOT -> log.snapshots.foundSpare(offset, killed);
+        case LogFiles.SNAPSHOT -> log.snapshots.found(offset, killed);
         default -> {}
       }
     }

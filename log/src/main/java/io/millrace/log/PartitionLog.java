@@ -424,10 +424,13 @@ public final class PartitionLog {
     return log.indexedPoint < log.nextOffset || log.epochs.isDirty(log.nextOffset);
   }
 
-  /// Whether a segment waits to be flushed that takes no more appends, or much of the active one.
+  /// Whether a segment waits to be flushed that takes no more appends, or much of the active one,
+  /// or the spare of a producer snapshot.
   public boolean fullFlushDue() {
     int index = log.segments.floor(log.indexedPoint);
-    return index + 1 < log.segments.count() || log.bytesSinceFullFlush >= LogState.FULL_FLUSH_BYTES;
+    return index + 1 < log.segments.count()
+        || log.bytesSinceFullFlush >= LogState.FULL_FLUSH_BYTES
+        || log.snapshots.hasUnsyncedSpare();
   }
 
   /// What to sync so that everything appended so far is durable.

@@ -92,6 +92,23 @@ class TieredLogTest {
   }
 
   @Test
+  void aNewSpareAsksForAFlush() throws IOException {
+    assertThat(offloaded().fullFlushDue()).isTrue();
+    on.flush(true);
+    assertThat(on.log().fullFlushDue()).isFalse();
+  }
+
+  @Test
+  void aStartRenewsASpareThatAPowerFailureHasEmptied() throws IOException {
+    offloaded().abandon();
+    Files.write(LogFiles.file(on.dir, 30, LogFiles.SPARE_SNAPSHOT), new byte[0]);
+    on.open(LogOpenState.unknown(Uuid.ZERO_UUID)).abandon();
+    Files.write(LogFiles.file(on.dir, 30, LogFiles.SNAPSHOT), new byte[64]);
+
+    assertKnowsThePrefix(on.open(LogOpenState.unknown(Uuid.ZERO_UUID)));
+  }
+
+  @Test
   void theLocalStartNeverMovesToADamagedSnapshotAndLeavesNoSpareBehind() throws IOException {
     on.flush(true);
     Files.write(LogFiles.file(on.dir, 20, LogFiles.SNAPSHOT), new byte[64]);

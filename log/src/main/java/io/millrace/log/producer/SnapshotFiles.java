@@ -40,8 +40,30 @@ public final class SnapshotFiles {
     }
   }
 
-  public void foundSpare(long offset) {
+  public void foundSpare(long offset, boolean mayBeUnsynced) {
     spares.add(offset);
+    if (mayBeUnsynced) {
+      unsyncedSpares.add(offset);
+    }
+  }
+
+  public boolean hasUnsyncedSpare() {
+    return !unsyncedSpares.isEmpty();
+  }
+
+  /// Writes the spare of a snapshot anew where a power failure, a full disk or rot has left none.
+  public void renewSpare(long offset) throws IOException {
+    boolean sound =
+        spares.contains(offset)
+            && ProducerSnapshot.holdsChecksum(
+                disk.read(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT)));
+    if (!sound && has(offset)) {
+      try {
+        keepSpare(offset);
+      } catch (ShortageException e) {
+        spares.remove(offset);
+      }
+    }
   }
 
   /// -1 when there is none.
