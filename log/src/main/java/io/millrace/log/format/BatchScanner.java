@@ -27,7 +27,6 @@ public final class BatchScanner {
 
   private static final int LARGEST_BUFFER_STEP = 1 << 20;
   private static final int FIRST_STEP = 4096;
-  private static final int SMALLEST_STEP = 512;
 
   private final DiskFile file;
   private final long end;
@@ -40,11 +39,12 @@ public final class BatchScanner {
 
   private int bufferLength;
 
-  /// Bytes read at once, and batches found in what was read last: a walk over headers does not read
-  /// what lies between those of large batches.
+  /// Bytes read at once: a walk over headers does not read what lies between those of large
+  /// batches.
   private int step;
 
-  private int batchesInStep;
+  /// Of the last batch in what was read last; 0 where there was none.
+  private int lastSize;
 
   private long position;
   private int size;
@@ -121,7 +121,7 @@ public final class BatchScanner {
       }
     }
     size = announced;
-    batchesInStep++;
+    lastSize = announced;
     stop = Stop.NONE;
     return true;
   }
@@ -244,16 +244,13 @@ public final class BatchScanner {
     return bufferLength >= length;
   }
 
-  /// A walk that compares checksums reads more each time. A walk over headers does so after many
-  /// batches in what was read, and reads less after one or none.
+  /// A walk reads more each time. Behind a large batch, a walk over headers reads one header.
   private void adaptStep() {
-    if (verify) {
-      step = (int) Math.min(buffer.capacity(), batchesInStep > 0 ? 8L * step : step);
-    } else if (batchesInStep >= 8) {
-      step = Math.min(buffer.capacity(), step * 2);
-    } else if (batchesInStep <= 1) {
-      step = Math.min(step, Math.max(SMALLEST_STEP, step / 2));
+    if (!verify && lastSize >= FIRST_STEP) {
+      step = BatchHeader.SIZE;
+    } else if (lastSize > 0) {
+      step = (int) Math.min(buffer.capacity(), Math.max(FIRST_STEP, (verify ? 8L : 2L) * step));
     }
-    batchesInStep = 0;
+    lastSize = 0;
   }
 }

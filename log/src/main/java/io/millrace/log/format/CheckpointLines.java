@@ -45,7 +45,7 @@ public final class CheckpointLines {
     if (behind.length() > 1 && !behind.equals(checksum(content, end) + '\n')) {
       throw new MalformedFileException(file, "does not hold its checksum");
     }
-    List<String> lines = text.lines().toList();
+    List<String> lines = lines(text);
     if (lines.isEmpty()) {
       return List.of();
     }
@@ -57,13 +57,30 @@ public final class CheckpointLines {
     }
     List<String[]> entries = new ArrayList<>(lines.size() - 2);
     for (String line : lines.subList(2, lines.size())) {
-      String[] parts = line.trim().split("\\s+");
+      String[] parts = fields(line);
       if (parts.length != fields) {
         throw new MalformedFileException(file, "malformed line " + shown(line));
       }
       entries.add(parts);
     }
     return entries;
+  }
+
+  /// Without streams and patterns, here and below: a start reads some files of each partition.
+  static List<String> lines(String text) {
+    List<String> lines = new ArrayList<>();
+    for (int start = 0; start < text.length(); ) {
+      int found = text.indexOf('\n', start);
+      int end = found < 0 ? text.length() : found;
+      lines.add(text.substring(start, end));
+      start = end + 1;
+    }
+    return lines;
+  }
+
+  private static String[] fields(String line) {
+    String bare = line.trim();
+    return bare.contains("  ") || bare.contains("\t") ? bare.split("\\s+") : bare.split(" ");
   }
 
   private static String checksum(byte[] content, int end) {
