@@ -301,6 +301,7 @@ public final class Segment {
     size = position;
     corruption.cut(position);
     recent.clear();
+    search.forgetLookups();
     if (position == 0) {
       times.forgetFirst();
     }
@@ -324,6 +325,7 @@ public final class Segment {
     offsetIndex().truncate(entries);
     timeIndex().truncateTo(offset);
     recent.clear();
+    search.forgetLookups();
     times.readIndex();
     times.forgetFirst();
     bytesSinceIndexEntry = 0;
@@ -521,5 +523,6 @@ public final class Segment {
       file = null;
     }
     indexes.close();
+    search.forgetLookups();
   }
 }

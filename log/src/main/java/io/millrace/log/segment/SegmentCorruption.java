@@ -11,6 +11,12 @@ import org.jspecify.annotations.Nullable;
 public final class SegmentCorruption {
 
   private final List<CorruptRange> ranges = new ArrayList<>(0);
+  private boolean hasBeenFound;
+
+  /// Whether any was found, repaired since or not.
+  boolean hasBeenFound() {
+    return hasBeenFound;
+  }
 
   public boolean isEmpty() {
     return ranges.isEmpty();
@@ -61,6 +67,7 @@ public final class SegmentCorruption {
       place += known.position() < found.position() ? 1 : 0;
     }
     ranges.add(place, found);
+    hasBeenFound = true;
     return found;
   }
 

@@ -13,6 +13,9 @@ public final class SegmentSearch {
   private final LookupMemory lookups;
   private final RecentBatches recent;
 
+  /// Null in a segment that nobody reads: a node has very many of those.
+  private @Nullable RecentLookups answered;
+
   SegmentSearch(Segment segment, LookupMemory lookups, RecentBatches recent) {
     this.segment = segment;
     this.lookups = lookups;
@@ -33,6 +36,26 @@ public final class SegmentSearch {
     if (slot >= 0) {
       return new Found(recent.position(slot), recent.size(slot));
     }
+    if (segment.corruption().hasBeenFound()) {
+      // A repair may lay batches out anew.
+      return findInFiles(offset);
+    }
+    if (answered == null) {
+      answered = new RecentLookups();
+    }
+    Found found = answered.get(offset);
+    if (found == null && (found = findInFiles(offset)) != null) {
+      answered.put(offset, found);
+    }
+    return found;
+  }
+
+  /// The segment was cut, or is idle.
+  void forgetLookups() {
+    answered = null;
+  }
+
+  private @Nullable Found findInFiles(long offset) throws IOException {
     ByteBuffer buffer = lookups.take();
     try {
       BatchScanner scanner = scannerFrom(offset, buffer);

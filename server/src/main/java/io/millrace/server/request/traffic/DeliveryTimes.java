@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 /// on the disk only is left out: a loop does not wait for it. Belongs to its loop.
 public final class DeliveryTimes {
 
-  private static final long EVERY_NANOS = 10_000_000L;
+  private static final long EVERY_NANOS = 50_000_000L;
   private static final int MAGIC_AT = 16;
   private static final int MAX_TIMESTAMP_AT = 35;
   private static final int READ_BYTES = MAX_TIMESTAMP_AT + Long.BYTES;
