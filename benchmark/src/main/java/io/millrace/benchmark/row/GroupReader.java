@@ -41,17 +41,13 @@ final class GroupReader {
     Thread.ofPlatform().daemon().name(group).start(this::consume);
   }
 
-  /// Waits until the group has given it its partitions.
-  void awaitAssigned() {
-    awaitRead();
-  }
-
   /// Lets it read until it has `records` records in all.
   void readUpTo(long records) {
     wanted.add(records);
   }
 
-  void awaitRead() {
+  /// Waits until the group has given it its partitions, or until it has read what it was told to.
+  void awaitIdle() {
     try {
       if (!reached.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new LoadException("group " + group + " waited too long");

@@ -62,7 +62,7 @@ public final class GroupsRow implements LoadRow {
 
     @Override
     public void warm(double seconds) {
-      readers.forEach(GroupReader::awaitAssigned);
+      readers.forEach(GroupReader::awaitIdle);
     }
 
     @Override
@@ -77,7 +77,7 @@ public final class GroupsRow implements LoadRow {
       boolean last = records - wanted < 2 * part.requests();
       wanted = last ? records : wanted + part.requests();
       readers.forEach(reader -> reader.readUpTo(wanted));
-      readers.forEach(GroupReader::awaitRead);
+      readers.forEach(GroupReader::awaitIdle);
       return new Outcome(0, (System.nanoTime() - began) / 1e9, new Histogram(1));
     }
 

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -208,5 +209,9 @@ final class GroupNode {
                   .setErrorMessage(controllerSays.message()));
     }
     return CompletableFuture.completedFuture(response);
+  }
+
+  static IntStream versions(ApiKeys api) {
+    return IntStream.rangeClosed(api.oldestVersion(), api.latestVersion(false));
   }
 }
