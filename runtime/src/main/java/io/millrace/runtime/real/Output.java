@@ -98,6 +98,10 @@ final class Output implements ChannelFutureListener {
   private boolean stuck;
 
   private boolean awaitsTurn;
+
+  /// Netty has got a part of a file since the last flush.
+  private boolean hasUnflushedPart;
+
   private boolean closed;
   private @Nullable Throwable failure;
 
@@ -241,8 +245,7 @@ final class Output implements ChannelFutureListener {
   /// Sends what Netty has. Where the socket does not take all of it, an empty message behind it
   /// tells when it has.
   private void flushHanded() {
-    channel.flush();
-    if (unwatchedBytes == 0) {
+    if (!flushChannel() || unwatchedBytes == 0) {
       return;
     }
     ChannelOutboundBuffer left = channel.unsafe().outboundBuffer();
@@ -253,6 +256,19 @@ final class Output implements ChannelFutureListener {
       handOver(Unpooled.EMPTY_BUFFER, 0);
       channel.flush();
     }
+  }
+
+  /// The bytes before a part that waits for its turn leave with that part. Alone they would wake
+  /// the peer for nothing.
+  ///
+  /// @return whether it has flushed
+  private boolean flushChannel() {
+    if (awaitsTurn && !hasUnflushedPart) {
+      return false;
+    }
+    hasUnflushedPart = false;
+    channel.flush();
+    return true;
   }
 
   private void onUnwatchedSent() {
@@ -381,7 +397,7 @@ final class Output implements ChannelFutureListener {
   private void goOn() {
     if (!closed) {
       drain();
-      channel.flush();
+      flushChannel();
     }
   }
 
@@ -417,6 +433,7 @@ final class Output implements ChannelFutureListener {
   }
 
   private void handOver(Part part) {
+    hasUnflushedPart = true;
     if (part.file instanceof NioFile file && !encrypts) {
       try {
         handOver(new SliceRegion(file, part.position, part.length), -part.length);
@@ -477,7 +494,7 @@ final class Output implements ChannelFutureListener {
     if (!held.isEmpty()) {
       if (!encrypts || handed.isEmpty()) {
         drain();
-        channel.flush();
+        flushChannel();
       }
     } else if (stuck && handed.isEmpty()) {
       closeTail();
