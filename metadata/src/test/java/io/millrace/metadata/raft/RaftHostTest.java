@@ -46,6 +46,27 @@ class RaftHostTest {
     assertThat(stage.world().trace().entries() - before).isLessThan(200);
   }
 
+  @Test
+  void commitsABatchOfMegabytesAndSmallOnesBehindIt() {
+    RaftStage stage = new RaftStage(1, 1);
+    RaftStage.Voter voter = stage.start(1);
+    stage.awaitLeader();
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < 230; i++) {
+      names.add(i + "-" + "x".repeat(30_000));
+    }
+
+    voter.append(names);
+    stage.world().runFor(SECOND);
+    for (int i = 0; i < 10; i++) {
+      names.add("small-" + i);
+      voter.append(names.getLast());
+      stage.world().runFor(SECOND);
+    }
+
+    assertThat(voter.committed).isEqualTo(names);
+  }
+
   /// What the state machine has seen committed is there after any power failure.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})

@@ -133,7 +133,12 @@ public final class RaftStage {
 
     /// Gives the record to the raft client, as the active controller does.
     void append(String name) {
-      raft.client().prepareAppend(leader.epoch(), List.of(record(name)));
+      append(List.of(name));
+    }
+
+    /// In one batch.
+    void append(List<String> names) {
+      raft.client().prepareAppend(leader.epoch(), names.stream().map(it -> record(it)).toList());
       raft.client().schedulePreparedAppend();
     }
 
