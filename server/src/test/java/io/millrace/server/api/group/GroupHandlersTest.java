@@ -15,7 +15,6 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
@@ -255,7 +254,7 @@ final class GroupHandlersTest {
   @Test
   void consumerGroupIsAssignedAndDescribed() {
     GroupNode node = new GroupNode();
-    ConsumerGroupHeartbeatResponseData joined = heartbeat(node);
+    ConsumerGroupHeartbeatResponseData joined = node.heartbeat();
     assertThat(Errors.forCode(joined.errorCode())).isEqualTo(Errors.NONE);
     assertThat(joined.assignment().topicPartitions().getFirst().partitions()).hasSize(3);
     ConsumerGroupDescribeResponseData described =
@@ -282,20 +281,6 @@ final class GroupHandlersTest {
         .isEqualTo(Errors.UNSUPPORTED_VERSION);
     assertThat(Errors.forCode(streamsHeartbeat(byConfiguration).errorCode()))
         .isEqualTo(Errors.UNSUPPORTED_VERSION);
-  }
-
-  private static ConsumerGroupHeartbeatResponseData heartbeat(GroupNode node) {
-    return node.ask(
-        ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-        1,
-        new ConsumerGroupHeartbeatRequestData()
-            .setGroupId("modern")
-            .setMemberId(new Uuid(1, 1).toString())
-            .setMemberEpoch(0)
-            .setRebalanceTimeoutMs(5_000)
-            .setSubscribedTopicNames(List.of("orders"))
-            .setTopicPartitions(List.of()),
-        ConsumerGroupHeartbeatResponseData.class);
   }
 
   @Test
@@ -381,7 +366,7 @@ final class GroupHandlersTest {
             true);
     assertThat(Errors.forCode(join(node, 9, "").errorCode()))
         .isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
-    assertThat(Errors.forCode(heartbeat(node).errorCode()))
+    assertThat(Errors.forCode(node.heartbeat().errorCode()))
         .isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
     assertThat(Errors.forCode(streamsHeartbeat(node).errorCode()))
         .isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);

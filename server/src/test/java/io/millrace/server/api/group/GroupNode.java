@@ -23,6 +23,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -209,6 +211,21 @@ final class GroupNode {
                   .setErrorMessage(controllerSays.message()));
     }
     return CompletableFuture.completedFuture(response);
+  }
+
+  /// A member joins the consumer group `modern`.
+  ConsumerGroupHeartbeatResponseData heartbeat() {
+    return ask(
+        ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+        1,
+        new ConsumerGroupHeartbeatRequestData()
+            .setGroupId("modern")
+            .setMemberId(new Uuid(1, 1).toString())
+            .setMemberEpoch(0)
+            .setRebalanceTimeoutMs(5_000)
+            .setSubscribedTopicNames(List.of("orders"))
+            .setTopicPartitions(List.of()),
+        ConsumerGroupHeartbeatResponseData.class);
   }
 
   static IntStream versions(ApiKeys api) {

@@ -145,7 +145,7 @@ final class OffsetHandlersTest {
   @Test
   void fetchWithAnEpochButNoMemberIdIsOfAnUnknownMember() {
     GroupNode node = new GroupNode();
-    heartbeat(node);
+    node.heartbeat();
     OffsetFetchRequestData.OffsetFetchRequestGroup group =
         new OffsetFetchRequestData.OffsetFetchRequestGroup()
             .setGroupId("modern")
