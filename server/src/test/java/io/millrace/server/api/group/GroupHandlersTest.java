@@ -270,14 +270,14 @@ final class GroupHandlersTest {
   void consumerGroupsCanBeSwitchedOff() {
     GroupNode byFeature = new GroupNode();
     byFeature.setFeature("group.version", 0);
-    assertThat(Errors.forCode(heartbeat(byFeature).errorCode()))
+    assertThat(Errors.forCode(byFeature.heartbeat().errorCode()))
         .isEqualTo(Errors.UNSUPPORTED_VERSION);
     GroupNode byConfiguration =
         new GroupNode(
             Map.of("group.coordinator.rebalance.protocols", "classic"),
             Authorization.ALLOW_ALL,
             true);
-    assertThat(Errors.forCode(heartbeat(byConfiguration).errorCode()))
+    assertThat(Errors.forCode(byConfiguration.heartbeat().errorCode()))
         .isEqualTo(Errors.UNSUPPORTED_VERSION);
     assertThat(Errors.forCode(streamsHeartbeat(byConfiguration).errorCode()))
         .isEqualTo(Errors.UNSUPPORTED_VERSION);
