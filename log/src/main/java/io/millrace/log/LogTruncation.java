@@ -134,6 +134,7 @@ final class LogTruncation {
         Segment.create(
             log.disk, log.dir, offset, log.nowMs(), log.rollJitterMs(), log.environment.lookups()));
     log.disk.syncDirectory(log.dir);
+    syncNewFolder();
     log.nextOffset = offset;
     log.logStartOffset = offset;
     log.recoveryPoint = offset;
@@ -145,6 +146,15 @@ final class LogTruncation {
       log.snapshots.delete(snapshot);
     }
     log.unflushedMessages = 0;
+  }
+
+  /// An empty log gets no flush, yet its end counts as durable. Without its folder it would begin
+  /// at 0 again.
+  private void syncNewFolder() throws IOException {
+    Path parent = log.dir.getParent();
+    if ((log.parentDirty || log.flushUnfinished) && parent != null) {
+      log.disk.syncDirectory(parent);
+    }
   }
 
   /// The new segment comes last: a start that finds it also finds the epochs and the producers.
