@@ -19,6 +19,8 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
@@ -104,6 +106,25 @@ class SecuredClusterTest {
     }
   }
 
+  /// A controller finds the others by the listeners that its own metadata log has for them.
+  private static void awaitKnownToAllVoters(String listener, Admin admin) {
+    Await.untilTrue(
+        "every controller has told its listener " + listener,
+        () ->
+            quorum(admin).nodes().values().stream()
+                .allMatch(node ->
+                    node.endpoints().stream().anyMatch(it -> it.listener().equals(listener))));
+    long end =
+        quorum(admin).voters().stream().mapToLong(ReplicaState::logEndOffset).max().orElseThrow();
+    Await.untilTrue(
+        "no controller lags",
+        () -> quorum(admin).voters().stream().allMatch(voter -> voter.logEndOffset() >= end));
+  }
+
+  private static QuorumInfo quorum(Admin admin) {
+    return Clients.get(admin.describeMetadataQuorum().quorumInfo());
+  }
+
   private static void awaitInSync(Admin admin) {
     Await.untilTrue(
         "all replicas are in sync",
@@ -136,6 +157,7 @@ class SecuredClusterTest {
       Letters later;
       try (Letters before = new Letters(open, TOPIC)) {
         restartOneAfterTheOther(Step.BOTH, admin);
+        awaitKnownToAllVoters("QUORUM", admin);
         restartOneAfterTheOther(Step.MOVED, admin);
         later = new Letters(closed, TOPIC, pairs(signedIn()));
         written = before.end();
