@@ -121,7 +121,7 @@ public final class QuorumNode {
     metadataLoop = world.dedicatedLoop("metadata");
     controlLoop = world.loops().getFirst();
     int heartbeatMs = config.getInt(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG);
-    raft = RaftHost.open(world, settings, identity, endpoints, peers.controllers(), onFault);
+    raft = RaftHost.open(world, settings, identity, endpoints, peers.quorum(), onFault);
     // The order in which these three register with the raft client matters: ActiveController.
     ControllerHost host =
         settings.isController()

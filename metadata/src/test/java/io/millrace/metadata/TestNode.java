@@ -54,7 +54,8 @@ final class TestNode implements AutoCloseable {
             identity,
             new QuorumEndpoints(List.of(CONTROLLER), List.of(BROKER)),
             new ClusterPeers(
-                new Peers(world, CONTROLLER.listener()), new Peers(world, BROKER.listener())),
+                List.of(new Peers(world, CONTROLLER.listener())),
+                new Peers(world, BROKER.listener())),
             previousBrokerEpoch,
             (_, cause) -> fault.complete(cause));
     this.quorum.addListener(images);

@@ -220,21 +220,40 @@ final class ListenerSecurity {
   ///
   /// @throws NodeStartException when the certificates or credentials for them cannot be used
   ClusterPeers peers(World world) throws NodeStartException {
-    ListenerName controllers = config.listeners().controllerNames().getFirst();
+    List<ListenerName> names = config.listeners().controllerNames();
+    List<Peers> quorum = new ArrayList<>();
+    quorum.add(peers(world, names.getFirst(), controllerCredentials(names.getFirst())));
+    for (ListenerName later : names.subList(1, names.size())) {
+      laterWay(world, later).ifPresent(quorum::add);
+    }
     ListenerName brokers = config.listeners().interBroker();
     return new ClusterPeers(
-        peers(
-            world,
-            controllers,
-            NodeCredentials.isNeeded(protocols.get(controllers))
-                ? NodeCredentials.ofController(controllers, settings(controllers))
-                : null),
+        List.copyOf(quorum),
         peers(
             world,
             brokers,
             config.roles().broker() && NodeCredentials.isNeeded(protocols.get(brokers))
                 ? NodeCredentials.ofBroker(brokers, settings(brokers))
                 : null));
+  }
+
+  private @Nullable PeerCredentials controllerCredentials(ListenerName listener) {
+    return NodeCredentials.isNeeded(protocols.get(listener))
+        ? NodeCredentials.ofController(listener, settings(listener))
+        : null;
+  }
+
+  /// The way to a controller listener behind the first. A start does not depend on it, so it needs
+  /// no valid settings and asks no identity provider.
+  private Optional<Peers> laterWay(World world, ListenerName listener) {
+    try {
+      PeerCredentials credentials = controllerCredentials(listener);
+      return credentials instanceof LoginCredentials
+          ? Optional.empty()
+          : Optional.of(peers(world, listener, credentials));
+    } catch (ConfigException | NodeStartException unusable) {
+      return Optional.empty();
+    }
   }
 
   private Peers peers(World world, ListenerName listener, @Nullable PeerCredentials credentials)

@@ -19,8 +19,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.QuorumInfo;
-import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
@@ -106,25 +104,6 @@ class SecuredClusterTest {
     }
   }
 
-  /// A controller finds the others by the listeners that its own metadata log has for them.
-  private static void awaitKnownToAllVoters(String listener, Admin admin) {
-    Await.untilTrue(
-        "every controller has told its listener " + listener,
-        () ->
-            quorum(admin).nodes().values().stream()
-                .allMatch(node ->
-                    node.endpoints().stream().anyMatch(it -> it.listener().equals(listener))));
-    long end =
-        quorum(admin).voters().stream().mapToLong(ReplicaState::logEndOffset).max().orElseThrow();
-    Await.untilTrue(
-        "no controller lags",
-        () -> quorum(admin).voters().stream().allMatch(voter -> voter.logEndOffset() >= end));
-  }
-
-  private static QuorumInfo quorum(Admin admin) {
-    return Clients.get(admin.describeMetadataQuorum().quorumInfo());
-  }
-
   private static void awaitInSync(Admin admin) {
     Await.untilTrue(
         "all replicas are in sync",
@@ -133,6 +112,35 @@ class SecuredClusterTest {
                 .partitions()
                 .stream()
                 .allMatch(partition -> partition.isr().size() == 3));
+  }
+
+  private static void createTopicAndUser(Admin admin) {
+    Clients.get(admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3))).all());
+    ScramCredentialInfo scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4_096);
+    Clients.get(
+        admin
+            .alterUserScramCredentials(
+                List.of(new UserScramCredentialUpsertion("node", scram, "of-nodes")))
+            .all());
+  }
+
+  @Test
+  void aControllerMovesToAListenerThatItsMetadataLogLacks() {
+    SecuredNode early = nodes.getFirst();
+    List<SecuredNode> others = nodes.subList(1, nodes.size());
+    try (Clients open = new Clients(bootstrap("OPEN"))) {
+      createTopicAndUser(open.admin());
+      nodes.forEach(SecuredNode::stop);
+
+      early.start(Step.MOVED, nodes);
+      Await.untilTrue(
+          "the controller takes its second listener",
+          () -> early.log().contains("reaches the quorum by VOTERS"));
+      others.forEach(node -> node.start(Step.BOTH, nodes));
+
+      nodes.forEach(SecuredNode::awaitReady);
+      awaitInSync(open.admin());
+    }
   }
 
   @Test
@@ -144,20 +152,10 @@ class SecuredClusterTest {
     try (Clients open = new Clients(bootstrap("OPEN"));
         Clients closed = new Clients(bootstrap("NODES"))) {
       Admin admin = open.admin();
-      Clients.get(admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3))).all());
-      Clients.get(
-          admin
-              .alterUserScramCredentials(
-                  List.of(
-                      new UserScramCredentialUpsertion(
-                          "node",
-                          new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4_096),
-                          "of-nodes")))
-              .all());
+      createTopicAndUser(admin);
       Letters later;
       try (Letters before = new Letters(open, TOPIC)) {
         restartOneAfterTheOther(Step.BOTH, admin);
-        awaitKnownToAllVoters("QUORUM", admin);
         restartOneAfterTheOther(Step.MOVED, admin);
         later = new Letters(closed, TOPIC, pairs(signedIn()));
         written = before.end();

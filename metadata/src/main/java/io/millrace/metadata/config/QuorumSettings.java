@@ -50,7 +50,7 @@ public record QuorumSettings(AbstractConfig config) {
         : config.getString(ReplicationConfigs.INTER_BROKER_SECURITY_PROTOCOL_CONFIG);
   }
 
-  /// The listener on which controllers talk to each other: the first that is configured.
+  /// The listener on which the active controller is asked: the first that is configured.
   public String controllerListenerName() {
     return config.getList(KRaftConfigs.CONTROLLER_LISTENER_NAMES_CONFIG).getFirst();
   }

@@ -1,7 +1,15 @@
 package io.millrace.metadata.peer;
 
-/// The two ways to other nodes.
+import java.util.List;
+
+/// The ways to other nodes.
 ///
-/// @param controllers to the first of `controller.listener.names`
+/// @param quorum to each of `controller.listener.names` that this node can use, in that order
 /// @param brokers to `inter.broker.listener.name`
-public record ClusterPeers(Peers controllers, Peers brokers) {}
+public record ClusterPeers(List<Peers> quorum, Peers brokers) {
+
+  /// To the first of `controller.listener.names`.
+  public Peers controllers() {
+    return quorum.getFirst();
+  }
+}

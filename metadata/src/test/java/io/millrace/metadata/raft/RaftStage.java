@@ -99,7 +99,7 @@ public final class RaftStage {
                 settings(id),
                 identity,
                 new QuorumEndpoints(List.of(endpoint(id)), List.of()),
-                new Peers(node, "CONTROLLER"),
+                List.of(new Peers(node, "CONTROLLER")),
                 (_, cause) -> faults.add(cause));
         var change = answers.getOrDefault(id, UnaryOperator.identity());
         node.network().listen("", PORT, () -> new RaftServer(raft, change));
