@@ -50,7 +50,7 @@ final class LogFlush implements FlushTicket {
     this.formerClaim = log.journaled.claim();
     this.claim = claim;
     this.syncFolder = log.folderDirty || log.flushUnfinished || changesClaim();
-    this.syncParent = log.parentDirty || log.flushUnfinished;
+    this.syncParent = log.folderMayVanish();
   }
 
   /// Takes down what has to be synced. Index entries that wait in memory are written here; where

@@ -129,6 +129,11 @@ final class LogState {
     return Math.max(logStartOffset, segments.first().baseOffset());
   }
 
+  /// Whether the folder's own entry in its parent may not be durable.
+  boolean folderMayVanish() {
+    return parentDirty || flushUnfinished;
+  }
+
   long durableEnd() {
     return Math.max(recoveryPoint, journaled.endOffset());
   }

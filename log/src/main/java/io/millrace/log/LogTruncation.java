@@ -152,8 +152,9 @@ final class LogTruncation {
   /// at 0 again.
   private void syncNewFolder() throws IOException {
     Path parent = log.dir.getParent();
-    if ((log.parentDirty || log.flushUnfinished) && parent != null) {
+    if (log.folderMayVanish() && parent != null) {
       log.disk.syncDirectory(parent);
+      log.parentDirty = false;
     }
   }
 
