@@ -89,8 +89,11 @@ final class ProducerRecovery {
     }
   }
 
+  /// A snapshot below the first segment is of no use, since the batches in between are gone. Its
+  /// sequences would refuse producers that went on, and its transactions would never end.
   private void restore() throws IOException {
-    for (long offset = log.snapshots.latest(); offset >= 0; offset = log.snapshots.latest()) {
+    long first = log.segments.first().baseOffset();
+    for (long offset = log.snapshots.latest(); offset >= first; offset = log.snapshots.latest()) {
       if (log.producers.restore(
           log.snapshots.read(offset),
           offset,
@@ -103,7 +106,7 @@ final class ProducerRecovery {
           .rebuilt(LogFiles.file(log.dir, offset, LogFiles.SNAPSHOT), "damaged snapshot");
       log.snapshots.delete(offset);
     }
-    log.producers.reset(log.segments.first().baseOffset());
+    log.producers.reset(first);
   }
 
   private void replay(Segment segment, int index, long from, long transactionsBelow)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.shutdown.Integrity;
@@ -12,6 +13,7 @@ import io.millrace.log.shutdown.LastStop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
@@ -52,6 +54,55 @@ class DamageTest extends DamagedLog {
     LogRead.Data head = (LogRead.Data) on.log().read(0, 1 << 20, 20, true);
     assertThat(LogFixture.records(head).records()).hasSize(8);
     assertThat(on.refused(batch().of(1)).error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+  }
+
+  @Test
+  void aLostSectorMayEndInTheOffsetOfTheNextBatch() throws IOException {
+    reopen();
+    int sector = 512;
+    int zerosOfOffset = Long.BYTES - 1;
+    int size = appendOne(100);
+    long endOfLost = Files.size(file(".log")) + 2L * size;
+    appendOne(100 + Math.floorMod(-zerosOfOffset - endOfLost, sector));
+    long lost = Files.size(file(".log"));
+    appendOne(100);
+    appendOne(100);
+    on.log().abandon();
+    assertThat((lost + size + zerosOfOffset) % sector).isZero();
+    put(file(".log"), lost, new byte[size]);
+
+    PartitionLog log = reopen();
+
+    assertThat(on.reports.damaged).isEmpty();
+    assertThat(log.logEndOffset()).isEqualTo(22);
+  }
+
+  /// @return the size of the batch
+  private int appendOne(int valueBytes) throws IOException {
+    long end = Files.size(file(".log"));
+    on.append(batch().values(valueBytes).of(1));
+    return (int) (Files.size(file(".log")) - end);
+  }
+
+  /// A power failure has brought the older snapshot back, and taken the newer one.
+  @Test
+  void aSnapshotBelowTheFirstSegmentRefusesNoProducer() throws IOException {
+    PartitionLog log = reopen();
+    log.roll();
+    Path older = LogFiles.file(on.dir, 20, LogFiles.SNAPSHOT);
+    byte[] stale = Files.readAllBytes(older);
+    on.append(batch().by(4, 0, 20).of(2));
+    log.roll();
+    log.incrementLogStartOffset(22);
+    log.applyRetention(StagedWorld.START_MS, 22);
+    log.abandon();
+    Files.write(older, stale);
+    Files.delete(LogFiles.file(on.dir, 22, LogFiles.SNAPSHOT));
+
+    log = on.open(new LogOpenState(22, 22, LastStop.UNKNOWN, Uuid.ZERO_UUID));
+    on.append(batch().by(4, 0, 22).of(2));
+
+    assertThat(log.logEndOffset()).isEqualTo(24);
   }
 
   /// Nothing looks there but the walk that makes the producers known, by headers.

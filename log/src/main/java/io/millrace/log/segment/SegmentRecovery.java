@@ -353,11 +353,13 @@ public final class SegmentRecovery {
     if (toTheEnd) {
       end = Math.min(end, to);
     }
-    if (end <= to && zeroHeader(end - from) && allZero(bytes, from, end)) {
+    // The offset of the batch behind the range begins with zeros, so a lost sector may end in it.
+    long reach = toTheEnd ? to : to + Long.BYTES - 1;
+    if (end <= reach && zeroHeader(end - from) && allZero(bytes, from, end)) {
       return true;
     }
     long sector = end;
-    for (; sector + SECTOR <= to; sector += SECTOR) {
+    for (; sector + SECTOR <= reach; sector += SECTOR) {
       if (allZero(bytes, sector, sector + SECTOR)) {
         return true;
       }
