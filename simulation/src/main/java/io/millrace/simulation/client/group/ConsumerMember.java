@@ -44,11 +44,20 @@ final class ConsumerMember extends GroupMember {
     reconciling = false;
     target.clear();
     endRound();
+    findTopic();
+  }
+
+  /// Its requests name the topic by its id, and the broker that is asked for that may be down.
+  private void findTopic() {
     cluster.refresh(
         List.of(topic),
         inRound(_ -> {
-          beat();
-          commit();
+          if (cluster.topicId(topic).equals(Uuid.ZERO_UUID)) {
+            retry(this::findTopic);
+          } else {
+            beat();
+            commit();
+          }
         }));
   }
 
