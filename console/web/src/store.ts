@@ -1,5 +1,5 @@
 /** A value that several parts of the page watch. */
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 
 export interface Store<T> {
   get(): T;
@@ -25,6 +25,7 @@ export function store<T>(value: T): Store<T> {
 
 export function useStore<T>(from: Store<T>): T {
   const [, draw] = useState(0);
-  useEffect(() => from.watch(() => draw((n) => n + 1)), [from]);
+  // A plain effect would miss a change between the drawing and the next paint.
+  useLayoutEffect(() => from.watch(() => draw((n) => n + 1)), [from]);
   return from.get();
 }

@@ -15,7 +15,7 @@ export function Row({ open, children, ...rest }: { open?: boolean; children: Com
   );
 }
 
-const SPARE = 12;
+const SPARE = 6;
 
 export interface Sight {
   body: RefObject<HTMLTableSectionElement | null>;
@@ -26,13 +26,14 @@ export interface Sight {
 /** Which of `count` rows of one height lie in the window, with some more on both sides. */
 export function useSight(count: number, height: number): Sight {
   const body = useRef<HTMLTableSectionElement>(null);
-  const [range, setRange] = useState({ from: 0, to: 60 });
+  const drawn = () => Math.ceil(innerHeight / height) + 3 * SPARE;
+  const [range, setRange] = useState(() => ({ from: 0, to: drawn() }));
   const look = () => {
     if (!body.current) return;
     const top = body.current.getBoundingClientRect().top;
     const first = Math.max(0, Math.floor(-top / height) - SPARE);
     const from = Math.min(first - (first % SPARE), Math.max(0, count - 1));
-    const to = from + Math.ceil(innerHeight / height) + 3 * SPARE;
+    const to = from + drawn();
     setRange((old) => (old.from === from && old.to === to ? old : { from, to }));
   };
   useLayoutEffect(look, [count, height]);

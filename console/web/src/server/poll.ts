@@ -1,5 +1,5 @@
 /** Figures are asked for every two seconds, and never in a hidden tab. */
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { call, CallError, signedOut } from './call';
 
 export interface Polled<T> {
@@ -27,7 +27,8 @@ export function usePolled<T>(path: string | null, everyMs = EVERY_MS): Polled<T>
   const [, draw] = useState(0);
   const [state] = useState<{ data?: T; of?: string; error?: CallError; ask: () => void }>({ ask: () => {} });
 
-  useEffect(() => {
+  // Asks at once: a plain effect would wait until the page without figures is painted.
+  useLayoutEffect(() => {
     if (path === null) return;
     const stop = new AbortController();
     let timer = 0;

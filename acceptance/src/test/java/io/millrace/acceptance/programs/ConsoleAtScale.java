@@ -31,7 +31,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /// | arguments | does |
 /// |---|---|
 /// | `fill BOOTSTRAP` | creates topics, records and groups |
-/// | `measure BOOTSTRAP CONSOLE ROUNDS` | times calls, and a producer with and without them |
+/// | `measure BOOTSTRAP CONSOLE ROUNDS PAGES` | times calls, and a producer with and without them |
 public final class ConsoleAtScale {
 
   private static final int TOPICS = 10_000;
@@ -40,8 +40,8 @@ public final class ConsoleAtScale {
   private static final long PHASE_NANOS = TimeUnit.SECONDS.toNanos(6);
   private static final long RECORD_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  /// Each page asks every two seconds, so this is the load of ten open pages.
-  private static final long CALL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  /// An open page asks so often.
+  private static final long PAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final List<String> CALLS =
       List.of(
@@ -60,7 +60,12 @@ public final class ConsoleAtScale {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final Map<String, List<Long>> times = new TreeMap<>();
 
-  private ConsoleAtScale() {}
+  private final long callNanos;
+  private int calls;
+
+  private ConsoleAtScale(int openPages) {
+    callNanos = PAGE_NANOS / openPages;
+  }
 
   public static void main(String[] arguments) throws Exception {
     Map<String, Object> cluster = Map.of("bootstrap.servers", arguments[1], "linger.ms", 0);
@@ -71,7 +76,8 @@ public final class ConsoleAtScale {
           fill(admin, producer);
         }
       } else {
-        new ConsoleAtScale().measure(producer, arguments[2], Integer.parseInt(arguments[3]));
+        new ConsoleAtScale(Integer.parseInt(arguments[4]))
+            .measure(producer, arguments[2], Integer.parseInt(arguments[3]));
       }
     }
   }
@@ -159,9 +165,9 @@ public final class ConsoleAtScale {
 
   private void browse(String console) {
     long began = System.nanoTime();
-    for (int i = 0; i < PHASE_NANOS / CALL_NANOS; i++) {
-      String call = CALLS.get(i % CALLS.size());
-      long due = awaitNanos(began + i * CALL_NANOS);
+    for (int i = 0; i < PHASE_NANOS / callNanos; i++) {
+      String call = CALLS.get(calls++ % CALLS.size());
+      long due = awaitNanos(began + i * callNanos);
       HttpRequest request =
           HttpRequest.newBuilder(URI.create(console + "/api/" + call))
               .header("X-Millrace", "1")

@@ -9,7 +9,7 @@ import io.millrace.console.figures.Flow;
 import io.millrace.console.figures.PartitionWatch;
 import io.millrace.console.figures.Rates;
 import io.millrace.console.figures.TopicShapes;
-import io.millrace.console.figures.TopicSizes;
+import io.millrace.console.figures.TopicTraffic;
 import io.millrace.console.figures.Traffic;
 import io.millrace.console.group.GroupCalls;
 import io.millrace.console.group.GroupRow;
@@ -17,7 +17,6 @@ import io.millrace.server.NodeView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -84,10 +83,9 @@ final class TopicCalls {
     String words = asked == null ? "" : asked.toLowerCase(Locale.ROOT);
     String only = String.valueOf(call.parameter("only"));
     Map<String, GroupRow> slowest = slowest(groups.visible(call.visitor()));
-    TopicSizes sizes = cluster.sizes();
     Traffic traffic = cluster.traffic();
     int total = 0;
-    List<TopicRow> matching = new ArrayList<>();
+    List<TopicShapes.Shape> matching = new ArrayList<>();
     for (TopicShapes.Shape topic : cluster.topics().byName()) {
       if (!sight.topic(topic.name())) {
         continue;
@@ -96,20 +94,25 @@ final class TopicCalls {
       if (!words.isEmpty() && !topic.name().toLowerCase(Locale.ROOT).contains(words)) {
         continue;
       }
-      TopicRow row = row(topic, slowest.get(topic.name()), sizes, traffic);
-      if ((!only.equals("trouble") || row.isInTrouble())
-          && (!only.equals("internal") || row.internal())) {
-        matching.add(row);
+      if ((!only.equals("trouble") || isInTrouble(topic, slowest.get(topic.name())))
+          && (!only.equals("internal") || Topic.isInternal(topic.name()))) {
+        matching.add(topic);
       }
     }
-    Comparator<TopicRow> order = order(call.parameter("by"));
-    // The sort is stable, so equal rows stay in the order of their names.
-    matching.sort("1".equals(call.parameter("desc")) ? order.reversed() : order);
-    int from = Math.min(matching.size(), after(call.parameter("after")));
-    int to = Math.min(matching.size(), from + PAGE);
-    call.answer(
-        new Topics(
-            total, matching.size(), matching.subList(from, to), to < matching.size() ? to : null));
+    List<TopicShapes.Shape> sorted =
+        new TopicOrder(traffic, slowest)
+            .sort(matching, call.parameter("by"), "1".equals(call.parameter("desc")));
+    int from = Math.min(sorted.size(), after(call.parameter("after")));
+    int to = Math.min(sorted.size(), from + PAGE);
+    List<TopicRow> rows =
+        sorted.subList(from, to).stream()
+            .map(topic -> row(topic, slowest.get(topic.name()), traffic))
+            .toList();
+    call.answer(new Topics(total, sorted.size(), rows, to < sorted.size() ? to : null));
+  }
+
+  private static boolean isInTrouble(TopicShapes.Shape topic, @Nullable GroupRow slowest) {
+    return topic.notInSync() > 0 || (slowest != null && slowest.reason() != null);
   }
 
   private static int after(@Nullable String text) throws CallFailure {
@@ -122,18 +125,6 @@ final class TopicCalls {
     return Integer.parseInt(text);
   }
 
-  private static Comparator<TopicRow> order(@Nullable String by) throws CallFailure {
-    return switch (by) {
-      case null -> Comparator.comparing(TopicRow::name);
-      case "name" -> Comparator.comparing(TopicRow::name);
-      case "rate" -> Comparator.comparingDouble(TopicRow::rate);
-      case "size" -> Comparator.comparingLong(TopicRow::size);
-      case "growth" -> Comparator.comparingLong(TopicRow::growth);
-      case "lag" -> Comparator.comparingLong(TopicRow::lagMs);
-      default -> throw CallFailure.badRequest("by is name, rate, size, growth or lag");
-    };
-  }
-
   private static Map<String, GroupRow> slowest(List<GroupRow> slowestFirst) {
     Map<String, GroupRow> found = new HashMap<>();
     slowestFirst.forEach(group -> group.topics().forEach(it -> found.putIfAbsent(it, group)));
@@ -141,8 +132,9 @@ final class TopicCalls {
   }
 
   private static TopicRow row(
-      TopicShapes.Shape topic, @Nullable GroupRow slowest, TopicSizes sizes, Traffic traffic) {
-    Rates rates = traffic.ofTopic(topic.name());
+      TopicShapes.Shape topic, @Nullable GroupRow slowest, Traffic traffic) {
+    TopicTraffic seen = traffic.ofTopic(topic.name());
+    Rates rates = seen.rates();
     return new TopicRow(
         topic.name(),
         Topic.isInternal(topic.name()),
@@ -151,8 +143,8 @@ final class TopicCalls {
         rates == null ? null : rates.records(),
         rates == null ? null : rates.in(),
         rates == null ? null : rates.out(),
-        sizes.bytes(topic.name()),
-        sizes.bytesPerDay(topic.name()),
+        seen.bytes(),
+        seen.bytesPerDay(),
         slowest,
         topic.notInSync());
   }
@@ -176,7 +168,7 @@ final class TopicCalls {
     groups.prefetch();
     Map<Integer, PartitionWatch.Seen> seen = watch.of(name);
     Traffic traffic = cluster.traffic();
-    TopicRow row = row(TopicShapes.Shape.of(topic), null, cluster.sizes(), traffic);
+    TopicRow row = row(TopicShapes.Shape.of(topic), null, traffic);
     List<Partition> partitions = new ArrayList<>();
     new TreeMap<>(topic.partitions())
         .forEach(

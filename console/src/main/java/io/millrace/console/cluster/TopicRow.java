@@ -20,28 +20,4 @@ record TopicRow(
     @Nullable Long bytes,
     @Nullable Long bytesPerDay,
     @Nullable GroupRow slowest,
-    int notInSync) {
-
-  boolean isInTrouble() {
-    GroupRow group = slowest;
-    return notInSync > 0 || (group != null && group.reason() != null);
-  }
-
-  double rate() {
-    return in == null ? 0 : in;
-  }
-
-  long size() {
-    return bytes == null ? 0 : bytes;
-  }
-
-  long growth() {
-    return bytesPerDay == null ? 0 : bytesPerDay;
-  }
-
-  long lagMs() {
-    GroupRow group = slowest;
-    Long ms = group == null ? null : group.behindMs();
-    return ms == null ? -1 : ms;
-  }
-}
+    int notInSync) {}

@@ -1,6 +1,7 @@
 package io.millrace.console.figures;
 
 import io.millrace.console.access.ClusterClients;
+import io.millrace.console.access.NodeClients;
 import io.millrace.console.health.Diagnosis;
 import io.millrace.console.health.HotHealth;
 import io.millrace.console.health.Problem;
@@ -9,14 +10,13 @@ import io.millrace.console.report.Reports;
 import io.millrace.console.report.TrafficReport;
 import io.millrace.server.NodeView;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.QuorumInfo;
@@ -40,15 +40,14 @@ public final class Cluster {
 
   private final Kept<Traffic> traffic;
   private volatile TopicShapes topics = TopicShapes.of(TopicsImage.EMPTY);
-  private volatile TopicSizes sizes = TopicSizes.UNKNOWN;
 
   /// When each problem was seen first; those that are gone are forgotten.
   private final Map<List<Object>, Long> since = new HashMap<>();
 
-  public Cluster(NodeView node, ClusterClients clients, Reports reports) {
+  public Cluster(NodeView node, NodeClients clients, Reports reports) {
     this.node = node;
     this.clients = clients;
-    this.disks = Kept.ofAllTopics(node, 5_000, this::askDisks);
+    this.disks = new Kept<>(5_000, new Disks(clients)::ask);
     this.whole = Kept.ofAllTopics(node, 2_000, () -> diagnose(_ -> true));
     Traffic all = new Traffic();
     this.traffic =
@@ -97,11 +96,6 @@ public final class Cluster {
     return disks.get();
   }
 
-  public TopicSizes sizes() throws InterruptedException {
-    disks.get();
-    return sizes;
-  }
-
   /// What is wrong, by the topics that somebody may see.
   public Diagnosis diagnosis(Predicate<String> seen) throws InterruptedException {
     quorum.prefetch();
@@ -114,11 +108,9 @@ public final class Cluster {
   private Diagnosis diagnose(Predicate<String> seen) throws InterruptedException {
     MetadataImage image = node.image();
     String listener = node.config().listeners().interBroker().value();
+    ImageFacts facts = ImageFacts.of(image.cluster(), topics(), listener, disks.get(), seen);
     Diagnosis found =
-        Diagnosis.of(
-            ImageFacts.of(image, listener, disks.get(), seen),
-            quorum.get().orElse(null),
-            minInSync(image));
+        Diagnosis.of(facts, quorum.get().orElse(null), minInSync(image, facts.topics().keySet()));
     return found.problems().isEmpty() ? found.with(hot(seen)) : found;
   }
 
@@ -128,7 +120,7 @@ public final class Cluster {
         .toList();
   }
 
-  private Map<String, Integer> minInSync(MetadataImage image) {
+  private Map<String, Integer> minInSync(MetadataImage image, Set<String> names) {
     String key = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
     String usual =
         image
@@ -136,7 +128,7 @@ public final class Cluster {
             .configProperties(new ConfigResource(ConfigResource.Type.BROKER, ""))
             .getProperty(key, String.valueOf(node.config().values().getInt(key)));
     Map<String, Integer> found = new HashMap<>();
-    for (String topic : image.topics().topicsByName().keySet()) {
+    for (String topic : names) {
       String set =
           image
               .configs()
@@ -175,29 +167,5 @@ public final class Cluster {
     } catch (ExecutionException _) {
       return Optional.empty();
     }
-  }
-
-  /// One at a time: [Kept] sees to it.
-  private Map<Integer, Map<String, LogDirDescription>> askDisks() throws InterruptedException {
-    List<Integer> alive =
-        node.image().cluster().brokers().values().stream()
-            .filter(broker -> !broker.fenced())
-            .map(broker -> broker.id())
-            .toList();
-    Map<Integer, Map<String, LogDirDescription>> found = new LinkedHashMap<>();
-    var answers =
-        clients
-            .admin()
-            .describeLogDirs(alive, new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS))
-            .descriptions();
-    for (var answer : answers.entrySet()) {
-      try {
-        found.put(answer.getKey(), answer.getValue().get());
-      } catch (ExecutionException _) {
-        // A broker that does not answer is missing: that is what the diagnosis goes by.
-      }
-    }
-    sizes = sizes.next(System.currentTimeMillis(), found);
-    return found;
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.console.figures;
 
 import io.millrace.console.health.ClusterFacts;
+import io.millrace.console.health.Diagnosis;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,7 +15,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -23,30 +24,44 @@ import org.apache.kafka.metadata.PartitionRegistration;
 record ImageFacts(
     SortedMap<Integer, Node> brokers,
     Map<Integer, Map<String, LogDirDescription>> directories,
-    SortedMap<String, TopicDescription> topics)
+    SortedMap<String, TopicDescription> topics,
+    int partitionCount)
     implements ClusterFacts {
 
   /// @param listener by which brokers reach each other
   /// @param seen the topics that count
   static ImageFacts of(
-      MetadataImage image,
+      ClusterImage cluster,
+      TopicShapes shapes,
       String listener,
       Map<Integer, Map<String, LogDirDescription>> directories,
       Predicate<String> seen) {
     SortedMap<Integer, Node> brokers = new TreeMap<>();
-    image.cluster().brokers().forEach((id, broker) -> brokers.put(id, node(broker, listener)));
+    cluster.brokers().forEach((id, broker) -> brokers.put(id, node(broker, listener)));
+    boolean brokersAreWell =
+        directories.keySet().containsAll(shapes.ofBrokers().keySet())
+            && directories.values().stream().noneMatch(Diagnosis::hasFullDisk);
     SortedMap<String, TopicDescription> topics = new TreeMap<>();
     Map<Integer, Node> gone = new HashMap<>();
-    for (TopicImage topic : image.topics().topicsByName().values()) {
-      if (seen.test(topic.name())) {
-        List<TopicPartitionInfo> partitions = new ArrayList<>();
-        topic
-            .partitions()
-            .forEach((index, partition) -> partitions.add(info(index, partition, brokers, gone)));
-        topics.put(topic.name(), new TopicDescription(topic.name(), false, partitions));
+    int count = 0;
+    for (TopicShapes.Shape shape : shapes.byName()) {
+      if (seen.test(shape.name())) {
+        count += shape.partitions();
+        if (!(brokersAreWell && shape.isWhole())) {
+          topics.put(shape.name(), describe(shapes.source().getTopic(shape.name()), brokers, gone));
+        }
       }
     }
-    return new ImageFacts(brokers, directories, topics);
+    return new ImageFacts(brokers, directories, topics, count);
+  }
+
+  private static TopicDescription describe(
+      TopicImage topic, Map<Integer, Node> brokers, Map<Integer, Node> gone) {
+    List<TopicPartitionInfo> partitions = new ArrayList<>();
+    topic
+        .partitions()
+        .forEach((index, partition) -> partitions.add(info(index, partition, brokers, gone)));
+    return new TopicDescription(topic.name(), false, partitions);
   }
 
   private static Node node(BrokerRegistration broker, String listener) {

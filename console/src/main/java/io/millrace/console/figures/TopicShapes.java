@@ -24,16 +24,22 @@ public record TopicShapes(
 
   /// @param replicas of the partition that has most
   /// @param notInSync partitions that lack an in-sync replica
-  public record Shape(String name, int partitions, int replicas, int notInSync) {
+  public record Shape(String name, int partitions, int replicas, int notInSync, int leaderless) {
 
     public static Shape of(TopicImage topic) {
       int replicas = 0;
       int notInSync = 0;
+      int leaderless = 0;
       for (PartitionRegistration partition : topic.partitions().values()) {
         replicas = Math.max(replicas, partition.replicas.length);
         notInSync += partition.isr.length < partition.replicas.length ? 1 : 0;
+        leaderless += partition.leader < 0 ? 1 : 0;
       }
-      return new Shape(topic.name(), topic.partitions().size(), replicas, notInSync);
+      return new Shape(topic.name(), topic.partitions().size(), replicas, notInSync, leaderless);
+    }
+
+    boolean isWhole() {
+      return notInSync == 0 && leaderless == 0;
     }
   }
 

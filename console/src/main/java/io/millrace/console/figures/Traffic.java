@@ -1,5 +1,6 @@
 package io.millrace.console.figures;
 
+import io.millrace.console.report.TopicReport;
 import io.millrace.console.report.TrafficReport;
 import io.millrace.console.report.TrafficReport.Counts;
 import io.millrace.console.report.TrafficReport.Sample;
@@ -8,46 +9,64 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The traffic of the cluster, from one round of the brokers' reports to the next. Each broker's
+/// Traffic and sizes of topics, from one round of the brokers' reports to the next. Each broker's
 /// own clock times its rates, so a late answer makes no peak. A monitor.
 public final class Traffic {
 
   private static final class Broker {
     final History history = new History();
-    @Nullable TrafficReport last;
+    final Map<String, LastCounts> topics = new HashMap<>();
+    long startedMs;
+    @Nullable Sample last;
     long drawnUntilMs;
+  }
+
+  /// Changed in place, as [TopicFigures] is.
+  private static final class LastCounts {
+    long uptimeMs = -1;
+    long records;
+    long in;
+    long out;
+
+    Counts get() {
+      return new Counts(records, in, out);
+    }
+
+    void set(long atUptimeMs, Counts counts) {
+      uptimeMs = atUptimeMs;
+      records = counts.records();
+      in = counts.in();
+      out = counts.out();
+    }
   }
 
   private final Map<Integer, Broker> brokers = new HashMap<>();
   private final Map<Integer, Rates> ofBrokers = new HashMap<>();
-  private final Map<String, Rates> ofTopics = new HashMap<>();
-  private final Map<String, History> histories = new HashMap<>();
+  private final Map<String, TopicFigures> topics = new HashMap<>();
   private long lookedMs;
 
   /// @param reports of the brokers that have answered
-  /// @param topics all that there are
-  synchronized void onReports(long nowMs, Map<Integer, TrafficReport> reports, Set<String> topics) {
+  /// @param names of all topics that there are
+  synchronized void onReports(long nowMs, Map<Integer, TrafficReport> reports, Set<String> names) {
     ofBrokers.clear();
-    ofTopics.clear();
+    topics.values().forEach(TopicFigures::beginLook);
     reports.forEach((id, report) -> onReport(nowMs, id, report));
-    ofTopics.forEach((topic, rates) ->
-        histories
-            .computeIfAbsent(topic, _ -> new History())
-            .add(lookedMs, nowMs, rates.in(), rates.out()));
-    histories.keySet().retainAll(topics);
+    topics.keySet().retainAll(names);
+    topics.values().forEach(topic -> topic.endLook(lookedMs, nowMs));
     lookedMs = nowMs;
   }
 
   private void onReport(long nowMs, int id, TrafficReport report) {
     Broker broker = brokers.computeIfAbsent(id, _ -> new Broker());
-    TrafficReport before = broker.last;
-    broker.last = report;
-    long uptimeMs = report.samples().getLast().uptimeMs();
-    Sample from = report.samples().getFirst();
-    if (before != null && before.startedMs() == report.startedMs()) {
-      from = before.samples().getLast();
-      addTopics(before, report, Math.max(1, uptimeMs - from.uptimeMs()));
+    Sample from = broker.last;
+    if (from == null || broker.startedMs != report.startedMs()) {
+      from = report.samples().getFirst();
+      broker.startedMs = report.startedMs();
+      broker.topics.clear();
     }
+    broker.last = report.samples().getLast();
+    long uptimeMs = broker.last.uptimeMs();
+    addTopics(broker, report.topics(), uptimeMs);
     long startMs = nowMs - uptimeMs;
     for (Sample to : report.samples()) {
       if (to.uptimeMs() > from.uptimeMs()) {
@@ -64,21 +83,25 @@ public final class Traffic {
     broker.drawnUntilMs = nowMs;
   }
 
-  /// A topic that comes back to a broker brings its old counts. So it counts from its second
-  /// report.
-  private void addTopics(TrafficReport before, TrafficReport now, long ms) {
-    now.topics()
-        .forEach((topic, counts) -> {
-          Counts earlier = before.topics().get(topic);
-          if (earlier != null) {
-            ofTopics.merge(topic, Rates.between(earlier, counts, ms), Rates::plus);
-          }
-        });
+  /// A topic that comes back to a broker brings its old counts. So it has rates from its second
+  /// report on.
+  private void addTopics(Broker broker, Iterable<TopicReport> told, long uptimeMs) {
+    for (TopicReport topic : told) {
+      TopicFigures figures = topics.computeIfAbsent(topic.name(), _ -> new TopicFigures());
+      figures.addSize(topic.led(), topic.ledBytes());
+      LastCounts last = broker.topics.computeIfAbsent(topic.name(), _ -> new LastCounts());
+      if (last.uptimeMs >= 0) {
+        figures.addRates(
+            Rates.between(last.get(), topic.counts(), Math.max(1, uptimeMs - last.uptimeMs)));
+      }
+      last.set(uptimeMs, topic.counts());
+    }
+    broker.topics.values().removeIf(last -> last.uptimeMs != uptimeMs);
   }
 
-  /// Null before the second report of it.
-  public synchronized @Nullable Rates ofTopic(String topic) {
-    return ofTopics.get(topic);
+  public synchronized TopicTraffic ofTopic(String topic) {
+    TopicFigures figures = topics.get(topic);
+    return figures == null ? TopicTraffic.UNKNOWN : figures.traffic();
   }
 
   /// Null for a broker that has not answered.
@@ -88,8 +111,8 @@ public final class Traffic {
 
   /// Of a topic, since somebody has looked first.
   public synchronized Flow flow(String topic) {
-    History history = histories.get(topic);
-    return history == null ? unknown() : history.flow(lookedMs, "bytes");
+    TopicFigures figures = topics.get(topic);
+    return figures == null ? unknown() : figures.flow();
   }
 
   /// Of all brokers together.

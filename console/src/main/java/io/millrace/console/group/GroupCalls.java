@@ -9,7 +9,6 @@ import io.millrace.console.figures.History;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.acl.AclOperation;
@@ -63,33 +62,22 @@ public final class GroupCalls {
         rows.add(seenBy(visitor, view).row());
       }
     }
-    rows.sort(
-        Comparator.comparing((GroupRow row) -> row.reason() == null)
-            .thenComparing(GroupCalls::behindMs, Comparator.reverseOrder())
-            .thenComparing(GroupRow::id));
+    rows.sort(GroupRow.SLOWEST_FIRST);
     return rows;
-  }
-
-  private static long behindMs(GroupRow row) {
-    Long ms = row.behindMs();
-    return ms == null ? 0 : ms;
   }
 
   /// Whether it is worth a look.
   public static boolean isBehind(GroupRow row) {
-    return row.reason() != null || behindMs(row) > NOTABLE_MS;
+    return row.reason() != null || row.lagMs() > NOTABLE_MS;
   }
 
   /// Without the topics that the visitor must not know of.
   private static GroupView seenBy(Visitor visitor, GroupView view) {
     GroupRow row = view.row();
-    List<String> topics =
-        row.topics().stream()
-            .filter(topic -> visitor.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic))
-            .toList();
-    if (topics.size() == row.topics().size()) {
+    if (seesAll(visitor, row.topics())) {
       return view;
     }
+    List<String> topics = row.topics().stream().filter(topic -> sees(visitor, topic)).toList();
     List<GroupView.Place> places =
         view.partitions().stream().filter(place -> topics.contains(place.topic())).toList();
     long behind =
@@ -111,6 +99,19 @@ public final class GroupCalls {
         new History(),
         view.members().stream().map(member -> member.within(places)).toList(),
         places);
+  }
+
+  private static boolean seesAll(Visitor visitor, List<String> topics) {
+    for (String topic : topics) {
+      if (!sees(visitor, topic)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean sees(Visitor visitor, String topic) {
+    return visitor.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
   }
 
   private void list(Call call) throws IOException, InterruptedException {

@@ -3,11 +3,13 @@ package io.millrace.console.group;
 import io.millrace.console.access.ClusterClients;
 import io.millrace.console.group.GroupFacts.Member;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
@@ -18,6 +20,7 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -37,29 +40,26 @@ final class GroupQuestions {
   }
 
   List<GroupFacts> all() throws InterruptedException {
-    List<String> names = new ArrayList<>();
-    for (GroupListing listing : listed()) {
-      boolean consumes =
-          listing.type().filter(type -> type == GroupType.CONSUMER).isPresent()
-              || listing.protocol().isEmpty()
-              || listing.protocol().equals("consumer");
-      if (consumes) {
-        names.add(listing.groupId());
-      }
-    }
+    List<GroupListing> groups = listed().stream().filter(GroupQuestions::consumes).toList();
     List<GroupFacts> found = new ArrayList<>();
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
     int from = 0;
     // A coordinator that has died must not cost a timeout for each request.
-    while (from + AT_A_TIME < names.size() && deadlineNanos - System.nanoTime() > 0) {
-      found.addAll(of(names.subList(from, from + AT_A_TIME)));
+    while (from + AT_A_TIME < groups.size() && deadlineNanos - System.nanoTime() > 0) {
+      found.addAll(ofListed(groups.subList(from, from + AT_A_TIME)));
       from += AT_A_TIME;
     }
-    found.addAll(of(names.subList(from, names.size())));
+    found.addAll(ofListed(groups.subList(from, groups.size())));
     return found;
   }
 
-  private Iterable<GroupListing> listed() throws InterruptedException {
+  private static boolean consumes(GroupListing group) {
+    return group.type().filter(type -> type == GroupType.CONSUMER).isPresent()
+        || group.protocol().isEmpty()
+        || group.protocol().equals("consumer");
+  }
+
+  private Collection<GroupListing> listed() throws InterruptedException {
     try {
       return clients
           .admin()
@@ -71,8 +71,25 @@ final class GroupQuestions {
     }
   }
 
+  /// The list tells all that a description of an empty group would.
+  private List<GroupFacts> ofListed(List<GroupListing> groups) throws InterruptedException {
+    Map<String, GroupType> empty = new HashMap<>();
+    for (GroupListing group : groups) {
+      if (group.groupState().orElse(GroupState.UNKNOWN) == GroupState.EMPTY) {
+        group.type().ifPresent(type -> empty.put(group.groupId(), type));
+      }
+    }
+    return ask(groups.stream().map(GroupListing::groupId).toList(), empty);
+  }
+
   /// Groups that are gone, or whose coordinator does not answer, are missing.
   List<GroupFacts> of(List<String> names) throws InterruptedException {
+    return ask(names, Map.of());
+  }
+
+  /// @param empty the groups that are known to have no members
+  private List<GroupFacts> ask(List<String> names, Map<String, GroupType> empty)
+      throws InterruptedException {
     List<GroupFacts> found = new ArrayList<>();
     if (names.isEmpty()) {
       return found;
@@ -81,7 +98,8 @@ final class GroupQuestions {
         clients
             .admin()
             .describeConsumerGroups(
-                names, new DescribeConsumerGroupsOptions().timeoutMs(TIMEOUT_MS))
+                names.stream().filter(name -> !empty.containsKey(name)).toList(),
+                new DescribeConsumerGroupsOptions().timeoutMs(TIMEOUT_MS))
             .describedGroups();
     Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
     names.forEach(name -> specs.put(name, new ListConsumerGroupOffsetsSpec()));
@@ -90,11 +108,14 @@ final class GroupQuestions {
             .admin()
             .listConsumerGroupOffsets(
                 specs, new ListConsumerGroupOffsetsOptions().timeoutMs(TIMEOUT_MS));
-    for (Map.Entry<String, KafkaFuture<ConsumerGroupDescription>> each : described.entrySet()) {
+    for (String name : names) {
       try {
+        var committed = committed(offsets.partitionsToOffsetAndMetadata(name).get());
+        GroupType type = empty.get(name);
         found.add(
-            facts(
-                each.getValue().get(), offsets.partitionsToOffsetAndMetadata(each.getKey()).get()));
+            type == null
+                ? facts(Objects.requireNonNull(described.get(name)).get(), committed)
+                : new GroupFacts(name, GroupState.EMPTY, kind(type), List.of(), committed));
       } catch (ExecutionException _) {
         // The next look finds it, if it is there.
       }
@@ -102,14 +123,23 @@ final class GroupQuestions {
     return found;
   }
 
-  private static GroupFacts facts(
-      ConsumerGroupDescription group, Map<TopicPartition, OffsetAndMetadata> offsets) {
+  private static String kind(GroupType type) {
+    return type.toString().toLowerCase(Locale.ROOT);
+  }
+
+  private static Map<TopicPartition, Long> committed(
+      Map<TopicPartition, OffsetAndMetadata> offsets) {
     Map<TopicPartition, Long> committed = new HashMap<>();
     offsets.forEach((partition, offset) -> {
       if (offset != null) {
         committed.put(partition, offset.offset());
       }
     });
+    return committed;
+  }
+
+  private static GroupFacts facts(
+      ConsumerGroupDescription group, Map<TopicPartition, Long> committed) {
     List<Member> members = new ArrayList<>();
     group.members().stream()
         .sorted(Comparator.comparing(MemberDescription::consumerId))
@@ -122,10 +152,6 @@ final class GroupQuestions {
                     member.host().startsWith("/") ? member.host().substring(1) : member.host(),
                     List.copyOf(member.assignment().topicPartitions()))));
     return new GroupFacts(
-        group.groupId(),
-        group.groupState(),
-        group.type().toString().toLowerCase(Locale.ROOT),
-        members,
-        committed);
+        group.groupId(), group.groupState(), kind(group.type()), members, committed);
   }
 }

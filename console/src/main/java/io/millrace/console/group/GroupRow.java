@@ -1,5 +1,6 @@
 package io.millrace.console.group;
 
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,4 +19,16 @@ public record GroupRow(
     @Nullable Long behindMs,
     @Nullable Long since,
     @Nullable String reason,
-    int members) {}
+    int members) {
+
+  /// Those with a reason, then by the age of what waits, then by name.
+  static final Comparator<GroupRow> SLOWEST_FIRST =
+      Comparator.comparing((GroupRow row) -> row.reason == null)
+          .thenComparingLong(row -> -row.lagMs())
+          .thenComparing(GroupRow::id);
+
+  /// Zero where it is not known.
+  long lagMs() {
+    return behindMs == null ? 0 : behindMs;
+  }
+}

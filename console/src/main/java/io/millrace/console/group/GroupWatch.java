@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ public final class GroupWatch {
     this.ends = new Ends(node, clients);
   }
 
-  /// All groups, by name.
+  /// All groups by name, the slowest first.
   Map<String, GroupView> views() throws InterruptedException {
     return views.get();
   }
@@ -72,9 +72,11 @@ public final class GroupWatch {
     Map<TopicPartition, Extent> extents = extents(partitions);
     Map<Waiting, Long> times =
         arrivals.of(arrivals.choose(waiting(groups, extents), DATED), ends.times());
-    Map<TopicPartition, List<ReaderPlace>> readers = readers(times);
+    Set<TopicPartition> overdue = overdue(groups, times);
+    Map<TopicPartition, List<ReaderPlace>> readers = readers(overdue);
+    Map<TopicPartition, Long> stable = ends.stable(overdue);
     long nowMs = System.currentTimeMillis();
-    Map<String, GroupView> found = new TreeMap<>();
+    List<GroupView> judged = new ArrayList<>();
     for (GroupFacts group : groups) {
       long behind = behind(group, extents);
       Progress seen = progress.computeIfAbsent(group.id(), _ -> new Progress());
@@ -85,10 +87,12 @@ public final class GroupWatch {
         double rate = Math.max(0, seen.committed() - before) / ((nowMs - lookedMs) / 1e3);
         history.add(lookedMs, nowMs, rate, behind);
       }
-      found.put(
-          group.id(),
-          new Judgement(nowMs, group, seen, extents, times, readers, ends).view(behind, history));
+      judged.add(
+          new Judgement(nowMs, group, seen, extents, times, readers, stable).view(behind, history));
     }
+    judged.sort(Comparator.comparing(GroupView::row, GroupRow.SLOWEST_FIRST));
+    Map<String, GroupView> found = LinkedHashMap.newLinkedHashMap(judged.size());
+    judged.forEach(view -> found.put(view.row().id(), view));
     progress.keySet().retainAll(found.keySet());
     histories.keySet().retainAll(found.keySet());
     lookedMs = nowMs;
@@ -142,16 +146,28 @@ public final class GroupWatch {
         .toList();
   }
 
-  /// Where consumers are, in the topics whose records have waited so long that a reason is due.
-  private Map<TopicPartition, List<ReaderPlace>> readers(Map<Waiting, Long> times)
-      throws InterruptedException {
+  /// Where records have waited for a group with members so long that a reason is due.
+  private static Set<TopicPartition> overdue(List<GroupFacts> groups, Map<Waiting, Long> times) {
     long oldMs = System.currentTimeMillis() - Reasons.OLD_MS;
-    List<String> topics =
-        times.entrySet().stream()
-            .filter(it -> it.getValue() <= oldMs)
-            .map(it -> it.getKey().partition().topic())
-            .distinct()
-            .toList();
+    Set<TopicPartition> overdue = new HashSet<>();
+    for (GroupFacts group : groups) {
+      if (!group.members().isEmpty()) {
+        group
+            .committed()
+            .forEach((partition, offset) -> {
+              if (times.getOrDefault(new Waiting(partition, offset), Long.MAX_VALUE) <= oldMs) {
+                overdue.add(partition);
+              }
+            });
+      }
+    }
+    return overdue;
+  }
+
+  /// Where consumers are in these partitions.
+  private Map<TopicPartition, List<ReaderPlace>> readers(Set<TopicPartition> partitions)
+      throws InterruptedException {
+    List<String> topics = partitions.stream().map(TopicPartition::topic).distinct().toList();
     return topics.isEmpty()
         ? Map.of()
         : reports.readers(topics).values().stream()

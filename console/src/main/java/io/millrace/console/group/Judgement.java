@@ -22,9 +22,9 @@ record Judgement(
     Map<TopicPartition, Extent> extents,
     Map<Waiting, Long> times,
     Map<TopicPartition, List<ReaderPlace>> readers,
-    Ends ends) {
+    Map<TopicPartition, Long> stable) {
 
-  GroupView view(long behind, History history) throws InterruptedException {
+  GroupView view(long behind, History history) {
     TopicPartition worst = worst();
     String reason = worst == null ? null : reason(worst);
     TreeSet<String> topics = new TreeSet<>();
@@ -84,14 +84,13 @@ record Judgement(
     return movedMs > 0 ? Long.valueOf(movedMs) : waits == null ? null : nowMs - waits;
   }
 
-  private @Nullable String reason(TopicPartition partition) throws InterruptedException {
+  private @Nullable String reason(TopicPartition partition) {
     Extent extent = extents.get(partition);
     if (extent == null) {
       return null;
     }
     Long waits = behindMs(partition);
     long stands = seen.commit(partition).stoodMs(nowMs);
-    boolean stuck = stands >= Reasons.STANDS_MS && waits != null && waits >= Reasons.OLD_MS;
     // With several readers nobody can tell which of them belongs to this group.
     List<ReaderPlace> places = readers.getOrDefault(partition, List.of());
     ReaderPlace reader = places.size() == 1 ? places.getFirst() : null;
@@ -111,7 +110,7 @@ record Judgement(
             reader != null
                 && reader.withheldNanos() >= 0
                 && TimeUnit.NANOSECONDS.toMillis(reader.withheldNanos()) < Reasons.OLD_MS,
-            stuck ? ends.stable(List.of(partition)).getOrDefault(partition, -1L) : -1));
+            stable.getOrDefault(partition, -1L)));
   }
 
   private List<GroupView.Place> places() {

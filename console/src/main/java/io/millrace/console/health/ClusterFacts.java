@@ -18,8 +18,13 @@ public interface ClusterFacts {
   /// What the brokers that answered have on disk, as far as they tell it.
   Map<Integer, Map<String, LogDirDescription>> directories();
 
-  /// By name.
+  /// By name. Topics that are whole, on brokers without trouble, may be missing.
   SortedMap<String, TopicDescription> topics();
+
+  /// Of all topics, the missing ones too.
+  default int partitionCount() {
+    return topics().values().stream().mapToInt(topic -> topic.partitions().size()).sum();
+  }
 
   /// Who leads a partition as far as it is known; null where nobody does.
   default @Nullable Node leader(TopicPartition partition) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,14 @@ public record Diagnosis(
     unwritable.addAll(disks.unwritable());
     List<Problem> sorted = new ArrayList<>(found.stream().filter(Problem::blocking).toList());
     sorted.addAll(found.stream().filter(problem -> !problem.blocking()).toList());
-    return new Diagnosis(partitions.count(), unwritable, partitions.unreadable(), sorted);
+    return new Diagnosis(cluster.partitionCount(), unwritable, partitions.unreadable(), sorted);
+  }
+
+  /// Whether a broker refuses writes for want of room.
+  ///
+  /// @param directories of that broker
+  public static boolean hasFullDisk(Map<String, LogDirDescription> directories) {
+    return directories.values().stream().anyMatch(DiskHealth::isFull);
   }
 
   /// The same with other problems.

@@ -51,7 +51,7 @@ final class DiskHealth {
     String remedy =
         "delete topics (millrace topic list shows sizes), shorten retention.ms or retention.bytes,"
             + " or enlarge the volume";
-    if (usable < FULL_BYTES) {
+    if (isFull(directory)) {
       Set<TopicPartition> led = led(cluster, broker, directory);
       unwritable.addAll(led);
       problems.add(
@@ -76,6 +76,10 @@ final class DiskHealth {
                   remedy)
               .at(at));
     }
+  }
+
+  static boolean isFull(LogDirDescription directory) {
+    return directory.usableBytes().orElse(Long.MAX_VALUE) < FULL_BYTES;
   }
 
   private static Set<TopicPartition> led(

@@ -26,13 +26,11 @@ final class PartitionHealth {
   private final Set<Integer> silentLeaders = new TreeSet<>();
   private final Set<Integer> awayOfBelowMinimum = new TreeSet<>();
   private final Set<Integer> awayOfOthers = new TreeSet<>();
-  private int count;
 
   PartitionHealth(ClusterFacts cluster, BrokerHealth brokers, Map<String, Integer> minInSync) {
     this.brokers = brokers;
     for (TopicDescription topic : cluster.topics().values()) {
       for (TopicPartitionInfo info : topic.partitions()) {
-        count++;
         judge(
             new TopicPartition(topic.name(), info.partition()),
             info,
@@ -64,10 +62,6 @@ final class PartitionHealth {
 
   private void addAway(TopicPartitionInfo info, Set<Integer> away) {
     info.replicas().stream().map(Node::id).filter(brokers::isAway).forEach(away::add);
-  }
-
-  int count() {
-    return count;
   }
 
   Set<TopicPartition> unreadable() {

@@ -20,7 +20,7 @@ public record LedPartition(TopicPartition id, long start, long end, long bytes, 
     for (int i = 0; topic != null && i < topic.bound(); i++) {
       Partition partition = topic.partition(i);
       PartitionStatus status = partition == null ? null : partition.status();
-      if (status != null && status.leads() && status.logStartOffset() >= 0) {
+      if (status != null && isLed(status)) {
         led.add(
             new LedPartition(
                 status.partition(),
@@ -31,6 +31,10 @@ public record LedPartition(TopicPartition id, long start, long end, long bytes, 
       }
     }
     return led;
+  }
+
+  static boolean isLed(PartitionStatus status) {
+    return status.leads() && status.logStartOffset() >= 0;
   }
 
   String line() {
@@ -48,12 +52,12 @@ public record LedPartition(TopicPartition id, long start, long end, long bytes, 
   }
 
   static LedPartition parse(String line) {
-    String[] words = line.split(" ", -1);
+    Words words = new Words(line);
     return new LedPartition(
-        new TopicPartition(words[0], Integer.parseInt(words[1])),
-        Long.parseLong(words[2]),
-        Long.parseLong(words[3]),
-        Long.parseLong(words[4]),
-        Long.parseLong(words[5]));
+        new TopicPartition(words.text(), words.smallNumber()),
+        words.number(),
+        words.number(),
+        words.number(),
+        words.number());
   }
 }

@@ -48,11 +48,11 @@ public record ReaderPlace(
   }
 
   static ReaderPlace parse(String line) {
-    String[] words = line.split(" ", -1);
+    Words words = new Words(line);
     return new ReaderPlace(
-        new TopicPartition(words[0], Integer.parseInt(words[1])),
-        Long.parseLong(words[2]),
-        Long.parseLong(words[3]),
-        Long.parseLong(words[4]));
+        new TopicPartition(words.text(), words.smallNumber()),
+        words.number(),
+        words.number(),
+        words.number());
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.console.report;
 
 import io.millrace.console.report.TrafficReport.Counts;
 import io.millrace.console.report.TrafficReport.Sample;
+import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.server.Addition;
 import io.millrace.server.NodeView;
@@ -15,10 +16,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -81,17 +80,25 @@ public final class Reporter implements Addition {
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos), Counts.of(reading.all()));
   }
 
-  private TrafficReport traffic(TrafficBook.Reading reading) {
+  private TrafficReport traffic(NodeView node) {
+    TrafficBook.Reading reading = node.traffic();
     List<Sample> samples = new ArrayList<>(minutes);
     samples.add(sample(reading));
-    Map<String, Counts> topics = new HashMap<>();
-    reading.byTopic().forEach((topic, totals) -> topics.put(topic, Counts.of(totals)));
-    return new TrafficReport(startedMs, samples, topics);
+    TopicTable hosted = node.hosted();
+    return new TrafficReport(
+        startedMs,
+        samples,
+        () ->
+            reading.byTopic().entrySet().stream()
+                .map(it ->
+                    TopicReport.of(
+                        it.getKey(), Counts.of(it.getValue()), hosted.topic(it.getKey())))
+                .iterator());
   }
 
   private List<String> lines(NodeView node, Report report, List<String> arguments) {
     return switch (report) {
-      case TRAFFIC -> traffic(node.traffic()).lines();
+      case TRAFFIC -> traffic(node).lines();
       case PARTITIONS ->
           arguments.stream()
               .distinct()

@@ -2,23 +2,21 @@ package io.millrace.console.report;
 
 import io.millrace.replication.traffic.TrafficTotals;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /// What clients have written to a broker and read from it since its start. Replication is left out,
 /// so that sums over brokers count each byte once.
 ///
 /// ```
 /// STARTED_MS SAMPLES
-/// UPTIME_MS RECORDS IN OUT    for each sample
-/// TOPIC RECORDS IN OUT        for each topic
+/// UPTIME_MS RECORDS IN OUT              for each sample
+/// TOPIC RECORDS IN OUT LED LED_BYTES    for each topic
 /// ```
 ///
 /// @param startedMs tells one run of the broker from the next
 /// @param samples one a minute for the last hour, then one of this moment
-/// @param topics those with a replica there
-public record TrafficReport(long startedMs, List<Sample> samples, Map<String, Counts> topics) {
+/// @param topics those with a replica there. Each is made when it is read, and nobody keeps it.
+public record TrafficReport(long startedMs, List<Sample> samples, Iterable<TopicReport> topics) {
 
   /// All topics at one moment.
   public record Sample(long uptimeMs, Counts counts) {}
@@ -30,34 +28,41 @@ public record TrafficReport(long startedMs, List<Sample> samples, Map<String, Co
       return new Counts(totals.recordsIn(), totals.bytesIn(), totals.bytesOut());
     }
 
-    private String line(Object name) {
-      return name + " " + records + " " + in + " " + out;
+    StringBuilder writeTo(StringBuilder text) {
+      return text.append(' ').append(records).append(' ').append(in).append(' ').append(out);
+    }
+
+    static Counts parse(Words words) {
+      return new Counts(words.number(), words.number(), words.number());
     }
   }
 
   List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add(startedMs + " " + samples.size());
-    samples.forEach(sample -> lines.add(sample.counts.line(sample.uptimeMs)));
-    topics.forEach((topic, counts) -> lines.add(counts.line(topic)));
+    for (Sample sample : samples) {
+      lines.add(sample.counts.writeTo(new StringBuilder().append(sample.uptimeMs)).toString());
+    }
+    StringBuilder line = new StringBuilder();
+    for (TopicReport topic : topics) {
+      line.setLength(0);
+      topic.writeTo(line);
+      lines.add(line.toString());
+    }
     return lines;
   }
 
   static TrafficReport parse(List<String> lines) {
-    String[] head = lines.getFirst().split(" ", -1);
-    int sampleCount = Integer.parseInt(head[1]);
-    List<Sample> samples = new ArrayList<>();
-    Map<String, Counts> topics = HashMap.newHashMap(lines.size());
-    for (String line : lines.subList(1, lines.size())) {
-      String[] words = line.split(" ", -1);
-      Counts counts =
-          new Counts(Long.parseLong(words[1]), Long.parseLong(words[2]), Long.parseLong(words[3]));
-      if (samples.size() < sampleCount) {
-        samples.add(new Sample(Long.parseLong(words[0]), counts));
-      } else {
-        topics.put(words[0], counts);
-      }
-    }
-    return new TrafficReport(Long.parseLong(head[0]), samples, topics);
+    Words head = new Words(lines.getFirst());
+    long startedMs = head.number();
+    int firstTopic = 1 + head.smallNumber();
+    List<Sample> samples =
+        lines.subList(1, firstTopic).stream()
+            .map(Words::new)
+            .map(words -> new Sample(words.number(), Counts.parse(words)))
+            .toList();
+    List<String> topics = lines.subList(firstTopic, lines.size());
+    return new TrafficReport(
+        startedMs, samples, () -> topics.stream().map(TopicReport::parse).iterator());
   }
 }

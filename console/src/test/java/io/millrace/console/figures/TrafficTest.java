@@ -2,6 +2,7 @@ package io.millrace.console.figures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.console.report.TopicReport;
 import io.millrace.console.report.TrafficReport;
 import io.millrace.console.report.TrafficReport.Counts;
 import io.millrace.console.report.TrafficReport.Sample;
@@ -21,8 +22,15 @@ class TrafficTest {
   }
 
   private static TrafficReport report(long run, Sample... samples) {
+    Counts counts = samples[samples.length - 1].counts();
     return new TrafficReport(
-        run, List.of(samples), Map.of("orders", samples[samples.length - 1].counts()));
+        run, List.of(samples), List.of(new TopicReport("orders", counts, 0, 0)));
+  }
+
+  private static TrafficReport leads(int partitions, long bytes) {
+    Sample sample = sample(0, 0);
+    return new TrafficReport(
+        1, List.of(sample), List.of(new TopicReport("orders", sample.counts(), partitions, bytes)));
   }
 
   private void look(long seconds, Map<Integer, TrafficReport> reports) {
@@ -48,7 +56,7 @@ class TrafficTest {
     look(0, Map.of(1, report(1, sample(5, 0)), 2, report(1, sample(70, 1_000))));
     look(9, Map.of(1, report(1, sample(7, 200)), 2, report(1, sample(74, 1_200))));
 
-    assertThat(traffic.ofTopic("orders")).isEqualTo(new Rates(15, 150, 300));
+    assertThat(traffic.ofTopic("orders").rates()).isEqualTo(new Rates(15, 150, 300));
   }
 
   @Test
@@ -63,9 +71,44 @@ class TrafficTest {
 
   @Test
   void aTopicThatComesBackWithOldCountsMakesNoPeak() {
-    look(0, Map.of(1, new TrafficReport(1, List.of(sample(5, 9_000)), Map.of())));
+    look(0, Map.of(1, new TrafficReport(1, List.of(sample(5, 9_000)), List.of())));
     look(2, Map.of(1, report(1, sample(7, 9_000))));
 
-    assertThat(traffic.ofTopic("orders")).isNull();
+    assertThat(traffic.ofTopic("orders").rates()).isNull();
+  }
+
+  @Test
+  void aTopicThatLeavesABrokerAndComesBackMakesNoPeak() {
+    look(0, Map.of(1, report(1, sample(5, 100))));
+    look(2, Map.of(1, new TrafficReport(1, List.of(sample(7, 9_000)), List.of())));
+    look(4, Map.of(1, report(1, sample(9, 9_000))));
+
+    assertThat(traffic.ofTopic("orders").rates()).isNull();
+  }
+
+  @Test
+  void theSizeOfATopicIsTheSumOverItsLeaders() {
+    look(0, Map.of(1, leads(1, 100), 2, leads(0, 0), 3, leads(1, 10)));
+    assertThat(traffic.ofTopic("orders").bytesPerDay()).isNull();
+    look(60, Map.of(1, leads(0, 0), 2, leads(1, 101), 3, leads(1, 11)));
+
+    assertThat(traffic.ofTopic("orders").bytes()).isEqualTo(112);
+    assertThat(traffic.ofTopic("orders").bytesPerDay()).isEqualTo(2 * 24 * 60);
+  }
+
+  @Test
+  void aBrokerThatComesBackIsNoGrowth() {
+    look(0, Map.of(1, leads(1, 100)));
+    look(60, Map.of(1, leads(1, 100), 2, leads(1, 5_000)));
+
+    assertThat(traffic.ofTopic("orders").bytesPerDay()).isNull();
+  }
+
+  @Test
+  void aTopicWithoutLeadersHasNoSize() {
+    look(0, Map.of(1, leads(1, 100)));
+    look(2, Map.of(1, leads(0, 0)));
+
+    assertThat(traffic.ofTopic("orders").bytes()).isNull();
   }
 }

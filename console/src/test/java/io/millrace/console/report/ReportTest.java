@@ -2,6 +2,8 @@ package io.millrace.console.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.console.report.TrafficReport.Counts;
+import io.millrace.console.report.TrafficReport.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +32,19 @@ class ReportTest {
     ReaderPlace place = new ReaderPlace(new TopicPartition("orders", 3), 4_711, 5, -1);
 
     assertThat(ReaderPlace.parse(place.line() + " more")).isEqualTo(place);
+  }
+
+  @Test
+  void trafficCrossesTheWire() {
+    List<Sample> samples = List.of(new Sample(60_000, new Counts(1, 2, 3)));
+    TopicReport orders = new TopicReport("orders", new Counts(4, 5, Long.MAX_VALUE), 7, 8);
+
+    TrafficReport read =
+        TrafficReport.parse(new TrafficReport(9, samples, List.of(orders)).lines());
+
+    assertThat(read.startedMs()).isEqualTo(9);
+    assertThat(read.samples()).isEqualTo(samples);
+    assertThat(read.topics()).containsExactly(orders);
   }
 
   @Test

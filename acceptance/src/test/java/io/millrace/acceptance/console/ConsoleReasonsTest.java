@@ -1,0 +1,76 @@
+package io.millrace.acceptance.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Broker;
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.FreePorts;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// What the console says of real consumers that stand still.
+@OnlyMillrace
+class ConsoleReasonsTest {
+  private static final int PORT = FreePorts.chooseOne();
+
+  @RegisterExtension
+  static final Broker broker = Broker.judged().with("console.listener", "127.0.0.1:" + PORT);
+
+  private final HttpClient browser = HttpClient.newHttpClient();
+
+  @Test
+  void anOpenTransactionIsToldFromAGroupWithoutMembers() throws Exception {
+    Clients clients = broker.clients();
+    String topic = clients.topic("payments", 1);
+    var start = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(0));
+    Clients.get(clients.admin().alterConsumerGroupOffsets("waits", start).all());
+    Clients.get(clients.admin().alterConsumerGroupOffsets("left", start).all());
+    try (Producer<String, String> producer =
+            clients.producer("transactional.id", "slow", "transaction.timeout.ms", 300_000);
+        Consumer<String, String> consumer =
+            clients.consumer("group.id", "waits", "isolation.level", "read_committed")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      long earlierMs = System.currentTimeMillis() - Duration.ofMinutes(5).toMillis();
+      Clients.get(producer.send(new ProducerRecord<>(topic, 0, earlierMs, "key", "value")));
+      consumer.subscribe(List.of(topic));
+
+      Await.untilAsserted(
+          "the console names the transaction",
+          () -> {
+            consumer.poll(Duration.ofMillis(200));
+            assertThat(group("waits").path("reason").asText()).contains("waits for a transaction");
+          });
+
+      JsonNode left = group("left");
+      assertThat(left.path("reason").asText()).contains("no members");
+      assertThat(left.path("state").asText()).isEqualTo("Empty");
+      assertThat(left.path("kind").asText()).isEqualTo("classic");
+    }
+  }
+
+  private JsonNode group(String id) throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORT + "/api/group?id=" + id))
+            .header("X-Millrace", "1")
+            .build();
+    return new ObjectMapper().readTree(browser.send(request, BodyHandlers.ofString()).body());
+  }
+}

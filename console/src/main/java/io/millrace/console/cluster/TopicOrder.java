@@ -1,0 +1,59 @@
+package io.millrace.console.cluster;
+
+import io.millrace.console.call.CallFailure;
+import io.millrace.console.figures.Rates;
+import io.millrace.console.figures.TopicShapes.Shape;
+import io.millrace.console.figures.Traffic;
+import io.millrace.console.group.GroupRow;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Sorts the list of topics by one figure, so that only the rows of one page have to be made.
+///
+/// @param slowest the group that is furthest behind, by topic
+record TopicOrder(Traffic traffic, Map<String, GroupRow> slowest) {
+
+  private record Ranked(Shape topic, double figure) {}
+
+  /// Topics with equal figures stay in the order of their names.
+  List<Shape> sort(List<Shape> byName, @Nullable String by, boolean descending) throws CallFailure {
+    if (by == null || by.equals("name")) {
+      return descending ? byName.reversed() : byName;
+    }
+    ToDoubleFunction<String> figure = figure(by);
+    Comparator<Ranked> order = Comparator.comparingDouble(Ranked::figure);
+    return byName.stream()
+        .map(topic -> new Ranked(topic, figure.applyAsDouble(topic.name())))
+        .sorted(descending ? order.reversed() : order)
+        .map(Ranked::topic)
+        .toList();
+  }
+
+  private ToDoubleFunction<String> figure(String by) throws CallFailure {
+    return switch (by) {
+      case "rate" -> this::rate;
+      case "size" -> topic -> orZero(traffic.ofTopic(topic).bytes());
+      case "growth" -> topic -> orZero(traffic.ofTopic(topic).bytesPerDay());
+      case "lag" -> this::lagMs;
+      default -> throw CallFailure.badRequest("by is name, rate, size, growth or lag");
+    };
+  }
+
+  private double rate(String topic) {
+    Rates rates = traffic.ofTopic(topic).rates();
+    return rates == null ? 0 : rates.in();
+  }
+
+  private double lagMs(String topic) {
+    GroupRow group = slowest.get(topic);
+    Long ms = group == null ? null : group.behindMs();
+    return ms == null ? -1 : ms;
+  }
+
+  private static long orZero(@Nullable Long value) {
+    return value == null ? 0 : value;
+  }
+}
