@@ -7,6 +7,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -116,18 +117,22 @@ final class DirectoryDuties {
 
   private void flushDue(Runnable done) {
     long now = world.clock().wallMs();
+    // One for all logs, which are asked in turn: this runs every second.
+    boolean[] due = new boolean[2];
+    LogOwner.LogStep look =
+        log -> {
+          due[0] =
+              log.unflushedMessages() > 0 && now - log.lastFlushedMs() >= log.config().flushMs();
+          due[1] = log.fullFlushDue();
+        };
     Step flush =
         entry -> {
           LogOwner guardian = entry.owner;
           if (guardian == null) {
             return;
           }
-          boolean[] due = new boolean[2];
-          guardian.guarded(log -> {
-            due[0] =
-                log.unflushedMessages() > 0 && now - log.lastFlushedMs() >= log.config().flushMs();
-            due[1] = log.fullFlushDue();
-          });
+          Arrays.fill(due, false);
+          guardian.guarded(look);
           if (due[0] || due[1]) {
             FlushQueue.flush(entry, due[1]);
           }

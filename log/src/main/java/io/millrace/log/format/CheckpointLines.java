@@ -1,9 +1,12 @@
 package io.millrace.log.format;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 
 /// The text form of Kafka's checkpoint files: a line with the version (0), one with the number of
@@ -16,21 +19,29 @@ import java.util.zip.CRC32C;
 public final class CheckpointLines {
 
   private static final String VERSION = "0";
+  private static final int USUAL_LINE_LENGTH = 32;
 
   private CheckpointLines() {}
 
   public static byte[] write(List<String> entries) {
-    StringBuilder text = new StringBuilder();
-    text.append(VERSION).append('\n').append(entries.size()).append('\n');
-    for (String entry : entries) {
-      text.append(entry).append('\n');
+    return write(entries, StringBuilder::append);
+  }
+
+  /// Makes no string for an entry: a node may write 100,000 of them every five seconds.
+  ///
+  /// @param fields appends those of an entry
+  static <T> byte[] write(Collection<T> entries, BiConsumer<StringBuilder, T> fields) {
+    StringBuilder text = new StringBuilder(USUAL_LINE_LENGTH * (1 + entries.size()));
+    text.append(VERSION).append('\n').append(entries.size());
+    for (T entry : entries) {
+      fields.accept(text.append('\n'), entry);
     }
-    if (!entries.isEmpty()) {
-      text.setLength(text.length() - 1);
-      byte[] unsealed = text.toString().getBytes(StandardCharsets.UTF_8);
-      text.append(checksum(unsealed, unsealed.length)).append('\n');
-    }
-    return text.toString().getBytes(StandardCharsets.UTF_8);
+    byte[] unsealed = text.toString().getBytes(StandardCharsets.UTF_8);
+    String end = (entries.isEmpty() ? "" : checksum(unsealed, unsealed.length)) + '\n';
+    return ByteBuffer.allocate(unsealed.length + end.length())
+        .put(unsealed)
+        .put(end.getBytes(StandardCharsets.UTF_8))
+        .array();
   }
 
   /// The fields of every entry, each of `fields` parts.

@@ -3,7 +3,6 @@ package io.millrace.log.format;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,8 +47,12 @@ public final class OffsetCheckpoint {
   /// Replaces the file, durably. Blocks.
   public static void write(Disk disk, Path file, Map<TopicPartition, Long> offsets)
       throws IOException {
-    List<String> lines = new ArrayList<>(offsets.size());
-    offsets.forEach((p, offset) -> lines.add(p.topic() + " " + p.partition() + " " + offset));
-    disk.replace(file, CheckpointLines.write(lines));
+    disk.replace(file, CheckpointLines.write(offsets.entrySet(), OffsetCheckpoint::appendFields));
+  }
+
+  private static void appendFields(StringBuilder line, Map.Entry<TopicPartition, Long> entry) {
+    TopicPartition partition = entry.getKey();
+    line.append(partition.topic()).append(' ').append(partition.partition());
+    line.append(' ').append(entry.getValue().longValue());
   }
 }
