@@ -5,7 +5,7 @@ import { LongBody, useSight } from '../parts/rows';
 import { go, to, usePlace, withQuery } from '../route';
 import type { GroupRow, Groups as Found } from '../server/answers';
 import { usePolled } from '../server/poll';
-import { many } from '../words/numbers';
+import { count, many } from '../words/numbers';
 import { plain } from '../words/plain';
 
 export function Groups() {
@@ -61,7 +61,7 @@ export function Groups() {
 
 function headline({ total, behind }: Found): string {
   if (!total) return 'No groups yet';
-  return `${many(total, 'group')}. ${behind === 0 ? (total === 1 ? 'It keeps up.' : 'All keep up.') : `${behind === 1 ? 'One is' : `${behind} are`} behind.`}`;
+  return `${many(total, 'group')}. ${behind === 0 ? (total === 1 ? 'It keeps up.' : 'All keep up.') : `${behind === 1 ? 'One is' : `${count(behind)} are`} behind.`}`;
 }
 
 const ROW_PX = 31;
