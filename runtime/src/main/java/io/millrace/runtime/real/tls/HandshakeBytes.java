@@ -19,6 +19,7 @@ public final class HandshakeBytes extends ChannelInboundHandlerAdapter {
   private final ArrayDeque<ByteBuf> held = new ArrayDeque<>();
   private @Nullable ChannelHandlerContext context;
   private long received;
+  private boolean begun;
 
   HandshakeBytes(HandshakeTurns turns) {
     this.turns = turns;
@@ -41,7 +42,7 @@ public final class HandshakeBytes extends ChannelInboundHandlerAdapter {
     if (!held.isEmpty() || !turns.mayStep(this)) {
       held.add(bytes);
     } else {
-      turns.step(from, message);
+      step(from, message);
     }
   }
 
@@ -49,9 +50,19 @@ public final class HandshakeBytes extends ChannelInboundHandlerAdapter {
   void takeTurn() {
     ChannelHandlerContext to = context;
     if (to != null) {
-      turns.step(to, all());
+      step(to, all());
       to.fireChannelReadComplete();
     }
+  }
+
+  /// Whether it has had a turn.
+  boolean hasBegun() {
+    return begun;
+  }
+
+  private void step(ChannelHandlerContext to, Object message) {
+    begun = true;
+    turns.step(to, message);
   }
 
   /// In one piece: the handshake may be over with it, and this handler with the handshake.

@@ -11,14 +11,19 @@ import java.util.function.LongSupplier;
 /// signs it, and strangers can ask for any number. So all steps together may take [#BURST_NANOS] at
 /// once, as when clients come back after a failover, and one part in [#SHARE] of the loop's time
 /// from then on. Belongs to one loop.
+///
+/// Handshakes under way have a line of their own, which gets every other turn. In one line, a crowd
+/// of clients would all wait twice, run out of time, and begin again.
 public final class HandshakeTurns {
 
   static final long BURST_NANOS = 50_000_000L;
-  static final int SHARE = 4;
+  static final int SHARE = 2;
 
   private final EventLoop loop;
   private final LongSupplier nanos;
-  private final LinkedHashSet<HandshakeBytes> waiting = new LinkedHashSet<>();
+  private final LinkedHashSet<HandshakeBytes> newcomers = new LinkedHashSet<>();
+  private final LinkedHashSet<HandshakeBytes> underWay = new LinkedHashSet<>();
+  private boolean servedNewcomer;
   private boolean taken;
 
   /// What steps have taken and time has not made good yet, as of [#countedNanos].
@@ -37,7 +42,7 @@ public final class HandshakeTurns {
   /// [HandshakeBytes#takeTurn] comes.
   boolean mayStep(HandshakeBytes client) {
     if (taken) {
-      waiting.add(client);
+      (client.hasBegun() ? underWay : newcomers).add(client);
     }
     return !taken;
   }
@@ -62,13 +67,16 @@ public final class HandshakeTurns {
   }
 
   void leave(HandshakeBytes client) {
-    waiting.remove(client);
+    newcomers.remove(client);
+    underWay.remove(client);
   }
 
   private void proceed() {
     taken = false;
-    if (!waiting.isEmpty()) {
-      waiting.removeFirst().takeTurn();
+    servedNewcomer = underWay.isEmpty() || !(servedNewcomer || newcomers.isEmpty());
+    LinkedHashSet<HandshakeBytes> line = servedNewcomer ? newcomers : underWay;
+    if (!line.isEmpty()) {
+      line.removeFirst().takeTurn();
     }
   }
 }

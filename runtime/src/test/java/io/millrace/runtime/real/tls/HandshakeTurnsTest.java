@@ -74,6 +74,23 @@ class HandshakeTurnsTest {
   }
 
   @Test
+  void handshakesUnderWayTakeTurnsWithACrowdOfNewcomers() {
+    EmbeddedChannel a = client("a");
+    EmbeddedChannel b = client("b");
+    send(a, 1);
+    send(b, 1);
+    List.of("c", "d", "e").forEach(name -> send(client(name), 1));
+    pass();
+    send(a, 2);
+    send(b, 2);
+    for (int i = 0; i < 5; i++) {
+      pass();
+    }
+
+    assertThat(taken).containsExactly("a1", "b1", "a2", "c1", "b2", "d1", "e1");
+  }
+
+  @Test
   void allTogetherTakeAShareOfTheLoopsTime() {
     stepNanos = HandshakeTurns.BURST_NANOS;
     EmbeddedChannel a = client("a");
