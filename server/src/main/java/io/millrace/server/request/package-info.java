@@ -8,8 +8,9 @@
 /// | `connection` | the path from a client's bytes to the handler, and back |
 /// | `gate` | limits on connections |
 /// | `memory` | the memory of all requests and responses |
+/// | `message` | errors, throttle times and order of each API |
 /// | `traffic` | counters, and warnings about clients |
-/// | `wire` | the protocol's primitive types |
+/// | `wire` | the protocol's primitive types, and what is not this protocol |
 @NullMarked
 package io.millrace.server.request;
 

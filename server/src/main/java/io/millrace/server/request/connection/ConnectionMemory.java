@@ -4,6 +4,7 @@ import io.millrace.runtime.Connection;
 import io.millrace.server.request.memory.MemoryShare;
 import io.millrace.server.request.memory.MemoryShare.Claim;
 import io.millrace.server.request.memory.MemoryShares;
+import io.millrace.server.request.memory.Pace;
 
 /// What one connection has of the node's [MemoryShares], and what it waits for. Belongs to its
 /// loop. Small requests and answers ask nobody: the loop only adds up what its connections hold

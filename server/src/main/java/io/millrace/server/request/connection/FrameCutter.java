@@ -2,6 +2,7 @@ package io.millrace.server.request.connection;
 
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.server.request.memory.RequestSizes;
+import io.millrace.server.request.wire.ForeignProtocol;
 import io.millrace.server.request.wire.MalformedRequestException;
 import io.millrace.server.security.SaslSession;
 import java.nio.ByteBuffer;

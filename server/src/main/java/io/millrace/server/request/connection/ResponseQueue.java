@@ -3,6 +3,7 @@ package io.millrace.server.request.connection;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.Faults;
+import io.millrace.server.request.message.Overlap;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;

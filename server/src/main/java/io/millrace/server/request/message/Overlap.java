@@ -1,24 +1,24 @@
-package io.millrace.server.request.connection;
+package io.millrace.server.request.message;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Which requests start while earlier ones of their connection wait for their answer. All others
 /// are handled strictly one after the other, as Kafka does, since their effects may depend on the
 /// request before.
-final class Overlap {
+public final class Overlap {
 
   private Overlap() {}
 
   /// @param api of the request that has arrived
   /// @param behind the API of the last request that is not answered yet
-  static boolean mayStart(short api, short behind) {
+  public static boolean mayStart(short api, short behind) {
     return (api == ApiKeys.PRODUCE.id && behind == ApiKeys.PRODUCE.id)
         || isOrderedByController(api)
         || isOrderedByShard(api);
   }
 
   /// Whether clients send requests that may start behind one of this API.
-  static boolean isPossible(short behind) {
+  public static boolean isPossible(short behind) {
     return behind == ApiKeys.PRODUCE.id
         || isOrderedByController(behind)
         || isOrderedByShard(behind);

@@ -1,4 +1,4 @@
-package io.millrace.server.request.connection;
+package io.millrace.server.request.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.millrace.server.request.connection;
+package io.millrace.server.request.message;
 
 import static java.lang.invoke.MethodType.methodType;
 
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Sets and reads the throttle time of Kafka's response messages, which have no common interface
 /// for it.
-final class ThrottleTimes {
+public final class ThrottleTimes {
 
   /// The setter of each class; null where the response has no throttle time.
   private static final ClassValue<@Nullable MethodHandle> SETTERS =
@@ -32,7 +32,7 @@ final class ThrottleTimes {
   private ThrottleTimes() {}
 
   /// What the controller has written into its answer to a change of topics.
-  static int get(ApiMessage response) {
+  public static int get(ApiMessage response) {
     return switch (response) {
       case CreateTopicsResponseData data -> data.throttleTimeMs();
       case DeleteTopicsResponseData data -> data.throttleTimeMs();
@@ -41,7 +41,7 @@ final class ThrottleTimes {
     };
   }
 
-  static void set(ApiMessage response, int throttleMs) {
+  public static void set(ApiMessage response, int throttleMs) {
     MethodHandle setter = SETTERS.get(response.getClass());
     if (setter == null) {
       return;

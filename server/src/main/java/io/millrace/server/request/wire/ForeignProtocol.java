@@ -1,4 +1,4 @@
-package io.millrace.server.request.connection;
+package io.millrace.server.request.wire;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Names what speaks on a connection that does not speak Kafka's protocol, by its first bytes. Read
 /// as a request's size, `GET ` would be 1,195,725,856 bytes.
-final class ForeignProtocol {
+public final class ForeignProtocol {
 
   private static final int HEAD = 4;
   private static final byte TLS_HANDSHAKE = 22;
@@ -20,7 +20,7 @@ final class ForeignProtocol {
 
   /// What came instead of a request, whose size would be the four bytes at `start`; null where they
   /// are a size that is only out of bounds.
-  static @Nullable String describe(ByteBuffer bytes, int start) {
+  public static @Nullable String describe(ByteBuffer bytes, int start) {
     byte[] head = new byte[HEAD];
     bytes.get(start, head);
     if (head[0] == TLS_HANDSHAKE && head[1] == TLS_MAJOR) {

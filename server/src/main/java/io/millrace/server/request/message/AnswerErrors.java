@@ -1,4 +1,4 @@
-package io.millrace.server.request.connection;
+package io.millrace.server.request.message;
 
 import static java.lang.invoke.MethodType.methodType;
 
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts the errors in Kafka's response messages, which have no common interface for them: the
 /// message's own, and those of its topics, partitions, groups and so on.
-final class AnswerErrors {
+public final class AnswerErrors {
 
   /// Parts of a list that are looked at: whoever asks for all topics is told of none that failed.
   private static final int MOST_PARTS = 64;
@@ -81,7 +81,7 @@ final class AnswerErrors {
     return list instanceof Class<?> collection ? partOf(collection.getGenericSuperclass()) : null;
   }
 
-  static void count(short api, ApiMessage answer, LoopTraffic traffic) {
+  public static void count(short api, ApiMessage answer, LoopTraffic traffic) {
     try {
       count(api, (Object) answer, PLACES.get(answer.getClass()), traffic);
     } catch (Throwable e) {

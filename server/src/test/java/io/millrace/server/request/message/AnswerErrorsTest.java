@@ -1,4 +1,4 @@
-package io.millrace.server.request.connection;
+package io.millrace.server.request.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,11 +1,11 @@
-package io.millrace.server.request.connection;
+package io.millrace.server.request.message;
 
 import java.util.EnumSet;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /// The APIs that change nothing, and whose answers may be much larger than their requests.
-final class ReadOnlyApis {
+public final class ReadOnlyApis {
 
   private static final Set<ApiKeys> APIS =
       EnumSet.of(
@@ -26,7 +26,7 @@ final class ReadOnlyApis {
 
   private ReadOnlyApis() {}
 
-  static boolean contains(ApiKeys api) {
+  public static boolean contains(ApiKeys api) {
     return APIS.contains(api);
   }
 }

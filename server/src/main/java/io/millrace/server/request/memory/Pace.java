@@ -1,7 +1,7 @@
-package io.millrace.server.request.connection;
+package io.millrace.server.request.memory;
 
 /// Whether a client that holds memory goes on: looked at every second while others wait for memory.
-final class Pace {
+public final class Pace {
 
   /// So long others wait before anybody has to give way.
   private static final long PATIENCE_NANOS = 10_000_000_000L;
@@ -23,7 +23,7 @@ final class Pace {
   private int turn;
 
   /// A look at a client of which nothing is expected now.
-  void rest(long nowNanos) {
+  public void rest(long nowNanos) {
     begunNanos = nowNanos;
     movedNanos = nowNanos;
   }
@@ -32,7 +32,7 @@ final class Pace {
   /// @param currentTurn counts the requests and answers that this client has finished
   /// @param currentMoved changes with each byte that it sends or takes
   /// @param wholeBytes what it holds memory for
-  boolean isTooSlow(
+  public boolean isTooSlow(
       long nowNanos, long sinceNanos, int currentTurn, long currentMoved, long wholeBytes) {
     if (turn != currentTurn) {
       turn = currentTurn;
