@@ -23,7 +23,7 @@ public final class HandshakeTurns {
   private final LongSupplier nanos;
   private final LinkedHashSet<HandshakeBytes> newcomers = new LinkedHashSet<>();
   private final LinkedHashSet<HandshakeBytes> underWay = new LinkedHashSet<>();
-  private boolean servedNewcomer;
+  private LinkedHashSet<HandshakeBytes> servedLast = underWay;
   private boolean taken;
 
   /// What steps have taken and time has not made good yet, as of [#countedNanos].
@@ -73,10 +73,12 @@ public final class HandshakeTurns {
 
   private void proceed() {
     taken = false;
-    servedNewcomer = underWay.isEmpty() || !(servedNewcomer || newcomers.isEmpty());
-    LinkedHashSet<HandshakeBytes> line = servedNewcomer ? newcomers : underWay;
-    if (!line.isEmpty()) {
-      line.removeFirst().takeTurn();
+    LinkedHashSet<HandshakeBytes> other = servedLast == newcomers ? underWay : newcomers;
+    if (!other.isEmpty()) {
+      servedLast = other;
+    }
+    if (!servedLast.isEmpty()) {
+      servedLast.removeFirst().takeTurn();
     }
   }
 }
