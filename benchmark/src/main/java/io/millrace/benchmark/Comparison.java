@@ -17,6 +17,9 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /// Runs rows on all brokers in turns: A, B, A, B. A row goes on until every broker has as many
 /// quiet runs as asked for (or as the row gets at most), or twice as many runs are over. Two builds
@@ -88,8 +91,12 @@ final class Comparison {
   }
 
   private void play(Row row, List<BrokerUnderTest> brokers, List<RunLog> logs) throws IOException {
-    for (int i = 0; i < brokers.size(); i++) {
-      prepare(row, brokers.get(i), logs.get(i));
+    if (field.hasTwoBuilds() && row instanceof LoadRow load) {
+      prepareTogether(load, brokers, logs);
+    } else {
+      for (int i = 0; i < brokers.size(); i++) {
+        prepare(row, brokers.get(i), logs.get(i));
+      }
     }
     // One run of a long row cannot tell two builds apart.
     boolean asAsked = field.hasTwoBuilds() && options.runs != null;
@@ -121,6 +128,38 @@ final class Comparison {
     stage(row, broker);
     try {
       row.prepare(trial(broker));
+      warm(row, broker, log);
+    } catch (IOException | RuntimeException e) {
+      failed(row, broker, log, e);
+    }
+  }
+
+  /// Who is filled first gets the scattered pages of memory, and sends them up to a tenth slower.
+  private void prepareTogether(LoadRow row, List<BrokerUnderTest> brokers, List<RunLog> logs)
+      throws IOException {
+    stage(row, brokers.getFirst());
+    List<Future<?>> prepared = new ArrayList<>();
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      for (BrokerUnderTest broker : brokers) {
+        Trial trial = trial(broker);
+        prepared.add(
+            threads.submit(() -> {
+              row.prepare(trial);
+              return trial;
+            }));
+      }
+    }
+    for (int i = 0; i < brokers.size(); i++) {
+      if (prepared.get(i).state() == Future.State.FAILED) {
+        failed(row, brokers.get(i), logs.get(i), prepared.get(i).exceptionNow());
+      } else {
+        warm(row, brokers.get(i), logs.get(i));
+      }
+    }
+  }
+
+  private void warm(Row row, BrokerUnderTest broker, RunLog log) {
+    try {
       if (row.warms()) {
         row.run(trial(broker));
       }
@@ -193,7 +232,7 @@ final class Comparison {
     return new Trial(broker, others, scale, ++number);
   }
 
-  private void failed(Row row, BrokerUnderTest broker, RunLog log, Exception e) {
+  private void failed(Row row, BrokerUnderTest broker, RunLog log, Throwable e) {
     String reason = e.getCause() == null ? e.getMessage() : e.getMessage() + ": " + e.getCause();
     log.fail(String.valueOf(reason));
     System.err.printf("bench: %-13s %-9s FAILED: %s%n", row.name(), broker.name(), reason);

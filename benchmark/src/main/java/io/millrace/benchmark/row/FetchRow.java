@@ -10,16 +10,16 @@ import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Reads what lies in the page cache, round and round: six connections, a partition each, answers
 /// of one MiB.
 public final class FetchRow implements LoadRow {
 
-  private final Map<BrokerUnderTest, Filled> filled = new HashMap<>();
+  private final Map<BrokerUnderTest, Filled> filled = new ConcurrentHashMap<>();
 
   @Override
   public String name() {

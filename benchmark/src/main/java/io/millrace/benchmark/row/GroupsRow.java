@@ -9,9 +9,9 @@ import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.HdrHistogram.Histogram;
 
 /// Four consumer groups of one Java consumer each, which read the same six partitions at once, from
@@ -19,7 +19,7 @@ import org.HdrHistogram.Histogram;
 public final class GroupsRow implements LoadRow {
   private static final int GROUPS = 4;
 
-  private final Map<BrokerUnderTest, Filled> filled = new HashMap<>();
+  private final Map<BrokerUnderTest, Filled> filled = new ConcurrentHashMap<>();
 
   @Override
   public String name() {

@@ -7,7 +7,8 @@ import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import java.io.IOException;
 
-/// A row whose load may pause and go on, so that brokers can take [ShortTurns].
+/// A row whose load may pause and go on, so that brokers can take [ShortTurns]. Those brokers are
+/// prepared at the same time, each on a thread of its own.
 public interface LoadRow extends Row {
 
   /// The connections of one run to one broker.
