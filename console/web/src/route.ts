@@ -2,7 +2,7 @@
  * The address says all that is seen. Names that may hold any character (groups, users, keys) stand in
  * the query, never in the path.
  */
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 
 export interface Place {
   /** The parts of the path, decoded: `['topics', 'flights', 'keys']`. */
@@ -64,7 +64,8 @@ export const ownLink = (link: string | undefined): string | undefined => (link &
 
 export function usePlace(): Place {
   const [place, setPlace] = useState(here);
-  useEffect(() => {
+  // A plain effect would miss a move between the drawing and the next paint.
+  useLayoutEffect(() => {
     const listener = () => setPlace(here());
     listeners.add(listener);
     return () => void listeners.delete(listener);

@@ -2,15 +2,12 @@ package io.millrace.console.access;
 
 import io.millrace.server.NodeView;
 import io.millrace.server.security.NodeCredentials;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.IntFunction;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
@@ -22,10 +19,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.Endpoint;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.network.ListenerName;
-import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -42,13 +36,20 @@ public final class NodeClients implements ClusterClients, AutoCloseable {
   private final IdleClient<Admin> admin =
       new IdleClient<>(IDLE, this::open, open -> open.close(Duration.ZERO));
 
-  private final IdleClient<BrokerClient> brokers =
-      new IdleClient<>(
-          IDLE, () -> new BrokerClient(connection(), TIMEOUT_MS / 4), BrokerClient::close);
-  private final ReentrantLock asking = new ReentrantLock();
+  private final AllBrokers forReports;
+  private final AllBrokers forHealth;
 
   public NodeClients(NodeView node) {
     this.node = node;
+    this.forReports = allBrokers(TIMEOUT_MS / 4);
+    this.forHealth = allBrokers(TIMEOUT_MS / 2);
+  }
+
+  private AllBrokers allBrokers(int timeoutMs) {
+    return new AllBrokers(
+        node,
+        new IdleClient<>(
+            IDLE, () -> new BrokerClient(connection(), timeoutMs), BrokerClient::close));
   }
 
   @Override
@@ -88,7 +89,7 @@ public final class NodeClients implements ClusterClients, AutoCloseable {
     return node.image().cluster().brokers().values().stream()
         .sorted(Comparator.comparing((BrokerRegistration it) -> it.id() != self))
         .map(broker -> broker.listeners().get(listener.value()))
-        .filter(java.util.Objects::nonNull)
+        .filter(Objects::nonNull)
         .map(NodeClients::address)
         .collect(Collectors.toList());
   }
@@ -134,40 +135,21 @@ public final class NodeClients implements ClusterClients, AutoCloseable {
     return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
-  /// Sends a request to each running broker, on connections that stay open.
-  ///
-  /// @param request by the broker's id
-  /// @return by the broker's id; a broker that does not answer in two seconds is missing
-  /// @throws IOException where the cluster does not let this node in
-  public <R extends AbstractResponse> Map<Integer, R> askBrokers(
-      IntFunction<AbstractRequest.Builder<?>> request, Class<R> type)
-      throws IOException, InterruptedException {
-    String listener = node.config().listeners().interBroker().value();
-    Map<Node, AbstractRequest.Builder<?>> requests = new HashMap<>();
-    for (BrokerRegistration broker : node.image().cluster().brokers().values()) {
-      if (!broker.fenced()) {
-        broker.node(listener).ifPresent(at -> requests.put(at, request.apply(at.id())));
-      }
-    }
-    Map<Integer, R> answers = new TreeMap<>();
-    asking.lockInterruptibly();
-    try {
-      brokers.get().ask(requests, type).forEach((at, answer) -> answers.put(at.id(), answer));
-    } finally {
-      asking.unlock();
-    }
-    return answers;
+  /// Waits two seconds for a broker.
+  public AllBrokers forReports() {
+    return forReports;
+  }
+
+  /// Waits four seconds, and behind no report: a broker without an answer is told as silent.
+  public AllBrokers forHealth() {
+    return forHealth;
   }
 
   /// Ends the shared clients; the next call makes others.
   @Override
   public void close() {
     admin.close();
-    asking.lock();
-    try {
-      brokers.close();
-    } finally {
-      asking.unlock();
-    }
+    forReports.close();
+    forHealth.close();
   }
 }

@@ -1,6 +1,5 @@
 package io.millrace.console.figures;
 
-import io.millrace.console.access.ClusterClients;
 import io.millrace.console.access.NodeClients;
 import io.millrace.console.health.Diagnosis;
 import io.millrace.console.health.HotHealth;
@@ -31,7 +30,7 @@ public final class Cluster {
   private static final int TIMEOUT_MS = 4_000;
 
   private final NodeView node;
-  private final ClusterClients clients;
+  private final NodeClients clients;
   private final Kept<Optional<QuorumView>> quorum = new Kept<>(2_000, this::askQuorum);
   private final Kept<Map<Integer, Map<String, LogDirDescription>>> disks;
   private final Kept<List<Problem>> hot =

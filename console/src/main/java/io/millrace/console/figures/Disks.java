@@ -36,7 +36,8 @@ final class Disks {
       // No topics, unlike null, which stands for all.
       var request = new DescribeLogDirsRequest.Builder(new DescribeLogDirsRequestData());
       clients
-          .askBrokers(_ -> request, DescribeLogDirsResponse.class)
+          .forHealth()
+          .ask(_ -> request, DescribeLogDirsResponse.class)
           .forEach((broker, answer) -> {
             if (answer.data().errorCode() == Errors.NONE.code()) {
               found.put(broker, directories(answer));

@@ -44,7 +44,6 @@ public record AuditTail(long position, List<String> changes) {
   }
 
   static AuditTail parse(List<String> lines) {
-    return new AuditTail(
-        Long.parseLong(lines.getFirst().split(" ", 2)[0]), lines.subList(1, lines.size()));
+    return new AuditTail(new Words(lines.getFirst()).number(), lines.subList(1, lines.size()));
   }
 }

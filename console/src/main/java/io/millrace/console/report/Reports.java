@@ -54,9 +54,12 @@ public final class Reports {
     Map<Integer, T> found = new TreeMap<>();
     try {
       Map<Integer, DescribeConfigsResponse> answers =
-          clients.askBrokers(
-              broker -> new DescribeConfigsRequest.Builder(report.request(arguments.apply(broker))),
-              DescribeConfigsResponse.class);
+          clients
+              .forReports()
+              .ask(
+                  broker ->
+                      new DescribeConfigsRequest.Builder(report.request(arguments.apply(broker))),
+                  DescribeConfigsResponse.class);
       answers.forEach((broker, answer) -> {
         for (var result : answer.data().results()) {
           if (result.errorCode() == Errors.NONE.code()) {
