@@ -427,8 +427,9 @@ public final class PartitionLog {
   /// Whether a segment waits to be flushed that takes no more appends, or much of the active one,
   /// or the spare of a producer snapshot.
   public boolean fullFlushDue() {
-    int index = log.segments.floor(log.indexedPoint);
-    return index + 1 < log.segments.count()
+    // Each log is asked every second, and most are idle: their segments are not looked at.
+    return (log.indexedPoint < log.nextOffset
+            && log.indexedPoint < log.segments.active().baseOffset())
         || log.bytesSinceFullFlush >= LogState.FULL_FLUSH_BYTES
         || log.snapshots.hasUnsyncedSpare();
   }
