@@ -134,7 +134,8 @@ final class Comparison {
     }
   }
 
-  /// Who is filled first gets the scattered pages of memory, and sends them up to a tenth slower.
+  /// A broker that is filled before the other gets other pages of memory, which were slower to
+  /// send.
   private void prepareTogether(LoadRow row, List<BrokerUnderTest> brokers, List<RunLog> logs)
       throws IOException {
     stage(row, brokers.getFirst());
