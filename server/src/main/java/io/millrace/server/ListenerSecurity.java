@@ -38,9 +38,13 @@ import org.apache.kafka.security.CredentialProvider;
 import org.apache.kafka.security.DelegationTokenManager;
 import org.apache.kafka.server.config.DelegationTokenManagerConfigs;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// How each listener is secured, of this node and of those that it connects to.
 final class ListenerSecurity {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerSecurity.class);
 
   private final NodeConfig config;
   private final Map<ListenerName, SecurityProtocol> protocols;
@@ -252,6 +256,10 @@ final class ListenerSecurity {
           ? Optional.empty()
           : Optional.of(peers(world, listener, credentials));
     } catch (ConfigException | NodeStartException unusable) {
+      LOG.info(
+          "This node will not reach other controllers by the listener {}: {}",
+          listener.value(),
+          unusable.getMessage());
       return Optional.empty();
     }
   }
