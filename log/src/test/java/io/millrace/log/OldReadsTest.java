@@ -6,14 +6,22 @@ import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reads behind the newest batches, whose places only the files tell.
 class OldReadsTest {
 
   private static final int BATCHES = 300;
+
+  /// They fill several blocks of the index.
+  private static final int LARGE_BATCHES = 900;
 
   @TempDir Path temp;
 
@@ -42,6 +50,48 @@ class OldReadsTest {
       List<Long> after = append(on, 20);
 
       assertThat(position(on, 100)).isEqualTo(after.get(5)).isNotEqualTo(before.get(10));
+    }
+  }
+
+  /// One batch of each `row` is small, so the batch behind it has no index entry.
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 50, Integer.MAX_VALUE})
+  void everyOffsetAmongLargeBatchesIsFoundInAnyOrder(int row) {
+    try (LogFixture on = new LogFixture(temp)) {
+      List<Long> positions = new ArrayList<>();
+      for (int batch = 0; batch < LARGE_BATCHES; batch++) {
+        positions.add(on.log().size());
+        on.appended(Batches.batch().values(batch % row == 1 ? 10 : 2000).of(3));
+      }
+      List<Integer> offsets = new ArrayList<>();
+      IntStream.range(0, 3 * LARGE_BATCHES).forEach(offsets::add);
+      List<Integer> shuffled = new ArrayList<>(offsets);
+      Collections.shuffle(shuffled, new Random(row));
+
+      for (List<Integer> order : List.of(offsets, offsets.reversed(), shuffled)) {
+        for (int offset : order) {
+          assertThat(position(on, offset))
+              .as("offset %d", offset)
+              .isEqualTo(positions.get(offset / 3));
+        }
+      }
+    }
+  }
+
+  @Test
+  void aLargeBatchHasItsNewPlaceAfterATruncation() throws IOException {
+    try (LogFixture on = new LogFixture(temp)) {
+      List<Long> before = append(on, 500);
+      for (int batch = 5; batch <= 10; batch++) {
+        assertThat(position(on, 500L * batch)).isEqualTo(before.get(batch));
+      }
+
+      on.log().truncateTo(0);
+      List<Long> after = append(on, 1000);
+
+      for (int batch = 2; batch <= 5; batch++) {
+        assertThat(position(on, 1000L * batch)).isEqualTo(after.get(batch));
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Where batches lie: a sparse map from offsets to positions in the segment's file, one entry per
 /// `index.interval.bytes`, roughly.
@@ -24,9 +25,6 @@ public final class OffsetIndex {
 
   /// Entries that are written together.
   static final int PENDING = 128;
-
-  /// Entries of the file that a search reads at once.
-  private static final int BLOCK = LookupMemory.BYTES / ENTRY_SIZE / 2;
 
   private final long baseOffset;
   private final IndexFile file;
@@ -132,50 +130,54 @@ public final class OffsetIndex {
       return new Entry(
           file.entries() + low, baseOffset + pendingOffsets[low], pendingPositions[low]);
     }
-    return floorInFile(relative);
+    return floorInFile(offset);
   }
 
-  /// Finds the block by the first entries of blocks, which are remembered, then the entry in the
-  /// block, which is read at once: one read of the file where a plain search has some sixteen.
-  private Entry floorInFile(long relative) throws IOException {
-    int count = file.entries();
-    int block = -1;
-    for (int high = (count - 1) / BLOCK; count > 0 && block < high; ) {
-      int middle = (block + high + 1) >>> 1;
-      if (firstOffset(middle) <= relative) {
-        block = middle;
-      } else {
-        high = middle - 1;
+  /// The first entry at or above `offset`; null where it waits in memory, or may begin a block.
+  ///
+  /// @param kept from the search before, and read anew unless it spans the offset. The index may
+  ///   have been mended since, so the entry is only a hint.
+  @Nullable Entry ceiling(long offset, IndexBlock kept) throws IOException {
+    if (!kept.spans(offset)) {
+      int number = blockOf(offset);
+      if (number < 0) {
+        return null;
       }
+      kept.read(file, number);
     }
-    if (block < 0) {
+    return kept.spans(offset) ? kept.ceiling(offset) : null;
+  }
+
+  /// One read of the file, where a plain search has some sixteen.
+  private Entry floorInFile(long offset) throws IOException {
+    int number = blockOf(offset);
+    if (number < 0) {
       return Entry.SEGMENT_START;
     }
-    int first = block * BLOCK;
     ByteBuffer entries = lookups.take();
     try {
-      int last = Math.min(BLOCK, count - first) - 1;
-      file.readFrom(first, entries.limit((last + 1) * ENTRY_SIZE));
-      return floorIn(entries, first, last, relative);
+      IndexBlock block = new IndexBlock(baseOffset, entries);
+      block.read(file, number);
+      return block.floor(offset);
     } finally {
       lookups.giveBack(entries);
     }
   }
 
-  private Entry floorIn(ByteBuffer entries, int first, int last, long relative) {
-    int low = 0;
-    for (int high = last; low < high; ) {
-      int middle = (low + high + 1) >>> 1;
-      if (entries.getInt(middle * ENTRY_SIZE) <= relative) {
-        low = middle;
+  /// The number of the last block that begins at or below `offset`, or -1. The first entries of
+  /// blocks tell, and are remembered.
+  private int blockOf(long offset) throws IOException {
+    int count = file.entries();
+    int block = -1;
+    for (int high = (count - 1) / IndexBlock.ENTRIES; count > 0 && block < high; ) {
+      int middle = (block + high + 1) >>> 1;
+      if (firstOffset(middle) <= offset - baseOffset) {
+        block = middle;
       } else {
         high = middle - 1;
       }
     }
-    return new Entry(
-        first + low,
-        baseOffset + entries.getInt(low * ENTRY_SIZE),
-        entries.getInt(low * ENTRY_SIZE + 4));
+    return block;
   }
 
   private int firstOffset(int block) throws IOException {
@@ -184,7 +186,7 @@ public final class OffsetIndex {
     }
     if (blockOffsets[block] == 0) {
       ByteBuffer entry = ByteBuffer.allocate(ENTRY_SIZE);
-      file.read(block * BLOCK, entry);
+      file.read(block * IndexBlock.ENTRIES, entry);
       blockOffsets[block] = entry.getInt(0);
     }
     return blockOffsets[block];

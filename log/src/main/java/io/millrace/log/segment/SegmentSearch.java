@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
 import java.io.IOException;
@@ -15,6 +16,9 @@ public final class SegmentSearch {
 
   /// Null in a segment that nobody reads: a node has very many of those.
   private @Nullable RecentLookups answered;
+
+  /// The index entries that a consumer is moving through. Null unless the last batch was large.
+  private @Nullable IndexBlock block;
 
   SegmentSearch(Segment segment, LookupMemory lookups, RecentBatches recent) {
     this.segment = segment;
@@ -44,8 +48,17 @@ public final class SegmentSearch {
       answered = new RecentLookups();
     }
     Found found = answered.get(offset);
-    if (found == null && (found = findInFiles(offset)) != null) {
-      answered.put(offset, found);
+    if (found != null) {
+      return found;
+    }
+    if (block != null) {
+      found = findIndexed(block, offset);
+    }
+    if (found == null) {
+      found = findInFiles(offset);
+    }
+    if (found != null) {
+      remember(answered, offset, found);
     }
     return found;
   }
@@ -53,6 +66,40 @@ public final class SegmentSearch {
   /// The segment was cut, or is idle.
   void forgetLookups() {
     answered = null;
+    block = null;
+  }
+
+  private void remember(RecentLookups answers, long offset, Found found) {
+    answers.put(offset, found);
+    if (found.size() <= LookupMemory.BYTES) {
+      block = null;
+    } else if (block == null) {
+      block = new IndexBlock(segment.baseOffset());
+    }
+  }
+
+  /// Among large batches, each has an index entry. One read of a header then finds a batch, where a
+  /// walk from the entry before takes three reads.
+  ///
+  /// @return null unless the batch of the next entry holds `offset`
+  private @Nullable Found findIndexed(IndexBlock kept, long offset) throws IOException {
+    OffsetIndex.Entry entry = segment.offsetIndex().ceiling(offset, kept);
+    if (entry == null || entry.position() < 0) {
+      return null;
+    }
+    ByteBuffer buffer = lookups.take();
+    try {
+      BatchScanner scanner =
+          new BatchScanner(
+              segment.file(), entry.position(), segment.size(), buffer.slice(0, BatchHeader.SIZE));
+      boolean holds =
+          scanner.next()
+              && scanner.lastOffset() == entry.lastOffset()
+              && scanner.baseOffset() <= offset;
+      return holds ? new Found(entry.position(), scanner.size()) : null;
+    } finally {
+      lookups.giveBack(buffer);
+    }
   }
 
   private @Nullable Found findInFiles(long offset) throws IOException {
