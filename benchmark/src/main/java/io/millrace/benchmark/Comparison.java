@@ -19,11 +19,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /// Runs rows on all brokers in turns: A, B, A, B. A row goes on until every broker has as many
-/// quiet runs as asked for (or as the row gets at most), or twice as many runs are over. Two builds
-/// of Millrace share each run, in [ShortTurns], where the row allows it.
+/// quiet runs as asked for (or as the row gets at most), or twice as many runs are over.
+///
+/// Two builds of Millrace differ by less than the first and the second place do. So they change
+/// places with every round, and share each run in [ShortTurns] where the row allows it.
 final class Comparison {
   private static final int PERCENT = 100;
   private static final Set<Metric> HEADLINE =
@@ -76,129 +77,117 @@ final class Comparison {
   }
 
   private List<RunLog> run(Row row, List<BrokerUnderTest> brokers) throws IOException {
-    List<RunLog> logs = new ArrayList<>();
-    for (BrokerUnderTest _ : brokers) {
-      logs.add(new RunLog(options.maxNoisePercent / PERCENT));
-    }
+    List<Seat> seats =
+        brokers.stream()
+            .map(broker -> new Seat(broker, new RunLog(options.maxNoisePercent / PERCENT)))
+            .toList();
     if (row.takesTurns()) {
-      play(row, brokers, logs);
+      play(row, seats);
     } else {
-      for (int i = 0; i < brokers.size(); i++) {
-        play(row, List.of(brokers.get(i)), List.of(logs.get(i)));
+      for (Seat seat : seats) {
+        play(row, List.of(seat));
       }
     }
-    return logs;
+    return seats.stream().map(Seat::log).toList();
   }
 
-  private void play(Row row, List<BrokerUnderTest> brokers, List<RunLog> logs) throws IOException {
-    if (field.hasTwoBuilds() && row instanceof LoadRow load) {
-      prepareTogether(load, brokers, logs);
-    } else {
-      for (int i = 0; i < brokers.size(); i++) {
-        prepare(row, brokers.get(i), logs.get(i));
+  /// A broker and its runs of one row.
+  private record Seat(BrokerUnderTest broker, RunLog log) {
+    boolean hasFailed() {
+      return !log.failures().isEmpty();
+    }
+  }
+
+  /// Something that a broker is to do in a row.
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private void play(Row row, List<Seat> seats) throws IOException {
+    LoadRow shared = field.hasTwoBuilds() && row instanceof LoadRow load ? load : null;
+    if (shared != null) {
+      prepareTogether(shared, seats);
+    }
+    for (Seat seat : seats) {
+      stage(row, seat.broker());
+      if (shared == null) {
+        attempt(row, List.of(seat), () -> row.prepare(trial(seat.broker())));
+      }
+      if (row.warms() && !seat.hasFailed()) {
+        attempt(row, List.of(seat), () -> row.run(trial(seat.broker())));
       }
     }
     // One run of a long row cannot tell two builds apart.
     boolean asAsked = field.hasTwoBuilds() && options.runs != null;
     int wanted = asAsked ? runs : Math.min(runs, row.mostRuns());
-    for (int round = 1; round <= 2 * wanted && wanting(logs, wanted); round++) {
+    for (int round = 1; round <= 2 * wanted && wanting(seats, wanted); round++) {
+      List<Seat> order = field.hasTwoBuilds() && round % 2 == 0 ? seats.reversed() : seats;
       String label = round + "/" + wanted;
-      if (field.hasTwoBuilds()
-          && row instanceof LoadRow load
-          && logs.stream().allMatch(log -> log.failures().isEmpty())) {
-        measureTogether(load, brokers, logs, label);
+      if (shared != null && seats.stream().noneMatch(Seat::hasFailed)) {
+        measureTogether(shared, order, label);
         continue;
       }
-      for (int i = 0; i < brokers.size(); i++) {
-        if (logs.get(i).failures().isEmpty()) {
-          measure(row, brokers.get(i), logs.get(i), label);
+      for (Seat seat : order) {
+        if (!seat.hasFailed()) {
+          measure(row, seat, label);
         }
       }
     }
-    for (BrokerUnderTest broker : brokers) {
-      finish(row, broker);
+    for (Seat seat : seats) {
+      finish(row, seat.broker());
     }
   }
 
-  private boolean wanting(List<RunLog> logs, int wanted) {
-    return logs.stream().anyMatch(log -> log.failures().isEmpty() && log.quiet().size() < wanted);
+  private static boolean wanting(List<Seat> seats, int wanted) {
+    return seats.stream().anyMatch(seat -> !seat.hasFailed() && seat.log().quiet().size() < wanted);
   }
 
-  private void prepare(Row row, BrokerUnderTest broker, RunLog log) throws IOException {
-    stage(row, broker);
-    try {
-      row.prepare(trial(broker));
-      warm(row, broker, log);
-    } catch (IOException | RuntimeException e) {
-      failed(row, broker, log, e);
-    }
-  }
-
-  /// A broker that is filled before the other gets other pages of memory, which were slower to
+  /// A broker that is filled before the other gets other pages of memory, which can be slower to
   /// send.
-  private void prepareTogether(LoadRow row, List<BrokerUnderTest> brokers, List<RunLog> logs)
-      throws IOException {
-    stage(row, brokers.getFirst());
-    List<Future<?>> prepared = new ArrayList<>();
+  private void prepareTogether(LoadRow row, List<Seat> seats) throws IOException {
+    stage(row, seats.getFirst().broker());
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
-      for (BrokerUnderTest broker : brokers) {
-        Trial trial = trial(broker);
-        prepared.add(
-            threads.submit(() -> {
-              row.prepare(trial);
-              return trial;
-            }));
-      }
-    }
-    for (int i = 0; i < brokers.size(); i++) {
-      if (prepared.get(i).state() == Future.State.FAILED) {
-        failed(row, brokers.get(i), logs.get(i), prepared.get(i).exceptionNow());
-      } else {
-        warm(row, brokers.get(i), logs.get(i));
+      for (Seat seat : seats) {
+        Trial trial = trial(seat.broker());
+        threads.execute(() -> attempt(row, List.of(seat), () -> row.prepare(trial)));
       }
     }
   }
 
-  private void warm(Row row, BrokerUnderTest broker, RunLog log) {
-    try {
-      if (row.warms()) {
-        row.run(trial(broker));
-      }
-    } catch (IOException | RuntimeException e) {
-      failed(row, broker, log, e);
-    }
+  private void measure(Row row, Seat seat, String round) throws IOException {
+    stage(row, seat.broker());
+    attempt(
+        row,
+        List.of(seat),
+        () -> {
+          seat.broker().settle();
+          note(row, seat, row.run(trial(seat.broker())), round);
+        });
   }
 
-  private void measure(Row row, BrokerUnderTest broker, RunLog log, String round)
-      throws IOException {
-    stage(row, broker);
-    try {
-      broker.settle();
-      Measurement run = row.run(trial(broker));
-      log.add(run);
-      progress(row, broker, run, round);
-    } catch (IOException | RuntimeException e) {
-      failed(row, broker, log, e);
-    }
+  private void measureTogether(LoadRow row, List<Seat> seats, String round) throws IOException {
+    stage(row, seats.getFirst().broker());
+    attempt(
+        row,
+        seats,
+        () -> {
+          for (Seat seat : seats) {
+            seat.broker().settle();
+          }
+          List<Measurement> measured =
+              ShortTurns.run(row, seats.stream().map(seat -> trial(seat.broker())).toList());
+          for (int i = 0; i < seats.size(); i++) {
+            note(row, seats.get(i), measured.get(i), round);
+          }
+        });
   }
 
-  private void measureTogether(
-      LoadRow row, List<BrokerUnderTest> brokers, List<RunLog> logs, String round)
-      throws IOException {
-    stage(row, brokers.getFirst());
+  /// A step that fails ends the row for all who take part in it.
+  private void attempt(Row row, List<Seat> seats, Step step) {
     try {
-      for (BrokerUnderTest broker : brokers) {
-        broker.settle();
-      }
-      List<Measurement> runs = ShortTurns.run(row, brokers.stream().map(this::trial).toList());
-      for (int i = 0; i < brokers.size(); i++) {
-        logs.get(i).add(runs.get(i));
-        progress(row, brokers.get(i), runs.get(i), round);
-      }
+      step.run();
     } catch (IOException | RuntimeException e) {
-      for (int i = 0; i < brokers.size(); i++) {
-        failed(row, brokers.get(i), logs.get(i), e);
-      }
+      seats.forEach(seat -> failed(row, seat.broker(), seat.log(), e));
     }
   }
 
@@ -244,7 +233,8 @@ final class Comparison {
     }
   }
 
-  private void progress(Row row, BrokerUnderTest broker, Measurement run, String round) {
+  private void note(Row row, Seat seat, Measurement run, String round) {
+    seat.log().add(run);
     StringBuilder text = new StringBuilder();
     run.values()
         .forEach((metric, value) -> {
@@ -255,7 +245,7 @@ final class Comparison {
     System.err.printf(
         "bench: %-13s %-9s run %s: %sother work %.0f %%%s%s%n",
         row.name(),
-        broker.name(),
+        seat.broker().name(),
         round,
         text,
         PERCENT * run.foreign(),
