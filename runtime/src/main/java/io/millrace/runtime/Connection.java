@@ -41,6 +41,14 @@ public interface Connection {
   /// Starts sending what is queued.
   void flush();
 
+  /// Starts sending at the end of a read, then runs `after`. A few bytes may wait for those of
+  /// other connections that are readable now. [#close] drops them like any others, so flush before
+  /// it.
+  default void flushSoon(Runnable after) {
+    flush();
+    after.run();
+  }
+
   /// Bytes queued, file slices included, that the kernel has not taken.
   long queuedBytes();
 

@@ -17,6 +17,7 @@ final class FairLoop extends SingleThreadIoEventLoop {
 
   private final BulkTurns turns = new BulkTurns();
   private final Runnable serve = turns::serve;
+  private final SendBurst burst = new SendBurst(System::nanoTime);
   private final TimeSlice slice = TimeSlice.prompt();
 
   private FairLoop(IoEventLoopGroup group, Executor threads, IoHandlerFactory handlers) {
@@ -38,12 +39,21 @@ final class FairLoop extends SingleThreadIoEventLoop {
     return turns;
   }
 
+  SendBurst burst() {
+    return burst;
+  }
+
   @Override
   protected int runIo() {
     slice.maybeAsk();
     if (turns.nextRound()) {
       execute(serve); // With a task queued, the look does not wait.
     }
-    return super.runIo();
+    burst.open();
+    try {
+      return super.runIo();
+    } finally {
+      burst.close();
+    }
   }
 }

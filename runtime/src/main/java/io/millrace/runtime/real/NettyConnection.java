@@ -5,6 +5,7 @@ import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.FileSlice;
+import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.runtime.real.file.ColdReads;
 import io.millrace.runtime.real.tls.FirstBytes;
@@ -35,10 +36,15 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   private final ReceiveMemory received;
   private final ReceiveBuffer lent = new ReceiveBuffer(ByteBuffer.allocate(0));
   private final Output output;
+  private final SendBurst burst;
+  private final Runnable sender = this::sendWithBurst;
   private final @Nullable SslHandler tls;
 
   /// Null once the client's handshake is over, and where there is none.
   private @Nullable HandshakeBytes handshake;
+
+  /// What follows the flush that waits in the loop's burst; null where none waits.
+  private @Nullable Runnable afterFlush;
 
   private InetSocketAddress remote = InetSocketAddress.createUnresolved("", 0);
   private InetSocketAddress local = remote;
@@ -60,6 +66,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     this.channel = channel;
     this.handler = handler;
     this.tls = tls;
+    this.burst = loop.netty().burst();
     this.handshake = channel.pipeline().get(HandshakeBytes.class);
     this.received = new ReceiveMemory(loop.memory());
     this.output =
@@ -96,6 +103,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     } finally {
       bytes.release();
     }
+    if (received.readableBytes() > SendBurst.SMALL_BYTES) {
+      burst.send();
+    }
     offer();
   }
 
@@ -119,6 +129,14 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     if (!closed) {
       guarded(handler::onReceiveComplete);
     }
+    if (afterFlush != null && hasReadItsEnd()) {
+      burst.send(); // Netty closes the channel next, but the client may still read.
+    }
+  }
+
+  @SuppressWarnings("deprecation") // Netty's own channels ask this handle, and there is no other.
+  private boolean hasReadItsEnd() {
+    return channel.unsafe().recvBufAllocHandle().lastBytesRead() < 0;
   }
 
   private void writable() {
@@ -235,7 +253,30 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
   @Override
   public void flush() {
+    burst.send();
     output.flush();
+  }
+
+  @Override
+  public void flushSoon(Runnable after) {
+    if (afterFlush == null && output.queuedBytes() <= SendBurst.SMALL_BYTES) {
+      afterFlush = after;
+      burst.add(sender);
+    } else {
+      flush();
+      after.run();
+    }
+  }
+
+  private void sendWithBurst() {
+    Runnable after = Invariant.present(afterFlush, "a flush that waits");
+    afterFlush = null;
+    try {
+      output.flush();
+      after.run();
+    } catch (Throwable fault) {
+      fault(fault);
+    }
   }
 
   @Override

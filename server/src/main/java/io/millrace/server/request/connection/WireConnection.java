@@ -46,6 +46,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
   private final Activity activity;
   private final SignInDeadline deadline;
   private final ConnectionMemory memory;
+  private final Runnable recount;
   private final ResponseQueue responses;
   private final ReadPauses pauses;
   private final Throttle throttle;
@@ -66,6 +67,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
     this.activity = new Activity(this, path.clock());
     this.deadline = new SignInDeadline(this);
     this.memory = new ConnectionMemory(this, path);
+    this.recount = memory::recount;
     this.responses = new ResponseQueue(this, path, memory);
     this.pauses = new ReadPauses(this, path, memory, responses);
     this.throttle = new Throttle(this, path.quotas());
@@ -122,8 +124,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
   @Override
   public void onReceiveComplete() {
     if (!closed) {
-      connection.flush();
-      memory.recount();
+      connection.flushSoon(recount);
     }
     context().leave();
   }
