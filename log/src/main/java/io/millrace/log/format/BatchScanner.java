@@ -126,6 +126,11 @@ public final class BatchScanner {
     return true;
   }
 
+  /// Reads no more than a header at first: the caller expects a large batch.
+  public void expectLarge() {
+    step = BatchHeader.SIZE;
+  }
+
   /// Goes on at another position, whatever came before.
   public void seek(long newPosition) {
     position = newPosition;

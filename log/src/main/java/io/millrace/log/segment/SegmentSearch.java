@@ -1,6 +1,5 @@
 package io.millrace.log.segment;
 
-import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
 import java.io.IOException;
@@ -90,8 +89,8 @@ public final class SegmentSearch {
     ByteBuffer buffer = lookups.take();
     try {
       BatchScanner scanner =
-          new BatchScanner(
-              segment.file(), entry.position(), segment.size(), buffer.slice(0, BatchHeader.SIZE));
+          new BatchScanner(segment.file(), entry.position(), segment.size(), buffer);
+      scanner.expectLarge();
       boolean holds =
           scanner.next()
               && scanner.lastOffset() == entry.lastOffset()
