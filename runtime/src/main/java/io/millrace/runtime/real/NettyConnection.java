@@ -260,6 +260,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   @Override
   public void flushSoon(Runnable after) {
     if (afterFlush == null && output.queuedBytes() <= SendBurst.SMALL_BYTES) {
+      loop.netty().turns().onOtherRequest();
       afterFlush = after;
       burst.add(sender);
     } else {

@@ -75,6 +75,7 @@ final class Output implements ChannelFutureListener {
   private final int partBytes;
   private long aheadBytes;
   private final Runnable onWritable;
+  private final Runnable takeTurn = this::takeTurn;
 
   private final ArrayDeque<Object> held = new ArrayDeque<>();
 
@@ -385,12 +386,14 @@ final class Output implements ChannelFutureListener {
   private boolean hasTurn(int bytes) {
     if (!awaitsTurn && !turns.take(bytes)) {
       awaitsTurn = true;
-      turns.await(() -> {
-        awaitsTurn = false;
-        goOn();
-      });
+      turns.await(takeTurn);
     }
     return !awaitsTurn;
+  }
+
+  private void takeTurn() {
+    awaitsTurn = false;
+    goOn();
   }
 
   /// What the first part has waited for is there.

@@ -44,6 +44,21 @@ class BulkTurnsTest {
   }
 
   @Test
+  void turnsAreLongOnlyWhileBulkReadersAreAlone() {
+    send('a', (int) (BulkTurns.LONE_AFTER_BYTES / BulkTurns.TURN_BYTES), BulkTurns.TURN_BYTES);
+    rounds();
+    sent.setLength(0);
+
+    send('b', 10, BulkTurns.TURN_BYTES);
+    assertThat(rounds()).isEqualTo("bbbbbbbb|bb");
+    sent.setLength(0);
+
+    turns.onOtherRequest();
+    send('c', 3, BulkTurns.TURN_BYTES);
+    assertThat(rounds()).isEqualTo("c|c|c");
+  }
+
+  @Test
   void aNewcomerWaitsBehindTheLine() {
     send('a', 2, BulkTurns.TURN_BYTES);
     turns.nextRound();
