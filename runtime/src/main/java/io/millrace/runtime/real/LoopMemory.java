@@ -1,5 +1,6 @@
 package io.millrace.runtime.real;
 
+import io.millrace.runtime.CacheLines;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.ByteBuffer;
@@ -91,7 +92,7 @@ final class LoopMemory {
       standardLent--;
     }
     if (block.capacity() == STANDARD_BYTES && standardLent + spare.size() < kept) {
-      block.netty.clear();
+      block.clear();
       spare.addLast(block);
     } else {
       block.netty.release();
@@ -109,13 +110,23 @@ final class LoopMemory {
     final ByteBuf netty;
     final ByteBuffer view;
 
+    /// The index of the first byte that is used ([CacheLines]).
+    final int start;
+
     Block(int bytes) {
-      netty = DirectBuffers.make(UnpooledByteBufAllocator.DEFAULT, bytes);
-      view = netty.nioBuffer(0, bytes);
+      int whole = bytes + CacheLines.SLACK_BYTES;
+      netty = DirectBuffers.make(UnpooledByteBufAllocator.DEFAULT, whole);
+      view = netty.nioBuffer(0, whole);
+      start = CacheLines.first(view);
+      clear();
     }
 
     int capacity() {
-      return netty.capacity();
+      return netty.capacity() - CacheLines.SLACK_BYTES;
+    }
+
+    void clear() {
+      netty.setIndex(start, start);
     }
   }
 }

@@ -110,13 +110,13 @@ final class ReceiveMemory implements RecvByteBufAllocator {
     if (into == null) {
       into = memory.take(LoopMemory.STANDARD_BYTES);
       block = into;
-      readIndex = 0;
+      readIndex = into.start;
       return into.netty;
     }
     int unfinished = into.netty.writerIndex() - readIndex;
     if (unfinished == 0) {
-      into.netty.clear();
-      readIndex = 0;
+      into.clear();
+      readIndex = into.start;
       return into.netty;
     }
     int missing = Math.max(needed - unfinished, 1);
@@ -138,9 +138,9 @@ final class ReceiveMemory implements RecvByteBufAllocator {
   }
 
   private ByteBuf moveTo(Block to, Block from, int unfinished) {
-    to.view.clear().put(0, from.view.clear(), readIndex, unfinished);
-    to.netty.setIndex(0, unfinished);
-    readIndex = 0;
+    to.view.clear().put(to.start, from.view.clear(), readIndex, unfinished);
+    to.netty.setIndex(to.start, to.start + unfinished);
+    readIndex = to.start;
     if (to != from) {
       block = to;
       memory.giveBack(from);

@@ -124,6 +124,18 @@ class ReceiveMemoryTest {
   }
 
   @Test
+  void aRequestBeginsAtACacheLineInNewMemoryAndInUsed() {
+    for (int i = 0; i < CONNECTIONS; i++) {
+      Receiver receiver = new Receiver();
+      receiver.receive(bytes(i, 7), 7, 0);
+      receiver.receive(bytes(i, 7), 0, 100_000);
+
+      assertThat(receiver.unfinished()).isEqualTo(bytes(i, 7));
+      assertThat(receiver.shown.bytes().alignmentOffset(receiver.shown.readIndex(), 64)).isZero();
+    }
+  }
+
+  @Test
   void aFewKeepTheirPlaceInStandardMemory() {
     Receiver receiver = new Receiver();
     receiver.receive(bytes(0, 10), 0, 0);

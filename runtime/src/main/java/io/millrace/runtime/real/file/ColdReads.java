@@ -1,5 +1,6 @@
 package io.millrace.runtime.real.file;
 
+import io.millrace.runtime.CacheLines;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.Workers;
 import java.io.IOException;
@@ -13,7 +14,7 @@ public final class ColdReads {
 
   private final Workers workers;
   private final ThreadLocal<ByteBuffer> scratch =
-      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(STEP_BYTES));
+      ThreadLocal.withInitial(() -> CacheLines.allocate(STEP_BYTES));
 
   public ColdReads(Workers workers) {
     this.workers = workers;

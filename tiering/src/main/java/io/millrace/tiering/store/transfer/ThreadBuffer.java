@@ -1,5 +1,6 @@
 package io.millrace.tiering.store.transfer;
 
+import io.millrace.runtime.CacheLines;
 import java.nio.ByteBuffer;
 
 /// A buffer for each thread that asks. With a new one for each piece, a scan of remote segments
@@ -15,7 +16,7 @@ public final class ThreadBuffer {
 
   /// For files, which are read into the heap only by way of another copy.
   public static ThreadBuffer direct(int bytes) {
-    return new ThreadBuffer(ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(bytes)));
+    return new ThreadBuffer(ThreadLocal.withInitial(() -> CacheLines.allocate(bytes)));
   }
 
   /// For streams.
