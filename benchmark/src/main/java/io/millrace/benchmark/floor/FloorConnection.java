@@ -1,6 +1,7 @@
 package io.millrace.benchmark.floor;
 
 import io.millrace.benchmark.wire.Frames;
+import io.millrace.runtime.CacheLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -30,7 +31,7 @@ final class FloorConnection {
 
   private final SocketChannel socket;
   private final FloorTopics topics;
-  private final ByteBuffer in = ByteBuffer.allocateDirect(256 * 1024);
+  private final ByteBuffer in = CacheLines.allocate(256 * 1024);
   private final ByteBuffer out = ByteBuffer.allocateDirect(16 * 1024);
 
   // What is left to send of a fetch, of which the load has one in flight.

@@ -1,6 +1,7 @@
 package io.millrace.benchmark.load;
 
 import io.millrace.benchmark.wire.Link;
+import io.millrace.runtime.CacheLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -17,7 +18,7 @@ final class AnswerBuffer {
 
   /// @param bytes more than the largest answer takes
   AnswerBuffer(int bytes) {
-    this.in = ByteBuffer.allocateDirect(bytes);
+    this.in = CacheLines.allocate(bytes);
   }
 
   /// Reads what is there. Returns how many answers that completed.

@@ -6,6 +6,7 @@ import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Trial;
+import io.millrace.runtime.CacheLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -62,7 +63,7 @@ public final class BacklogRow extends TierRow {
   }
 
   private static double megabytesPerSecond(List<Path> files) throws IOException {
-    ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
+    ByteBuffer buffer = CacheLines.allocate(1 << 20);
     long bytes = 0;
     long begin = System.nanoTime();
     for (Path file : files) {
