@@ -23,6 +23,7 @@ public final class EffectiveConfig {
   private final Map<String, String> brokerProperties;
   private final KafkaValues values;
   private final LogConfig logDefaults;
+  private final int fetchMaxBytes;
 
   private EffectiveConfig(
       Map<String, String> staticProperties,
@@ -34,6 +35,7 @@ public final class EffectiveConfig {
     this.brokerProperties = brokerProperties;
     this.values = values;
     this.logDefaults = LogConfig.of(topicDefaultsAsText(values));
+    this.fetchMaxBytes = values.getInt("fetch.max.bytes");
   }
 
   /// The node's static properties alone.
@@ -71,9 +73,9 @@ public final class EffectiveConfig {
     return SocketLimits.of(values);
   }
 
-  /// Most bytes of one Fetch response.
+  /// Most bytes of one Fetch response. Every fetch asks.
   public int fetchMaxBytes() {
-    return values.getInt("fetch.max.bytes");
+    return fetchMaxBytes;
   }
 
   /// How long a silent producer is remembered.

@@ -3,6 +3,7 @@ package io.millrace.server.request.traffic;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// How old records are when a consumer gets them: the time of delivery less the records' own, of a
 /// batch every [#EVERY_NANOS] at most. That reads some bytes that are about to be sent anyway.
@@ -17,6 +18,7 @@ public final class DeliveryTimes {
   private static final int READ_BYTES = MAX_TIMESTAMP_AT + Long.BYTES;
 
   private final TimeCounts ages = new TimeCounts();
+  private @Nullable ByteBuffer keptHead;
   private long sumMs;
   private boolean looked;
   private long lookedNanos;
@@ -34,7 +36,7 @@ public final class DeliveryTimes {
         || !(records.recent() || records.file().isResident(records.position(), READ_BYTES))) {
       return;
     }
-    ByteBuffer head = ByteBuffer.allocate(READ_BYTES);
+    ByteBuffer head = emptyHead();
     try {
       if (records.file().read(head, records.position()) < READ_BYTES) {
         return;
@@ -47,6 +49,14 @@ public final class DeliveryTimes {
     if (head.get(MAGIC_AT) == 2 && writtenMs >= 0) {
       onDelivery(Math.max(0, nowMs - writtenMs));
     }
+  }
+
+  /// Direct, since a file is read into the heap only by way of another buffer.
+  private ByteBuffer emptyHead() {
+    if (keptHead == null) {
+      keptHead = ByteBuffer.allocateDirect(READ_BYTES);
+    }
+    return keptHead.clear();
   }
 
   void onDelivery(long ageMs) {
