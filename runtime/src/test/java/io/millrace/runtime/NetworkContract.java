@@ -210,6 +210,28 @@ public abstract class NetworkContract {
     stage.await(client.run(c -> assertThat(c.queuedBytes()).isLessThan(Connection.HIGH_MARK / 2)));
   }
 
+  @Test
+  void keepsSmallMessagesInOrderWhenTheSocketFillsWithinOne() throws IOException {
+    int size = 1_009;
+    Peer server = new Peer();
+    Peer client = connect(server);
+    stage.await(server.run(c -> c.setReading(false)));
+    byte[] content = random(20_000 * size);
+    CompletableFuture<byte[]> arrived = server.received(content.length);
+    stage.await(
+        client.run(c -> {
+          for (int at = 0; at < content.length; at += size) {
+            c.reserve(size).put(content, at, size);
+            c.commit();
+            c.flush();
+          }
+          assertThat(c.queuedBytes()).isGreaterThan(Connection.HIGH_MARK);
+        }));
+    server.run(c -> c.setReading(true));
+    assertThat(Arrays.equals(stage.await(arrived), content)).isTrue();
+    stage.await(client.writable);
+  }
+
   /// Takes one byte, then pauses.
   private static final class Sipper extends Peer {
     @Override

@@ -74,6 +74,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
             channel,
             coldReads,
             loop.netty().turns(),
+            loop.sends(),
             tls == null ? null : loop.memory(),
             () -> loop.execute(this::writable));
     if (tls == null) {

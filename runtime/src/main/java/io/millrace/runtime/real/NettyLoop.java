@@ -17,6 +17,7 @@ final class NettyLoop implements EventLoop {
   private final FaultHandler faults;
   private final LoopMemory memory;
   private final HandshakeTurns handshakes;
+  private final DirectSends sends = new DirectSends();
 
   NettyLoop(FairLoop netty, String name, FaultHandler faults, LoopMemory memory) {
     this.netty = netty;
@@ -32,6 +33,16 @@ final class NettyLoop implements EventLoop {
 
   LoopMemory memory() {
     return memory;
+  }
+
+  DirectSends sends() {
+    return sends;
+  }
+
+  /// After its thread has ended.
+  void freeMemory() {
+    memory.close();
+    sends.close();
   }
 
   HandshakeTurns handshakes() {

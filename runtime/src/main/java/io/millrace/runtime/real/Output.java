@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Three stages, in order: `tail`, the buffer that answers are encoded into; `held`, bytes and file
 /// parts that wait; and what was handed to Netty, at most about [#AHEAD_BYTES]. Nearly always bytes
-/// go from the first stage straight to the third.
+/// go from the first stage straight to the socket ([DirectSends]).
 ///
 /// Netty counts a file region as no bytes at all, so the count here is our own: up when bytes are
 /// committed, down when Netty reports a message as sent.
@@ -31,10 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// the heap and copied part by part as the peer takes it, and while something is on its way, small
 /// answers gather in the tail.
 final class Output implements ChannelFutureListener {
-
-  /// Answers to one read burst usually fit; more take another buffer and leave in the same
-  /// `writev`.
-  private static final int TAIL_BYTES = 8 * 1024;
 
   /// Handed to Netty in advance of the socket.
   private static final long AHEAD_BYTES = 1 << 20;
@@ -70,6 +66,7 @@ final class Output implements ChannelFutureListener {
   private final Channel channel;
   private final ColdReads coldReads;
   private final BulkTurns turns;
+  private final DirectSends sends;
   private final boolean encrypts;
   private final @Nullable LoopMemory encryptedMemory;
   private final int partBytes;
@@ -118,11 +115,13 @@ final class Output implements ChannelFutureListener {
       Channel channel,
       ColdReads coldReads,
       BulkTurns turns,
+      DirectSends sends,
       @Nullable LoopMemory encryptedMemory,
       Runnable onWritable) {
     this.channel = channel;
     this.coldReads = coldReads;
     this.turns = turns;
+    this.sends = sends;
     this.encryptedMemory = encryptedMemory;
     this.encrypts = encryptedMemory != null;
     this.partBytes = encrypts ? ENCRYPTED_PART_BYTES : PART_BYTES;
@@ -157,7 +156,7 @@ final class Output implements ChannelFutureListener {
     ByteBuffer view = tailView;
     if (into == null || view == null || into.writableBytes() < bytes) {
       closeTail();
-      into = DirectBuffers.make(channel.alloc(), Math.max(bytes, TAIL_BYTES));
+      into = sends.buffer(channel.alloc(), bytes);
       view = into.nioBuffer(0, into.capacity());
       tail = into;
       tailView = view;
@@ -236,11 +235,33 @@ final class Output implements ChannelFutureListener {
   }
 
   void flush() {
+    if (sendsDirectly()) {
+      return;
+    }
     if (!stuck) {
       closeTail();
     } // Else it would only wait behind the others, in a buffer of its own.
     flushHanded();
     stuck = !handed.isEmpty() || !held.isEmpty();
+  }
+
+  /// Gives the tail to the socket where nothing is queued before it.
+  ///
+  /// @return whether all of it has left
+  private boolean sendsDirectly() {
+    ByteBuf only = tail;
+    if (only == null || encrypts || stuck || queuedBytes != only.readableBytes()) {
+      return false;
+    }
+    queuedBytes -= DirectSends.send(channel, only);
+    if (only.isReadable()) {
+      return false;
+    }
+    tail = null;
+    tailView = null;
+    sends.giveBack(only);
+    onLess();
+    return true;
   }
 
   /// Sends what Netty has. Where the socket does not take all of it, an empty message behind it

@@ -171,7 +171,7 @@ public final class RealWorld implements World, AutoCloseable {
     dedicated.forEach(ThreadLoop::stop);
     coldReaders.stop();
     workers.stop();
-    loops.forEach(loop -> loop.memory().close());
+    loops.forEach(NettyLoop::freeMemory);
   }
 
   /// What can be chosen about it.

@@ -1,0 +1,66 @@
+package io.millrace.runtime.real;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
+import java.io.IOException;
+import java.util.ArrayDeque;
+
+/// Gives small responses to their socket without Netty's queue, and keeps their buffers for the
+/// next ones. Touched by its loop only.
+final class DirectSends {
+
+  /// The responses to one read usually fit. More take another buffer and leave in the same
+  /// `writev`.
+  static final int BUFFER_BYTES = 8 * 1024;
+
+  /// One for each connection of a [SendBurst].
+  private static final int MOST_KEPT = SendBurst.MOST_SENDERS;
+
+  private final ArrayDeque<ByteBuf> spare = new ArrayDeque<>();
+
+  /// An empty buffer of at least `bytes`.
+  ByteBuf buffer(ByteBufAllocator allocator, int bytes) {
+    if (bytes <= BUFFER_BYTES && !spare.isEmpty()) {
+      return spare.removeLast();
+    }
+    return DirectBuffers.make(allocator, Math.max(bytes, BUFFER_BYTES));
+  }
+
+  /// Sends what the socket takes at once, and moves the reader index behind it. Netty must hold
+  /// nothing for the channel.
+  ///
+  /// @return the bytes sent; 0 where the socket is full or broken, or is not a native one
+  static int send(Channel channel, ByteBuf bytes) {
+    // The descriptor of a closed channel may be another file's by now.
+    if (!channel.isActive()
+        || !bytes.hasMemoryAddress()
+        || !(channel instanceof UnixChannel unix && unix.fd() instanceof Socket socket)) {
+      return 0;
+    }
+    try {
+      int sent =
+          socket.sendAddress(bytes.memoryAddress(), bytes.readerIndex(), bytes.writerIndex());
+      bytes.skipBytes(sent);
+      return sent;
+    } catch (IOException _) {
+      return 0; // Netty fails with the same bytes, and closes the connection.
+    }
+  }
+
+  /// Takes back a [#buffer] that Netty has never got.
+  void giveBack(ByteBuf buffer) {
+    if (buffer.capacity() == BUFFER_BYTES && spare.size() < MOST_KEPT) {
+      spare.addLast(buffer.clear());
+    } else {
+      buffer.release();
+    }
+  }
+
+  void close() {
+    spare.forEach(ByteBuf::release);
+    spare.clear();
+  }
+}
