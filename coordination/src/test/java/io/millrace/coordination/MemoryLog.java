@@ -2,7 +2,7 @@ package io.millrace.coordination;
 
 import io.millrace.coordination.log.CoordinatorLog;
 import io.millrace.log.append.AppendOrigin;
-import io.millrace.replication.partition.Enrolment;
+import io.millrace.replication.partition.Verification;
 import io.millrace.runtime.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -102,8 +102,8 @@ final class MemoryLog implements CoordinatorLog {
   }
 
   @Override
-  public Enrolment enrol(long producerId, short epoch, boolean bumps, Object token) {
-    return new Enrolment(Errors.NONE, token);
+  public Verification beginVerification(long producerId, short epoch, boolean bumps, Object token) {
+    return new Verification(Errors.NONE, token);
   }
 
   @Override

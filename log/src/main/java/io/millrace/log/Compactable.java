@@ -213,7 +213,7 @@ public final class Compactable {
     return files;
   }
 
-  /// Where these segments are, as they were; -1 where one has gone or has rotted.
+  /// Where these segments are, as they were; -1 where one has gone or is corrupt.
   private int indexOf(List<CompactionSource> old, List<CorruptRange> corruption) {
     int index = log.closed ? -1 : log.segments.floor(old.getFirst().baseOffset());
     for (int i = 0; i < old.size(); i++) {

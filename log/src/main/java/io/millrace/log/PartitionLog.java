@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// 1. `logStartOffset <= logEndOffset`, and what lies before the first segment is remote.
 /// 2. `checkpointOffset <= recoveryPoint <= logEndOffset`.
 /// 3. Batches below the recovery point are never written again, except by the very same bytes where
-///    they have rotted ([RangeRepair#repair]); a cut takes the point back first.
+///    they are corrupt ([RangeRepair#repair]); a cut takes the point back first.
 public final class PartitionLog {
 
   private final LogState log;

@@ -45,11 +45,12 @@ public final class ProducerStates {
   ///
   /// @param firstSequence of its first batch, -1 where it has none
   /// @param bumps whether the producer's epoch goes up with each transaction
-  /// @param token a new object that tells this enrolment from others
+  /// @param token a new object that tells this verification from others
   /// @return what to confirm; null where nothing needs to be
-  public @Nullable Object enrol(
+  public @Nullable Object beginVerification(
       long producerId, short epoch, int firstSequence, boolean bumps, Object token) {
-    return log.producers.enrol(producerId, epoch, firstSequence, bumps, token, log.nowMs());
+    return log.producers.beginVerification(
+        producerId, epoch, firstSequence, bumps, token, log.nowMs());
   }
 
   /// The coordinator has confirmed that the partition takes part in the transaction.

@@ -3,7 +3,7 @@ package io.millrace.server;
 import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.coordination.log.CoordinatorLogs;
 import io.millrace.coordination.log.PartitionLogs;
-import io.millrace.coordination.transaction.CoordinatorEnrolments;
+import io.millrace.coordination.transaction.CoordinatorVerifier;
 import io.millrace.coordination.transaction.MarkerWriter;
 import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.metadata.peer.Peers;
@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// Started, told of images and closed on the metadata loop.
 ///
 /// @param markers writes the ends of transactions to this broker's partitions
-/// @param enrolments asks the coordinators of transactions, wherever they are
+/// @param verifier asks the coordinators of transactions, wherever they are
 record Coordinators(
     GroupCoordinatorHost groups,
     TransactionCoordinator transactions,
     MarkerWriter markers,
-    CoordinatorEnrolments enrolments) {
+    CoordinatorVerifier verifier) {
 
   /// @param brokers the way to other brokers
   /// @param image that clients are shown
@@ -47,7 +47,7 @@ record Coordinators(
     int nodeId = configs.node().nodeId();
     CoordinatorLogs logs = new PartitionLogs(partitions);
     // Either needs the other one; nobody asks before both are there.
-    AtomicReference<@Nullable CoordinatorEnrolments> known = new AtomicReference<>();
+    AtomicReference<@Nullable CoordinatorVerifier> known = new AtomicReference<>();
     GroupCoordinatorHost groups =
         new GroupCoordinatorHost(
             world,
@@ -57,8 +57,8 @@ record Coordinators(
             logs,
             authorization.plugin(),
             (id, producerId, epoch, asked, adds, then) ->
-                Invariant.present(known.get(), "enrolments")
-                    .enrol(id, producerId, epoch, asked, adds, then));
+                Invariant.present(known.get(), "verifier")
+                    .verify(id, producerId, epoch, asked, adds, then));
     MarkerWriter markers = new MarkerWriter(partitions::table, groups.service(), world.clock());
     TransactionCoordinator transactions =
         new TransactionCoordinator(
@@ -70,10 +70,10 @@ record Coordinators(
             logs,
             producerIds,
             markers);
-    CoordinatorEnrolments enrolments =
-        new CoordinatorEnrolments(brokers, nodeId, world.loops().getFirst(), image, transactions);
-    known.set(enrolments);
-    return new Coordinators(groups, transactions, markers, enrolments);
+    CoordinatorVerifier verifier =
+        new CoordinatorVerifier(brokers, nodeId, world.loops().getFirst(), image, transactions);
+    known.set(verifier);
+    return new Coordinators(groups, transactions, markers, verifier);
   }
 
   void start(MetadataImage image) {
@@ -89,6 +89,6 @@ record Coordinators(
   void close() {
     transactions.close();
     groups.close();
-    enrolments.close();
+    verifier.close();
   }
 }

@@ -236,7 +236,7 @@ final class NodeApis {
     ClusterTopics topics = new ClusterTopics(partitions, cluster::image, replicaChoice());
     ProduceVerification verification =
         new ProduceVerification(
-            coordinators.enrolments(), () -> configs.current().verifiesTransactions());
+            coordinators.verifier(), () -> configs.current().verifiesTransactions());
     apis.serveWire(
             ApiKeys.PRODUCE, new ProduceHandler(topics, authorization, verification, slowLane))
         .serveWire(

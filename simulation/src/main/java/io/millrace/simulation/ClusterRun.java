@@ -90,7 +90,7 @@ public final class ClusterRun {
   private int scheduledFaults;
   private boolean chaos;
 
-  /// Readers may be sent what has rotted, and have to see it.
+  /// Readers may be sent corrupt batches, and have to notice.
   private boolean mayBeCorrupt;
 
   private ClusterRun(long seed, Scenario scenario) {
@@ -238,7 +238,7 @@ public final class ClusterRun {
         () -> injector.isSettled() && cluster.isWhole(),
         "every partition has a leader and a full ISR, and nobody joins or leaves");
     answers.healed();
-    within(HEALING_NANOS, () -> injector.corrupt() == null, "what has rotted is repaired");
+    within(HEALING_NANOS, () -> injector.corrupt() == null, "corrupt batches are repaired");
     clients.onHealed(clocks.apartNanos());
     clients.stop();
     // Nobody but their coordinator ends the transactions of producers that have vanished.
@@ -339,7 +339,7 @@ public final class ClusterRun {
     if (!until(nanos, condition)) {
       throw Progress.missed(
           String.format(
-                  "not within %d virtual seconds: %s; %s; %s; %s; rotten: %s",
+                  "not within %d virtual seconds: %s; %s; %s; %s; corrupt: %s",
                   nanos / SECOND, what, cluster, cluster.offender(), clients, injector.corrupt())
               + "; "
               + quorum);

@@ -22,7 +22,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 record Prefixes(TierHost host, Catalog catalog, TopicIdPartition partition) {
 
   /// For a follower. The leader's last remote segment has the epochs of all before it, and these
-  /// tell which segments are the leader's. A leader whose file of epochs has rotted names no epoch.
+  /// tell which segments are the leader's. A leader whose file of epochs is corrupt names no epoch.
   void toFollow(LeaderTier leader, Completion<LogPrefix> then) {
     RemoteSegment last =
         live()

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// `millrace txn` on a transaction that no coordinator knows. Brokers refuse such records today;
 /// with the check switched off they come as they did from old clients.
 class TxnCommandTest {
-  private static final short LAST_WITHOUT_ENROLMENT = 11;
+  private static final short LAST_THAT_ADDS_NO_PARTITION = 11;
 
   @RegisterExtension
   static final Broker BROKER =
@@ -66,7 +66,7 @@ class TxnCommandTest {
             .setAcks((short) -1)
             .setTimeoutMs(10_000)
             .setTopicData(topics);
-    ProduceRequest request = ProduceRequest.builder(body).build(LAST_WITHOUT_ENROLMENT);
+    ProduceRequest request = ProduceRequest.builder(body).build(LAST_THAT_ADDS_NO_PARTITION);
     try (Connection connection = new Connection(BROKER.bootstrap())) {
       connection.send(request, 1);
       assertThat(connection.receive(request.apiKey(), request.version(), 1).errorCounts().keySet())

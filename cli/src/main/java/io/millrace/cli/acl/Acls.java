@@ -53,7 +53,7 @@ final class Acls {
       if (failure.getCause() instanceof SecurityDisabledException) {
         throw new CommandFailure(
             ExitCode.FAILED,
-            "the cluster has no authorizer: whoever can connect may do everything",
+            "the cluster has no authorizer: every client that connects may do everything",
             "set on every node"
                 + " authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
                 + " and super.users, the nodes' own names included; then restart them",

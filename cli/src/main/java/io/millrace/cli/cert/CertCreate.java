@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Make a key and a certificate, signed by the authority in the same directory.",
       "The first call makes the authority, too: ca.pem is what nodes and clients trust.",
-      "ca-key.pem signs. Whoever has it can pretend to be anybody: keep it off the nodes."
+      "ca-key.pem can sign a certificate for any name: keep it off the nodes."
     })
 final class CertCreate implements Callable<Integer> {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}");

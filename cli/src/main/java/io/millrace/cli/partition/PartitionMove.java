@@ -22,10 +22,18 @@ public final class PartitionMove extends PlannedCommand {
   @Parameters(arity = "1..*", paramLabel = "TOPIC[:N]", description = "A topic, or one partition.")
   List<String> partitions = List.of();
 
-  @Option(names = "--from", required = true, paramLabel = "ID", description = "Who gives.")
+  @Option(
+      names = "--from",
+      required = true,
+      paramLabel = "ID",
+      description = "The broker that gives its replicas away.")
   int from;
 
-  @Option(names = "--to", required = true, paramLabel = "ID", description = "Who takes.")
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "ID",
+      description = "The broker that takes the replicas.")
   int to;
 
   public PartitionMove(Console console) {

@@ -19,8 +19,8 @@ record QuotaWords(Map<String, @Nullable String> entity, List<String> rest) {
   static final String DEFAULT = "default";
 
   private static final String WHO =
-      "allowed: user NAME, client ID, user NAME client ID, ip ADDRESS; default in place of a name"
-          + " is for each that has no quota of its own";
+      "allowed: user NAME, client ID, user NAME client ID, ip ADDRESS. The name default stands"
+          + " for each user, client or address without a quota of its own";
 
   private static final Map<String, String> TYPES =
       Map.of(

@@ -2,10 +2,10 @@ package io.millrace.coordination.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
 import io.millrace.coordination.log.CoordinatorLogs;
-import io.millrace.coordination.shard.Enrolments;
 import io.millrace.coordination.shard.RuntimeSettings;
 import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
+import io.millrace.coordination.shard.TransactionVerifier;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.time.Duration;
@@ -78,7 +78,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   /// @param shardLoops where the shards live; any of them may have several
   /// @param authorizer leaves out topics that a member may not see of those that its regular
   ///   expression matches
-  /// @param enrolments for offsets that are committed in transactions
+  /// @param verifier for offsets that are committed in transactions
   public GroupCoordinatorHost(
       World world,
       int nodeId,
@@ -86,7 +86,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
       List<EventLoop> shardLoops,
       CoordinatorLogs logs,
       Optional<Plugin<Authorizer>> authorizer,
-      Enrolments enrolments) {
+      TransactionVerifier verifier) {
     AbstractConfig config = new LiveConfig(current);
     this.leadership = new ShardLeadership(Topic.GROUP_METADATA_TOPIC_NAME, nodeId);
     this.config = new GroupCoordinatorConfig(config);
@@ -94,7 +94,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     this.groupConfigs = new GroupConfigManager(this.config, shareConfig);
     this.hosting =
         new ShardHosting(
-            world, shardLoops, logs, enrolments, new LostTimers(this::loopOf, this::setTimers));
+            world, shardLoops, logs, verifier, new LostTimers(this::loopOf, this::setTimers));
     Time time = hosting.time();
     this.counted = new Metrics(time);
     GroupCoordinatorMetrics metrics = new GroupCoordinatorMetrics(new MetricsRegistry(), counted);

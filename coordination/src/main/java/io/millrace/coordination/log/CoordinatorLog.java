@@ -1,7 +1,7 @@
 package io.millrace.coordination.log;
 
 import io.millrace.log.append.AppendOrigin;
-import io.millrace.replication.partition.Enrolment;
+import io.millrace.replication.partition.Verification;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
@@ -32,8 +32,8 @@ public interface CoordinatorLog {
   /// The epoch that this node leads the partition in; in a later one it is another log.
   int leaderEpoch();
 
-  /// See [io.millrace.replication.partition.Partition#enrol].
-  Enrolment enrol(long producerId, short epoch, boolean bumps, Object token);
+  /// See [io.millrace.replication.partition.Partition#beginVerification].
+  Verification beginVerification(long producerId, short epoch, boolean bumps, Object token);
 
   /// See [io.millrace.replication.partition.Partition#confirm].
   void confirm(long producerId, Object token);
@@ -42,7 +42,7 @@ public interface CoordinatorLog {
   /// behind `offset` (and may begin before it). Blocks: on workers only.
   Found read(long offset, ByteBuffer into) throws IOException;
 
-  /// What was read at `offset` cannot be used: somebody should look whether it has rotted.
+  /// The batch at `offset` cannot be used. The scrub should check it for corruption.
   default void suspect(long offset) {}
 
   /// Bytes a batch may have at most (`max.message.bytes`).

@@ -3,11 +3,11 @@ package io.millrace.coordination.log;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.partition.AppendAnswer;
-import io.millrace.replication.partition.Enrolment;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionQuery;
 import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
+import io.millrace.replication.partition.Verification;
 import io.millrace.replication.waiting.AckWaiter;
 import io.millrace.runtime.FileSlice;
 import java.io.EOFException;
@@ -80,8 +80,8 @@ final class HostedPartitionLog implements CoordinatorLog {
   }
 
   @Override
-  public Enrolment enrol(long producerId, short epoch, boolean bumps, Object token) {
-    return partition.enrol(producerId, epoch, NO_SEQUENCE, bumps, token);
+  public Verification beginVerification(long producerId, short epoch, boolean bumps, Object token) {
+    return partition.beginVerification(producerId, epoch, NO_SEQUENCE, bumps, token);
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.millrace.coordination.shard;
 import io.millrace.coordination.log.CoordinatorLog;
 import io.millrace.coordination.log.CoordinatorLog.Appended;
 import io.millrace.coordination.log.CoordinatorLogs;
-import io.millrace.replication.partition.Enrolment;
+import io.millrace.replication.partition.Verification;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +36,7 @@ public final class LogWriter implements PartitionWriter {
   private static final int FIRST_COMMIT_THAT_ADDS = 5;
 
   private final CoordinatorLogs logs;
-  private final Enrolments enrolments;
+  private final TransactionVerifier verifier;
   private final FailureListener failures;
 
   /// By shard; a shard has one listener at a time. Shards of several loops come and go here.
@@ -46,9 +46,9 @@ public final class LogWriter implements PartitionWriter {
   /// is asked for with every batch.
   private volatile LogConfig config = new LogConfig(Map.of());
 
-  public LogWriter(CoordinatorLogs logs, Enrolments enrolments, FailureListener failures) {
+  public LogWriter(CoordinatorLogs logs, TransactionVerifier verifier, FailureListener failures) {
     this.logs = logs;
-    this.enrolments = enrolments;
+    this.verifier = verifier;
     this.failures = failures;
   }
 
@@ -118,16 +118,16 @@ public final class LogWriter implements PartitionWriter {
     }
     VerificationGuard guard = new VerificationGuard();
     boolean adds = apiVersion >= FIRST_COMMIT_THAT_ADDS;
-    Enrolment enrolment = log.enrol(producerId, producerEpoch, adds, guard);
-    Object token = enrolment.token();
-    if (enrolment.error() != Errors.NONE) {
-      return CompletableFuture.failedFuture(enrolment.error().exception());
+    Verification verification = log.beginVerification(producerId, producerEpoch, adds, guard);
+    Object token = verification.token();
+    if (verification.error() != Errors.NONE) {
+      return CompletableFuture.failedFuture(verification.error().exception());
     }
     if (token == null) {
       return CompletableFuture.completedFuture(VerificationGuard.SENTINEL);
     }
     CompletableFuture<VerificationGuard> verified = new CompletableFuture<>();
-    enrolments.enrol(
+    verifier.verify(
         transactionalId,
         producerId,
         producerEpoch,

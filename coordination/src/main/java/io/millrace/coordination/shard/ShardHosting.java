@@ -48,20 +48,20 @@ public final class ShardHosting {
   }
 
   /// @param shardLoops where the shards live; any of them may have several
-  /// @param enrolments asked before records of a transaction are written
+  /// @param verifier asked before records of a transaction are written
   /// @param failures told of appends that failed
   public ShardHosting(
       World world,
       List<EventLoop> shardLoops,
       CoordinatorLogs logs,
-      Enrolments enrolments,
+      TransactionVerifier verifier,
       LogWriter.FailureListener failures) {
     this.world = world;
     this.logs = logs;
     this.loops = new ShardLoops(shardLoops);
     this.time = new WorldTime(world.clock());
     this.timer = new ShardTimer(world.clock(), shardLoops.getFirst());
-    this.writer = new LogWriter(logs, enrolments, failures);
+    this.writer = new LogWriter(logs, verifier, failures);
   }
 
   /// The world's clock, which never goes back.

@@ -15,8 +15,8 @@
 /// decided when its record is committed; the markers that follow carry the shard's leader epoch, by
 /// which partitions refuse those of a former coordinator.
 ///
-/// [io.millrace.coordination.transaction.CoordinatorEnrolments] is the other side: what a broker
-/// asks of transactions' coordinators before its partitions take a first batch.
+/// [io.millrace.coordination.transaction.CoordinatorVerifier] is the other side: what a broker asks
+/// of transactions' coordinators before its partitions take a first batch.
 @NullMarked
 package io.millrace.coordination.transaction;
 

@@ -104,7 +104,7 @@ final class SegmentRefill {
     cuts = log.truncations();
   }
 
-  /// @return false where more has rotted
+  /// @return false where more is corrupt
   private boolean write(DiskFile old, int size, ByteBuffer batches, Segment to) throws IOException {
     if (!copy(old, 0, range.position(), to)) {
       return false;

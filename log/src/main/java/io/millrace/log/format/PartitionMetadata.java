@@ -14,7 +14,7 @@ public final class PartitionMetadata {
   private static final String VERSION = "version: ";
   private static final String TOPIC_ID = "topic_id: ";
 
-  /// Bytes that rot may have changed.
+  /// Bytes that corruption may have changed.
   private static final int MOST_DAMAGED = 3;
 
   private PartitionMetadata() {}

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /// The first two blocks of a journal: the same header twice, so that one survives a torn write or
-/// rot. Big-endian.
+/// corruption. Big-endian.
 ///
 /// ```
 ///  int32  CRC-32C of the rest of the block

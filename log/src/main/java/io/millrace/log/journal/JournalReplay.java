@@ -16,7 +16,7 @@ import java.util.TreeMap;
 ///
 /// Every block of the ring is looked at, so a bad group hides nothing behind it. One group was
 /// written at a time. A sequence that is missing below a sound one was therefore synced, and has
-/// rotted (J6). A bad last group counts as never acknowledged.
+/// been corrupted (J6). A bad last group counts as never acknowledged.
 public final class JournalReplay {
 
   /// What became of a directory's journal.

@@ -31,7 +31,7 @@ public final class ProducerTable {
   /// Decided ones by first offset.
   private final TreeMap<Long, Decided> unreplicated = new TreeMap<>();
 
-  private final Enrolments enrolments = new Enrolments();
+  private final Verifications verifications = new Verifications();
 
   private final ControlRecord control = new ControlRecord();
   private long endOffset;
@@ -108,12 +108,12 @@ public final class ProducerTable {
     }
     boolean open = state != null && state.currentTxnFirstOffset >= 0 && epoch == state.epoch;
     boolean transactional = BatchHeader.isTransactional(bytes, at);
-    if (transactional && !open && !enrolments.isConfirmed(producerId, epoch)) {
+    if (transactional && !open && !verifications.isConfirmed(producerId, epoch)) {
       return refuse(Errors.INVALID_TXN_STATE, "Record was not part of an ongoing transaction");
     }
     if (origin.isClient()
         && !(sequenceFits(state, epoch, firstSequence)
-            && enrolments.mayBegin(producerId, epoch, firstSequence, state))) {
+            && verifications.mayBegin(producerId, epoch, firstSequence, state))) {
       return refuse(
           Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
           "Out of order sequence number for producer "
@@ -244,7 +244,7 @@ public final class ProducerTable {
     AbortedTransaction aborted = null;
     if (BatchHeader.magic(bytes, at) >= 2 && BatchHeader.hasProducerId(bytes, at)) {
       if (BatchHeader.isTransactional(bytes, at)) {
-        enrolments.onBatch(
+        verifications.onBatch(
             BatchHeader.producerId(bytes, at),
             BatchHeader.producerEpoch(bytes, at),
             BatchHeader.isControl(bytes, at));
@@ -313,27 +313,27 @@ public final class ProducerTable {
     return new AbortedTransaction(producerId, firstOffset, marker, lastStable);
   }
 
-  /// Begins to enrol the log's partition in a producer's transaction, before its first batch here:
+  /// Begins to verify the log's partition in a producer's transaction, before its first batch here:
   /// the transaction's coordinator is to be asked, and what it says given to [#confirm].
   ///
   /// @param firstSequence of that batch, -1 where it has none
   /// @param bumps whether the producer's epoch goes up with each transaction (KIP-890)
-  /// @param token that tells this enrolment from others
-  /// @return the token of the enrolment that is under way, this one or an earlier one's; null where
-  ///   the partition takes part already
-  public @Nullable Object enrol(
+  /// @param token that tells this verification from others
+  /// @return the token of the verification that is under way, this one or an earlier one's; null
+  ///   where the partition takes part already
+  public @Nullable Object beginVerification(
       long producerId, short epoch, int firstSequence, boolean bumps, Object token, long nowMs) {
     ProducerState state = producers.get(producerId);
     if (state != null && state.currentTxnFirstOffset >= 0 && epoch == state.epoch) {
       return null;
     }
-    return enrolments.begin(producerId, epoch, firstSequence, bumps, token, nowMs);
+    return verifications.begin(producerId, epoch, firstSequence, bumps, token, nowMs);
   }
 
   /// The coordinator knows that the partition takes part. Without effect where a marker has come
-  /// since that enrolment began.
+  /// since that verification began.
   public void confirm(long producerId, Object token) {
-    enrolments.confirm(producerId, token);
+    verifications.confirm(producerId, token);
   }
 
   /// The newest epoch of a producer that is known here, -1 where it is not.
@@ -373,7 +373,7 @@ public final class ProducerTable {
     producers
         .values()
         .removeIf(p -> p.currentTxnFirstOffset < 0 && nowMs - p.lastTimestampMs >= expirationMs);
-    enrolments.removeOld(nowMs, expirationMs);
+    verifications.removeOld(nowMs, expirationMs);
   }
 
   public List<ActiveProducer> active() {
@@ -394,7 +394,7 @@ public final class ProducerTable {
   /// Forgets everything; the state is then that of an empty log that begins at `offset`.
   public void reset(long offset) {
     producers.clear();
-    enrolments.clear();
+    verifications.clear();
     ongoing.clear();
     unreplicated.clear();
     endOffset = offset;

@@ -51,7 +51,8 @@ public final class SnapshotFiles {
     return !unsyncedSpares.isEmpty();
   }
 
-  /// Writes the spare of a snapshot anew where a power failure, a full disk or rot has left none.
+  /// Writes the spare of a snapshot anew where a power failure, a full disk or corruption has left
+  /// none.
   public void renewSpare(long offset) throws IOException {
     boolean sound =
         spares.contains(offset)

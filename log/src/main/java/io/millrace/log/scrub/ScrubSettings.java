@@ -15,7 +15,8 @@ public record ScrubSettings(long intervalMs, long bytesPerSecond) {
   public static final String INTERVAL = "log.scrub.interval.ms";
   public static final String RATE = "log.scrub.bytes.per.second";
 
-  /// A week, as for other stores of that kind: the odds are that no second replica rots meanwhile.
+  /// A week, as for other stores of that kind: the odds are that no second replica is corrupted
+  /// meanwhile.
   public static final ScrubSettings DEFAULTS = new ScrubSettings(7 * 86_400_000L, 8 << 20);
 
   public static Set<String> keys() {

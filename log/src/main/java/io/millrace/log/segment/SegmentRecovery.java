@@ -208,7 +208,7 @@ public final class SegmentRecovery {
   }
 
   /// Finds the first batch that does not hold and of which nobody knew, by the checksums: a length
-  /// that has rotted leads a walk over headers astray. From the segment's beginning, since only
+  /// that is corrupt leads a walk over headers astray. From the segment's beginning, since only
   /// there it is known which offset a bad batch has. Instead of a walk.
   public void findDamage(long limitOffset) throws IOException {
     nextOffset = segment.baseOffset();

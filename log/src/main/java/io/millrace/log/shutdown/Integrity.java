@@ -6,7 +6,7 @@ public enum Integrity {
   /// All of it.
   WHOLE,
 
-  /// All of it, but ranges that have rotted. Repaired in place they are what they were.
+  /// All of it, but corrupt ranges. Repaired in place they are what they were.
   DAMAGED,
 
   /// Not all of it, and what is fetched instead may be something else.

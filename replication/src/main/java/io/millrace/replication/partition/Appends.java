@@ -103,17 +103,19 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
     return Errors.KAFKA_STORAGE_ERROR;
   }
 
-  Enrolment enrol(long producerId, short epoch, int firstSequence, boolean bumps, Object token) {
+  Verification beginVerification(
+      long producerId, short epoch, int firstSequence, boolean bumps, Object token) {
     synchronized (replica) {
       Errors error = replica.leaderError();
       if (error != Errors.NONE) {
-        return Enrolment.refused(error);
+        return Verification.refused(error);
       }
       ProducerStates producers = replica.log.producers();
       return epoch < producers.epochOf(producerId)
-          ? Enrolment.refused(Errors.INVALID_PRODUCER_EPOCH)
-          : new Enrolment(
-              Errors.NONE, producers.enrol(producerId, epoch, firstSequence, bumps, token));
+          ? Verification.refused(Errors.INVALID_PRODUCER_EPOCH)
+          : new Verification(
+              Errors.NONE,
+              producers.beginVerification(producerId, epoch, firstSequence, bumps, token));
     }
   }
 

@@ -228,10 +228,10 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   ///
   /// @param firstSequence of its first batch, -1 where it has none
   /// @param bumps whether the producer's epoch goes up with each transaction
-  /// @param token a new object that tells this enrolment from others
-  public Enrolment enrol(
+  /// @param token a new object that tells this verification from others
+  public Verification beginVerification(
       long producerId, short epoch, int firstSequence, boolean bumps, Object token) {
-    return appends.enrol(producerId, epoch, firstSequence, bumps, token);
+    return appends.beginVerification(producerId, epoch, firstSequence, bumps, token);
   }
 
   /// The coordinator knows that this partition takes part in the producer's transaction. Without

@@ -424,7 +424,7 @@ public final class CorruptionRepairs implements ScrubListener {
       LOG.error(
           "{}: offsets {} to {} in {} are corrupt, and no other replica has them whole: they cannot"
               + " be read. Restore {} bytes at {} of the file from a backup while the node is"
-              + " stopped, or delete the records up to there (kafka-delete-records), or the topic",
+              + " stopped. Or delete the records up to there (kafka-delete-records), or the topic",
           repair.partition,
           repair.range.firstOffset(),
           repair.range.nextOffset() - 1,

@@ -182,7 +182,7 @@ final class IsrReports {
         if (error != Errors.NONE) {
           refusals.merge(error, 1, Integer::sum);
         }
-        if (change != null && settled(change, error)) {
+        if (change != null && takeResult(change, error)) {
           asked.remove(key);
         }
       }
@@ -192,7 +192,7 @@ final class IsrReports {
     }
   }
 
-  private static boolean settled(Asked asked, Errors error) {
+  private static boolean takeResult(Asked asked, Errors error) {
     return switch (error) {
       case NONE -> true;
       // The partition epoch was right, so no controller has applied it or ever will.

@@ -126,7 +126,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
-    received.settle();
+    received.endRead();
     if (!closed) {
       guarded(handler::onReceiveComplete);
     }
@@ -307,7 +307,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   private void offerAgain() {
     if (reading && !closed && received.readableBytes() > 0) {
       offer();
-      received.settle();
+      received.endRead();
       guarded(handler::onReceiveComplete);
     }
   }

@@ -64,7 +64,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
 
   /// The end of a read: gives the memory back to the loop if there is nothing in it, and where that
   /// is scarce, keeps no more than what is unfinished needs.
-  void settle() {
+  void endRead() {
     Block held = block;
     int unfinished = readableBytes();
     if (unfinished == 0) {

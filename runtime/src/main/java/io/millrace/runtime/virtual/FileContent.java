@@ -195,7 +195,7 @@ final class FileContent implements Entries.Inode {
         }
       }
     }
-    settle(newSize);
+    markDurable(newSize);
   }
 
   private int chooseSize(RandomGenerator random) {
@@ -213,7 +213,7 @@ final class FileContent implements Entries.Inode {
     System.arraycopy(page, from, bytes, at, length);
   }
 
-  private void settle(int newSize) {
+  private void markDurable(int newSize) {
     grow(newSize);
     Arrays.fill(bytes, newSize, bytes.length, (byte) 0);
     size = newSize;

@@ -40,7 +40,7 @@ class ReceiveMemoryTest {
       held.show(shown);
       shown.readIndex(shown.readIndex() + taken);
       held.handled(shown.readIndex(), frameBytes);
-      held.settle();
+      held.endRead();
     }
 
     byte[] unfinished() {

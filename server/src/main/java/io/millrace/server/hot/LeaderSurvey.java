@@ -123,7 +123,7 @@ final class LeaderSurvey {
       }
       try {
         answers.add(TopicTraffic.read(entries));
-        settle();
+        countResponse();
       } catch (IllegalArgumentException e) {
         onFailure(id, e.toString());
       }
@@ -131,10 +131,10 @@ final class LeaderSurvey {
 
     private void onFailure(int id, String why) {
       LOG.info("broker {} does not tell its partitions' traffic: {}", id, why);
-      settle();
+      countResponse();
     }
 
-    private void settle() {
+    private void countResponse() {
       if (--open == 0) {
         loop.execute(() -> connections.forEach(PeerConnection::close));
         onEnd.accept(answers);

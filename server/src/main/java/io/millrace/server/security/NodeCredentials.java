@@ -68,7 +68,7 @@ public final class NodeCredentials {
           CONTROLLERS,
           mechanism,
           "controllers read SCRAM users from the cluster's metadata, which they cannot reach before"
-              + " they have signed in to each other: set another mechanism, or use client certificates");
+              + " they have signed in to each other. Set another mechanism, or use client certificates");
     }
     return read(listener, CONTROLLERS, mechanism, settings);
   }

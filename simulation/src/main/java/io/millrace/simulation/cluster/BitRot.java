@@ -29,7 +29,7 @@ final class BitRot {
   private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
   private static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
 
-  /// A topic, a partition and an offset. What has rotted there itself ([IndexRot]) is passed over.
+  /// A topic, a partition and an offset. A corrupt entry ([IndexRot]) is passed over.
   private static final Pattern ENTRY = Pattern.compile("(?m)^(\\S+) (\\d+) (\\d{1,18})$");
 
   private static final int LENGTH = 8;

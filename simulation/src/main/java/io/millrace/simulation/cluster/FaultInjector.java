@@ -304,7 +304,7 @@ public final class FaultInjector {
     return othersAreWhole() && corruption.outstanding() == null;
   }
 
-  /// A node ends, one way or another, and its disk rots before it comes back.
+  /// A node ends, one way or another, and bits flip on its disk before it comes back.
   private void corruptionWhileDown(SimulatedNode node, Fault fault, Supplier<List<String>> flips) {
     switch (fault.detail() / 3 % 3) {
       case 0 -> node.kill();

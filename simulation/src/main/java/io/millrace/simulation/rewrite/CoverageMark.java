@@ -13,10 +13,10 @@ public enum CoverageMark {
   LEADER_CHANGES_DURING_TRUNCATION(
       "io.millrace.replication.partition.Following", "rewrite", "apply"),
   /// The controller does not take a change of the in-sync replicas.
-  ISR_CHANGE_IS_REFUSED("io.millrace.replication.report.IsrReports", "settled", "onRejected"),
+  ISR_CHANGE_IS_REFUSED("io.millrace.replication.report.IsrReports", "takeResult", "onRejected"),
   /// A replica throws everything away and begins at its leader's log start.
   REPLICA_BEGINS_ANEW("io.millrace.log.PartitionLog", "truncateFullyAndStartAt"),
-  /// A batch that has rotted is written anew.
+  /// A corrupt batch is written anew.
   ROT_IS_REPAIRED("io.millrace.replication.repair.CorruptionRepairs", "onRepaired"),
   /// A log gets a compacted segment.
   LOG_IS_COMPACTED("io.millrace.log.compact.LogCompaction", "beginWriting"),

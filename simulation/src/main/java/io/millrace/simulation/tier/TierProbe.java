@@ -176,7 +176,7 @@ final class TierProbe {
     }
   }
 
-  /// Searches from the file's end, since the lengths of older batches may have rotted.
+  /// Searches from the file's end, since the lengths of older batches may be corrupt.
   private static Iterable<? extends RecordBatch> batchesFrom(long offset, byte[] file) {
     ByteBuffer content = ByteBuffer.wrap(file);
     for (int at = file.length - DefaultRecordBatch.RECORD_BATCH_OVERHEAD; at >= 0; at--) {

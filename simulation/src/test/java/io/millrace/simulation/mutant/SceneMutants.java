@@ -77,7 +77,7 @@ final class SceneMutants {
         of(
             "a refused change of the in-sync replicas stays open",
             "ReplicaScenes.aRefusedJoinIsAskedForAgain",
-            in("replication.report.IsrReports", "settled").doesNotCall("onRejected")),
+            in("replication.report.IsrReports", "takeResult").doesNotCall("onRejected")),
         of(
             "the journal brings back what was truncated",
             "LogScenes.theJournalBringsNothingBackThatWasTruncated",

@@ -20,7 +20,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 
 /// A segment that is checked and indexed, ready for its upload.
 ///
-/// The indexes are made from the batches, not copied: a local index may have rotted, and nobody
+/// The indexes are made from the batches, not copied: a local index may be corrupt, and nobody
 /// repairs a remote one.
 ///
 /// @param epochs by leader epoch, its first offset in the segment

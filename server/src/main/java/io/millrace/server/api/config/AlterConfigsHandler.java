@@ -42,12 +42,12 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
 
   @Override
   public void handle(Request request, AlterConfigsRequestData body, Responder out) {
-    SettledResources<AlterConfigsResource> resources =
-        new SettledResources<>(body.resources(), AlterConfigsHandler::key);
+    ResourceResults<AlterConfigsResource> resources =
+        new ResourceResults<>(body.resources(), AlterConfigsHandler::key);
     resources.check(resource -> check(request.caller(), resource));
     AlterConfigsRequestData rest =
         new AlterConfigsRequestData().setValidateOnly(body.validateOnly());
-    resources.unsettled().forEach(resource -> rest.resources().mustAdd(resource.duplicate()));
+    resources.undecided().forEach(resource -> rest.resources().mustAdd(resource.duplicate()));
     resources.decideRest(
         forwarder,
         request,
@@ -86,7 +86,7 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
   }
 
   private static AlterConfigsResponseData answer(
-      SettledResources<AlterConfigsResource> resources, AlterConfigsResponseData decided) {
+      ResourceResults<AlterConfigsResource> resources, AlterConfigsResponseData decided) {
     Map<ConfigResource, ApiError> results = new LinkedHashMap<>();
     decided
         .responses()

@@ -50,12 +50,12 @@ public final class IncrementalAlterConfigsHandler
 
   @Override
   public void handle(Request request, IncrementalAlterConfigsRequestData body, Responder out) {
-    SettledResources<AlterConfigsResource> resources =
-        new SettledResources<>(body.resources(), IncrementalAlterConfigsHandler::key);
+    ResourceResults<AlterConfigsResource> resources =
+        new ResourceResults<>(body.resources(), IncrementalAlterConfigsHandler::key);
     resources.check(resource -> {
       check(request.caller(), resource);
       if (resource.resourceType() == ConfigResource.Type.BROKER_LOGGER.id()) {
-        resources.settle(
+        resources.decide(
             resource,
             loggers.apply(
                 authorization.allowsOnCluster(request.caller(), AclOperation.ALTER_CONFIGS),
@@ -65,7 +65,7 @@ public final class IncrementalAlterConfigsHandler
     });
     IncrementalAlterConfigsRequestData rest =
         new IncrementalAlterConfigsRequestData().setValidateOnly(body.validateOnly());
-    resources.unsettled().forEach(resource -> rest.resources().mustAdd(resource.duplicate()));
+    resources.undecided().forEach(resource -> rest.resources().mustAdd(resource.duplicate()));
     resources.decideRest(
         forwarder,
         request,
@@ -107,7 +107,7 @@ public final class IncrementalAlterConfigsHandler
   }
 
   private static IncrementalAlterConfigsResponseData answer(
-      SettledResources<AlterConfigsResource> resources,
+      ResourceResults<AlterConfigsResource> resources,
       IncrementalAlterConfigsResponseData decided) {
     Map<ConfigResource, ApiError> results = new LinkedHashMap<>();
     decided

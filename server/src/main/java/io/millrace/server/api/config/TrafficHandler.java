@@ -187,14 +187,14 @@ public final class TrafficHandler implements ApiHandler<ApiMessage> {
 
     @Override
     public void respond(ApiMessage response) {
-      settle(((DescribeConfigsResponseData) response).results());
+      addResults(((DescribeConfigsResponseData) response).results());
     }
 
     void add(DescribeConfigsResult result) {
-      settle(List.of(result));
+      addResults(List.of(result));
     }
 
-    private void settle(List<DescribeConfigsResult> more) {
+    private void addResults(List<DescribeConfigsResult> more) {
       synchronized (this) {
         if (open <= 0) {
           return;

@@ -169,7 +169,7 @@ final class FetchAnswer extends Answer {
       boolean named = asked.isNews(result, result.error());
       watermarks |= named;
       if (!named) {
-        settle(asked, hosted, result);
+        markCaughtUp(asked, hosted, result);
       }
     }
     tellSoon |= watermarks && request.fromFollower() && context.incremental();
@@ -183,7 +183,7 @@ final class FetchAnswer extends Answer {
     return Math.max(request.maxWaitMs, remoteWaitMs);
   }
 
-  private void settle(FetchPartition asked, TopicTable hosted, ReadAnswer result) {
+  private void markCaughtUp(FetchPartition asked, TopicTable hosted, ReadAnswer result) {
     FetchSession sparse = session;
     Partition partition = partition(asked, hosted);
     if (sparse != null && partition != null && result.atEnd()) {

@@ -240,11 +240,11 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     if (now == null) {
       waiting++;
     } else {
-      settle(row, now);
+      complete(row, now);
     }
   }
 
-  private void settle(int row, Errors error) {
+  private void complete(int row, Errors error) {
     awaited[row] = AppendAnswer.ACKED;
     if (error != Errors.NONE) {
       errors[row] = error;
@@ -262,7 +262,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     if (awaited[row] == AppendAnswer.ACKED) {
       return;
     }
-    settle(row, error);
+    complete(row, error);
     if (--waiting == 0) {
       cancelTimeout();
       connection.responses().ready(this);
@@ -276,7 +276,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     for (int row = 0; row < rowCount; row++) {
       if (awaited[row] != AppendAnswer.ACKED) {
         stopWaiting(row);
-        settle(row, Errors.REQUEST_TIMED_OUT);
+        complete(row, Errors.REQUEST_TIMED_OUT);
       }
     }
     waiting = 0;

@@ -1,10 +1,10 @@
 package io.millrace.server.api.data;
 
-import io.millrace.coordination.shard.Enrolments;
+import io.millrace.coordination.shard.TransactionVerifier;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.hosted.HostedTopic;
-import io.millrace.replication.partition.Enrolment;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.Verification;
 import io.millrace.server.request.connection.Pause;
 import io.millrace.server.request.connection.WireConnection;
 import io.millrace.server.request.wire.WireReader;
@@ -27,12 +27,12 @@ public final class ProduceVerification {
 
   static final short FIRST_THAT_ADDS = 12;
 
-  private final Enrolments coordinators;
+  private final TransactionVerifier coordinators;
   private final BooleanSupplier verifies;
 
   /// @param verifies `transaction.partition.verification.enable`: whether partitions that a client
   ///   says to have added are asked for
-  public ProduceVerification(Enrolments coordinators, BooleanSupplier verifies) {
+  public ProduceVerification(TransactionVerifier coordinators, BooleanSupplier verifies) {
     this.coordinators = coordinators;
     this.verifies = verifies;
   }
@@ -72,7 +72,7 @@ public final class ProduceVerification {
     connection.pauses().hold(Pause.COORDINATOR);
     List<TopicPartition> partitions = new ArrayList<>();
     found.tokens.keySet().forEach(partition -> partitions.add(partition.topicPartition()));
-    coordinators.enrol(
+    coordinators.verify(
         transactionalId,
         found.producerId,
         found.epoch,
@@ -161,9 +161,10 @@ public final class ProduceVerification {
     }
     found.producerId = producerId;
     found.epoch = epoch;
-    Enrolment enrolment =
-        partition.enrol(producerId, epoch, BatchHeader.baseSequence(bytes, at), adds, new Object());
-    Object token = enrolment.token();
+    Verification verification =
+        partition.beginVerification(
+            producerId, epoch, BatchHeader.baseSequence(bytes, at), adds, new Object());
+    Object token = verification.token();
     if (token != null) {
       found.tokens.put(partition, token);
     }

@@ -20,11 +20,11 @@ public final class CorruptionFigures implements MetricSource {
         out, "batches", "Stored batches that were read again and are sound.", figures.batches());
     counter(out, "bytes", "Stored bytes that were read again.", figures.bytes());
     counter(out, "passes", "Times that all logs of this broker were read.", figures.passes());
-    counter(out, "rotten", "Ranges of stored batches that were found rotten.", figures.corrupt());
+    counter(out, "rotten", "Ranges of stored batches that were found corrupt.", figures.corrupt());
     counter(
         out,
         "repaired",
-        "Rotten ranges that were written again from another replica.",
+        "Corrupt ranges that were written again from another replica.",
         figures.repaired());
     counter(out, "indexes", "Segments whose indexes were made anew.", figures.indexes());
   }

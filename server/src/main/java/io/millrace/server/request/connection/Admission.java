@@ -34,7 +34,7 @@ final class Admission implements ConnectionGate.Arrival {
   }
 
   void arrive() {
-    settle(gate.arrive(this));
+    obey(gate.arrive(this));
   }
 
   @Override
@@ -54,18 +54,18 @@ final class Admission implements ConnectionGate.Arrival {
 
   @Override
   public void hear(ConnectionGate.Verdict verdict) {
-    connection.context().mailbox().post(() -> settle(verdict));
+    connection.context().mailbox().post(() -> obey(verdict));
   }
 
   /// What becomes of the connection.
-  private void settle(ConnectionGate.Verdict verdict) {
+  private void obey(ConnectionGate.Verdict verdict) {
     switch (verdict) {
       case ConnectionGate.Verdict.Admitted _ -> admit();
       case ConnectionGate.Verdict.Waiting _ -> {
         connection.pauses().begin(Pause.NOT_ADMITTED);
         path.makeRoom(connection.listener().role());
       }
-      case ConnectionGate.Verdict.TurnedAway away -> turnAway(away);
+      case ConnectionGate.Verdict.Refused refused -> refuse(refused);
     }
   }
 
@@ -87,14 +87,14 @@ final class Admission implements ConnectionGate.Arrival {
     }
   }
 
-  private void turnAway(ConnectionGate.Verdict.TurnedAway away) {
+  private void refuse(ConnectionGate.Verdict.Refused refused) {
     connection.pauses().begin(Pause.NOT_ADMITTED);
     path.counters().onRefused();
-    LOG.info("connection from {} refused: {} is reached", connection.peer(), away.reason());
-    if (away.afterMs() == 0) {
+    LOG.info("connection from {} refused: {} is reached", connection.peer(), refused.reason());
+    if (refused.afterMs() == 0) {
       connection.close();
     } else {
-      connection.loop().schedule(away.afterMs() * 1_000_000L, connection::close);
+      connection.loop().schedule(refused.afterMs() * 1_000_000L, connection::close);
     }
   }
 

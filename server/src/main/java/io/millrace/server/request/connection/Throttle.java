@@ -82,7 +82,7 @@ public final class Throttle {
     }
     if (over) {
       handling = false;
-      settle();
+      muteIfOwing();
     }
   }
 
@@ -121,7 +121,7 @@ public final class Throttle {
     countTime(answer, nowMs);
     countFetched(answer, nowMs);
     if (!handling) {
-      settle();
+      muteIfOwing();
     }
     return owing || muted != null ? (int) Math.max(0, untilMs - nowMs) : 0;
   }
@@ -166,7 +166,7 @@ public final class Throttle {
     }
   }
 
-  private void settle() {
+  private void muteIfOwing() {
     if (!owing) {
       return;
     }

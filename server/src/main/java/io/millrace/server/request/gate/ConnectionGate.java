@@ -38,8 +38,8 @@ public final class ConnectionGate {
 
     /// It is closed.
     ///
-    /// @param afterMs milliseconds until then, so that who comes too often is slowed down
-    record TurnedAway(String reason, long afterMs) implements Verdict {}
+    /// @param afterMs milliseconds until then, which slows down a client that connects too often
+    record Refused(String reason, long afterMs) implements Verdict {}
   }
 
   /// A connection that has come, as the gate sees it.
@@ -234,10 +234,10 @@ public final class ConnectionGate {
     line.readyMs = -1;
     long waitMs = countAddress(line, peer, nowMs);
     if (waitMs > 0) {
-      return new Verdict.TurnedAway("the quota for connections of its address a second", waitMs);
+      return new Verdict.Refused("the quota for connections of its address a second", waitMs);
     }
     if (openByAddress.getOrDefault(peer, 0) >= limits.maxOf(peer)) {
-      return new Verdict.TurnedAway("max.connections.per.ip", 0);
+      return new Verdict.Refused("max.connections.per.ip", 0);
     }
     open++;
     line.open++;

@@ -2,7 +2,7 @@ package io.millrace.server.api.group;
 
 import io.millrace.coordination.log.CoordinatorLog;
 import io.millrace.log.append.AppendOrigin;
-import io.millrace.replication.partition.Enrolment;
+import io.millrace.replication.partition.Verification;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +32,8 @@ final class NodeLog implements CoordinatorLog {
   }
 
   @Override
-  public Enrolment enrol(long producerId, short epoch, boolean bumps, Object token) {
-    return new Enrolment(Errors.NONE, token);
+  public Verification beginVerification(long producerId, short epoch, boolean bumps, Object token) {
+    return new Verification(Errors.NONE, token);
   }
 
   @Override

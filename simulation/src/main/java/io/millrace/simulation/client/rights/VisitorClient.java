@@ -136,7 +136,7 @@ public final class VisitorClient extends RestlessClient {
     }
   }
 
-  /// What has rotted on a disk is left to others, and asked for again.
+  /// A corrupt batch is left to others, and asked for again.
   private void read(Records records, @Nullable Sight now) {
     try {
       for (RecordBatch batch : records.batches()) {

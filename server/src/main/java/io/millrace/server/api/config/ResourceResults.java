@@ -17,18 +17,18 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/// What becomes of the resources of one request to change configurations: some are settled by the
+/// What becomes of the resources of one request to change configurations: some are decided by the
 /// broker that was asked, the rest by the controller, and all are answered in the order asked.
 ///
 /// @param <R> the request's resource, of either AlterConfigs or IncrementalAlterConfigs
-final class SettledResources<R> {
+final class ResourceResults<R> {
 
   private final Collection<R> asked;
   private final Function<R, ConfigResource> key;
-  private final Map<R, ApiError> settled = new IdentityHashMap<>();
+  private final Map<R, ApiError> results = new IdentityHashMap<>();
 
   /// Refuses at once every resource that stands there twice.
-  SettledResources(Collection<R> asked, Function<R, ConfigResource> key) {
+  ResourceResults(Collection<R> asked, Function<R, ConfigResource> key) {
     this.asked = asked;
     this.key = key;
     Map<ConfigResource, R> seen = new LinkedHashMap<>();
@@ -37,30 +37,30 @@ final class SettledResources<R> {
       if (before != null) {
         ApiError twice =
             new ApiError(Errors.INVALID_REQUEST, "Each resource must appear at most once.");
-        settle(before, twice);
-        settle(resource, twice);
+        decide(before, twice);
+        decide(resource, twice);
       }
     }
   }
 
-  void settle(R resource, ApiError result) {
-    settled.put(resource, result);
+  void decide(R resource, ApiError result) {
+    results.put(resource, result);
   }
 
-  /// Checks what is not settled; what throws is refused for that reason.
+  /// Checks what is not decided; what throws is refused for that reason.
   void check(Consumer<R> check) {
-    for (R resource : unsettled()) {
+    for (R resource : undecided()) {
       try {
         check.accept(resource);
       } catch (RuntimeException e) {
-        settle(resource, ApiError.fromThrowable(e));
+        decide(resource, ApiError.fromThrowable(e));
       }
     }
   }
 
   /// What is left for the controller.
-  List<R> unsettled() {
-    return asked.stream().filter(resource -> !settled.containsKey(resource)).toList();
+  List<R> undecided() {
+    return asked.stream().filter(resource -> !results.containsKey(resource)).toList();
   }
 
   /// Gives every resource its result.
@@ -68,7 +68,7 @@ final class SettledResources<R> {
   /// @param decided by the controller
   void answer(Map<ConfigResource, ApiError> decided, BiConsumer<R, ApiError> answer) {
     for (R resource : asked) {
-      ApiError result = settled.get(resource);
+      ApiError result = results.get(resource);
       if (result == null) {
         result =
             decided.getOrDefault(key.apply(resource), new ApiError(Errors.UNKNOWN_SERVER_ERROR));
@@ -79,7 +79,7 @@ final class SettledResources<R> {
 
   /// Has the controller decide the rest, where there is any, and answers.
   ///
-  /// @param rest asks for what is not settled here
+  /// @param rest asks for what is not decided here
   /// @param nothing the controller's answer where it is not asked
   /// @param answer makes the client's answer of the controller's
   void decideRest(
@@ -89,7 +89,7 @@ final class SettledResources<R> {
       ApiMessage nothing,
       Responder out,
       UnaryOperator<ApiMessage> answer) {
-    if (unsettled().isEmpty()) {
+    if (undecided().isEmpty()) {
       out.respond(answer.apply(nothing));
       return;
     }

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// Asks transactions' coordinators whether partitions take part, before anything is written there
 /// (KIP-890). Any thread.
 @FunctionalInterface
-public interface Enrolments {
+public interface TransactionVerifier {
 
   /// Asks for several partitions of one transaction.
   ///
@@ -17,7 +17,7 @@ public interface Enrolments {
   ///   them before
   /// @param then hears once, on any thread, what stands against which partition; of the others
   ///   nothing, or NONE
-  void enrol(
+  void verify(
       String transactionalId,
       long producerId,
       short producerEpoch,

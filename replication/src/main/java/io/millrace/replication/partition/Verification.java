@@ -3,13 +3,13 @@ package io.millrace.replication.partition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a transaction may write to a partition ([Partition#enrol]).
+/// Whether a transaction may write to a partition ([Partition#beginVerification]).
 ///
 /// @param error why it may not
 /// @param token what its coordinator must confirm first; null where it takes part already
-public record Enrolment(Errors error, @Nullable Object token) {
+public record Verification(Errors error, @Nullable Object token) {
 
-  static Enrolment refused(Errors error) {
-    return new Enrolment(error, null);
+  static Verification refused(Errors error) {
+    return new Verification(error, null);
   }
 }

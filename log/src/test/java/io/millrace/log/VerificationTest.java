@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Nothing of a transaction is stored that its coordinator does not know to have this partition
 /// (KIP-890).
-class EnrolmentTest {
+class VerificationTest {
 
   @TempDir Path temp;
   private LogFixture on;
@@ -32,10 +32,10 @@ class EnrolmentTest {
   }
 
   private @Nullable Object asked(int epoch, int sequence, boolean bumps) {
-    return on.log().producers().enrol(7, (short) epoch, sequence, bumps, new Object());
+    return on.log().producers().beginVerification(7, (short) epoch, sequence, bumps, new Object());
   }
 
-  private Object enrols(int epoch, int sequence, boolean bumps) {
+  private Object begins(int epoch, int sequence, boolean bumps) {
     return Invariant.present(asked(epoch, sequence, bumps), "token");
   }
 
@@ -62,7 +62,7 @@ class EnrolmentTest {
 
   @Test
   void takesTheFirstBatchWhenTheCoordinatorHasConfirmedIt() {
-    Object token = enrols(0, 0, false);
+    Object token = begins(0, 0, false);
     isRefused(writes(0, 0), Errors.INVALID_TXN_STATE);
 
     confirms(token);
@@ -74,7 +74,7 @@ class EnrolmentTest {
 
   @Test
   void forgetsWhatWasConfirmedWhenTheTransactionEnds() {
-    confirms(enrols(0, 0, false));
+    confirms(begins(0, 0, false));
     isStored(ends(0, AppendOrigin.COORDINATOR));
 
     isRefused(writes(0, 0), Errors.INVALID_TXN_STATE);
@@ -82,9 +82,9 @@ class EnrolmentTest {
 
   @Test
   void doesNotTakeAnAnswerForThatToAnEarlierTransaction() {
-    Object before = enrols(0, 0, false);
+    Object before = begins(0, 0, false);
     isStored(ends(0, AppendOrigin.COORDINATOR));
-    Object now = enrols(0, 0, false);
+    Object now = begins(0, 0, false);
 
     confirms(before);
     isRefused(writes(0, 0), Errors.INVALID_TXN_STATE);
@@ -93,12 +93,12 @@ class EnrolmentTest {
   }
 
   /// With epochs that go up, the marker of the last transaction may come when the next one is
-  /// enrolled already.
+  /// verified already.
   @Test
-  void keepsTheNextTransactionsEnrolmentOverTheLastOnesMarker() {
-    confirms(enrols(0, 0, true));
+  void keepsTheNextTransactionsVerificationOverTheLastOnesMarker() {
+    confirms(begins(0, 0, true));
     isStored(writes(0, 0));
-    Object next = enrols(1, 0, true);
+    Object next = begins(1, 0, true);
     isStored(ends(1, AppendOrigin.LATEST_MARKER));
 
     confirms(next);
@@ -107,8 +107,8 @@ class EnrolmentTest {
 
   @Test
   void holdsBackWhatComesBeforeTheTransactionsFirstBatch() {
-    Object token = enrols(0, 5, false);
-    assertThat(enrols(0, 0, false)).isSameAs(token);
+    Object token = begins(0, 5, false);
+    assertThat(begins(0, 0, false)).isSameAs(token);
     confirms(token);
 
     isRefused(writes(0, 5), Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -118,18 +118,18 @@ class EnrolmentTest {
   /// The repetition of a batch that is stored may come when its transaction is over.
   @Test
   void goesOnFromWhatItHasWhateverCameLate() {
-    confirms(enrols(0, 0, false));
+    confirms(begins(0, 0, false));
     isStored(writes(0, 0));
     isStored(ends(0, AppendOrigin.COORDINATOR));
 
-    confirms(enrols(0, 0, false));
+    confirms(begins(0, 0, false));
     assertThat(writes(0, 0)).isInstanceOf(AppendOutcome.Duplicate.class);
     isStored(writes(0, 1));
   }
 
   @Test
   void refusesAMarkerThatBelongsToAnEarlierTransaction() {
-    confirms(enrols(1, 0, true));
+    confirms(begins(1, 0, true));
     isStored(writes(1, 0));
 
     isRefused(ends(1, AppendOrigin.LATEST_MARKER), Errors.INVALID_PRODUCER_EPOCH);

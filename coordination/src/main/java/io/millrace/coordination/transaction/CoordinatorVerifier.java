@@ -1,6 +1,6 @@
 package io.millrace.coordination.transaction;
 
-import io.millrace.coordination.shard.Enrolments;
+import io.millrace.coordination.shard.TransactionVerifier;
 import io.millrace.metadata.peer.BrokerLinks;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
@@ -27,7 +27,7 @@ import org.apache.kafka.server.common.TransactionVersion;
 
 /// Asks the transactions' coordinators, wherever they are: this node's own at once, others by
 /// AddPartitionsToTxn.
-public final class CoordinatorEnrolments implements Enrolments, AutoCloseable {
+public final class CoordinatorVerifier implements TransactionVerifier, AutoCloseable {
 
   private static final int TIMEOUT_MS = 5_000;
 
@@ -39,7 +39,7 @@ public final class CoordinatorEnrolments implements Enrolments, AutoCloseable {
 
   /// @param interBrokerListener `inter.broker.listener.name`
   /// @param loop where other nodes are asked
-  public CoordinatorEnrolments(
+  public CoordinatorVerifier(
       Peers peers,
       int nodeId,
       EventLoop loop,
@@ -49,11 +49,12 @@ public final class CoordinatorEnrolments implements Enrolments, AutoCloseable {
     this.loop = loop;
     this.image = image;
     this.own = own;
+    // The client id stays as it was released: other brokers show it in their logs.
     this.links = new BrokerLinks(peers, loop, "transaction-enrolments-" + nodeId, image);
   }
 
   @Override
-  public void enrol(
+  public void verify(
       String transactionalId,
       long producerId,
       short producerEpoch,

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// What is confirmed holds until the transaction's marker comes: a batch that was under way then is
 /// refused, not taken for the producer's next transaction. Nothing of this is stored; a new leader
 /// asks again.
-final class Enrolments {
+final class Verifications {
 
-  private static final class Enrolment {
+  private static final class Verification {
     final Object token;
     final boolean bumps;
     final long sinceMs;
@@ -22,7 +22,7 @@ final class Enrolments {
     int lowestSequence;
     boolean confirmed;
 
-    Enrolment(Object token, boolean bumps, long sinceMs, short epoch, int lowestSequence) {
+    Verification(Object token, boolean bumps, long sinceMs, short epoch, int lowestSequence) {
       this.token = token;
       this.bumps = bumps;
       this.sinceMs = sinceMs;
@@ -31,14 +31,14 @@ final class Enrolments {
     }
   }
 
-  private final Map<Long, Enrolment> byProducer = new LinkedHashMap<>();
+  private final Map<Long, Verification> byProducer = new LinkedHashMap<>();
 
-  /// @return the token of the enrolment that is under way; null where it is confirmed
+  /// @return the token of the verification that is under way; null where it is confirmed
   @Nullable Object begin(
       long producerId, short epoch, int firstSequence, boolean bumps, Object token, long nowMs) {
-    Enrolment known = byProducer.get(producerId);
+    Verification known = byProducer.get(producerId);
     if (known == null || epoch > known.epoch) {
-      known = new Enrolment(token, bumps, nowMs, epoch, firstSequence);
+      known = new Verification(token, bumps, nowMs, epoch, firstSequence);
       byProducer.put(producerId, known);
     } else if (epoch == known.epoch) {
       known.lowestSequence = Math.min(known.lowestSequence, firstSequence);
@@ -47,23 +47,23 @@ final class Enrolments {
   }
 
   void confirm(long producerId, Object token) {
-    Enrolment known = byProducer.get(producerId);
+    Verification known = byProducer.get(producerId);
     if (known != null && known.token.equals(token)) {
       known.confirmed = true;
     }
   }
 
   boolean isConfirmed(long producerId, short epoch) {
-    Enrolment known = byProducer.get(producerId);
+    Verification known = byProducer.get(producerId);
     return known != null && known.confirmed && known.epoch == epoch;
   }
 
   /// Whether a batch may be the first one where the producer's sequence does not tell: none before
   /// it waits to be sent again, and where each transaction has an epoch of its own its sequence
-  /// begins with 0. (What was enrolled for the repetition of a stored batch, which came late, says
+  /// begins with 0. (What was verified for the repetition of a stored batch, which came late, says
   /// nothing of a producer that is known.)
   boolean mayBegin(long producerId, short epoch, int firstSequence, @Nullable ProducerState state) {
-    Enrolment known = byProducer.get(producerId);
+    Verification known = byProducer.get(producerId);
     return known == null
         || known.epoch != epoch
         || (state != null && !state.isEmpty())
@@ -71,12 +71,12 @@ final class Enrolments {
   }
 
   /// A batch of a transaction is in the log, or its marker. The marker of a transaction whose epoch
-  /// went up with it does not end the next one's enrolment, which has that epoch.
+  /// went up with it does not end the next one's verification, which has that epoch.
   void onBatch(long producerId, short epoch, boolean marker) {
     if (byProducer.isEmpty()) {
       return;
     }
-    Enrolment known = byProducer.get(producerId);
+    Verification known = byProducer.get(producerId);
     if (known != null && !(marker && known.bumps && known.epoch == epoch)) {
       byProducer.remove(producerId);
     }
