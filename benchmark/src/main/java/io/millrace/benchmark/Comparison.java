@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
 
 /// Runs rows on all brokers in turns: A, B, A, B. A row goes on until every broker has as many
 /// quiet runs as asked for (or as the row gets at most), or twice as many runs are over.
@@ -81,7 +82,7 @@ final class Comparison {
         brokers.stream()
             .map(broker -> new Seat(broker, new RunLog(options.maxNoisePercent / PERCENT)))
             .toList();
-    if (row.takesTurns()) {
+    if (row.takesTurns() || shared(row) != null) {
       play(row, seats);
     } else {
       for (Seat seat : seats) {
@@ -103,8 +104,13 @@ final class Comparison {
     void run() throws IOException;
   }
 
+  /// The row as a load whose runs two builds share, or null.
+  private @Nullable LoadRow shared(Row row) {
+    return field.hasTwoBuilds() && row instanceof LoadRow load ? load : null;
+  }
+
   private void play(Row row, List<Seat> seats) throws IOException {
-    LoadRow shared = field.hasTwoBuilds() && row instanceof LoadRow load ? load : null;
+    LoadRow shared = shared(row);
     if (shared != null) {
       prepareTogether(shared, seats);
     }

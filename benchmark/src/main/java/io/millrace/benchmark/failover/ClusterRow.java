@@ -2,18 +2,20 @@ package io.millrace.benchmark.failover;
 
 import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
+import io.millrace.benchmark.proc.ClusterMeter;
 import io.millrace.benchmark.row.Row;
 import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// A row that keeps a cluster of three nodes from run to run, and is left out of the table of one
 /// node: what a blow to one of its nodes costs, or what replication does.
 public abstract class ClusterRow implements Row {
   public static final int NODES = 3;
 
-  private final Map<BrokerUnderTest, BrokerCluster> clusters = new HashMap<>();
+  private final Map<BrokerUnderTest, BrokerCluster> clusters = new ConcurrentHashMap<>();
 
   /// Ends the broker itself and begins a cluster of its make in its place.
   @Override
@@ -31,6 +33,12 @@ public abstract class ClusterRow implements Row {
 
   protected final BrokerCluster cluster(Trial trial) {
     return prepared(clusters, trial);
+  }
+
+  /// Begins to measure a broker's cluster. Another build's cluster may run beside it.
+  protected final ClusterMeter meter(BrokerCluster cluster) {
+    List<Long> all = clusters.values().stream().flatMap(each -> each.pids().stream()).toList();
+    return ClusterMeter.start(cluster.pids(), all);
   }
 
   /// What a row keeps for a broker since [#prepare].

@@ -6,31 +6,36 @@ import java.util.List;
 /// throughout.
 public final class ClusterMeter {
   private final List<Long> brokers;
+  private final List<Long> known;
+  private final List<Long> allocatedBefore;
   private final List<ProcessSnapshot> before;
   private final long clientBefore;
   private final OtherWork otherWork;
   private final long nanosBefore;
 
-  private ClusterMeter(List<Long> brokers) {
+  private ClusterMeter(List<Long> brokers, List<Long> known) {
     this.brokers = List.copyOf(brokers);
+    this.known = List.copyOf(known);
+    this.allocatedBefore = this.brokers.stream().map(HeapAllocation::of).toList();
     this.before = this.brokers.stream().map(ProcessSnapshot::of).toList();
     this.clientBefore = ProcessSnapshot.cpuTicks(self());
-    this.otherWork = OtherWork.since(this.brokers);
+    this.otherWork = OtherWork.since(this.known);
     this.nanosBefore = System.nanoTime();
   }
 
   /// Begins to measure.
   ///
   /// @param brokers process ids
-  public static ClusterMeter start(List<Long> brokers) {
-    return new ClusterMeter(brokers);
+  /// @param known process ids of all brokers of this comparison, whose CPU is no foreign work
+  public static ClusterMeter start(List<Long> brokers, List<Long> known) {
+    return new ClusterMeter(brokers, known);
   }
 
-  /// What was spent since the start: CPU and switches of all brokers together, memory of the
-  /// largest one.
+  /// What was spent since the start: CPU, switches and allocation of all brokers together, memory
+  /// of the largest one.
   public Usage stop() {
     double seconds = (System.nanoTime() - nanosBefore) / 1e9;
-    double foreign = otherWork.share(brokers);
+    double foreign = otherWork.share(known);
     long clientTicks = ProcessSnapshot.cpuTicks(self()) - clientBefore;
     long ticks = 0;
     long switches = 0;
@@ -51,7 +56,20 @@ public final class ClusterMeter {
         peakRssKb,
         rssKb,
         foreign,
-        Usage.NOT_KNOWN);
+        allocated());
+  }
+
+  /// Asked last, so that the asking is not measured.
+  private long allocated() {
+    long bytes = 0;
+    for (int i = 0; i < brokers.size(); i++) {
+      long now = HeapAllocation.of(brokers.get(i));
+      if (now == HeapAllocation.UNKNOWN || allocatedBefore.get(i) == HeapAllocation.UNKNOWN) {
+        return Usage.NOT_KNOWN;
+      }
+      bytes += Math.max(0, now - allocatedBefore.get(i));
+    }
+    return bytes;
   }
 
   private static long self() {

@@ -4,23 +4,27 @@ import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.failover.ClusterRow;
 import io.millrace.benchmark.failover.Topology;
 import io.millrace.benchmark.load.Ledger;
-import io.millrace.benchmark.proc.ClusterMeter;
+import io.millrace.benchmark.load.Limit;
+import io.millrace.benchmark.load.Outcome;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
+import io.millrace.benchmark.row.LoadRow;
+import io.millrace.benchmark.row.Scale;
 import io.millrace.benchmark.row.Trial;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
 /// One Java producer with `acks=all` and a topic of six partitions on three nodes: what all brokers
 /// spend together, and how long records take to a consumer.
-public final class ReplicatedRow extends ClusterRow {
+public final class ReplicatedRow extends ClusterRow implements LoadRow {
   static final int PARTITIONS = 6;
   private static final int DIGITS = 3;
   private static final double NANOS_PER_MS = 1e6;
+  private static final double NANOS_PER_SECOND = 1e9;
 
   /// As fast as the brokers take it; and slow enough that they have time.
   public enum Pace {
@@ -60,17 +64,17 @@ public final class ReplicatedRow extends ClusterRow {
   }
 
   @Override
-  public Measurement run(Trial trial) throws IOException {
+  public Load open(Trial trial) {
     BrokerCluster cluster = cluster(trial);
-    String name = name() + "-" + trial.number();
-    try (Topology topology = new Topology(cluster.bootstrap(), name)) {
+    String topic = name() + "-" + trial.number();
+    try (Topology topology = new Topology(cluster.bootstrap(), topic)) {
       topology.awaitNodes(NODES);
       topology.createTopic(replicas());
       awaitWhole(topology);
-      Measurement measured = run(trial, cluster, name);
-      topology.deleteTopic();
-      return measured;
     }
+    return pace == Pace.BULK
+        ? new Bulk(cluster, topic, trial.scale())
+        : new Paced(cluster, topic, trial.scale());
   }
 
   /// Until every partition is led and has all its replicas in sync.
@@ -92,34 +96,6 @@ public final class ReplicatedRow extends ClusterRow {
     return replicas;
   }
 
-  private Measurement run(Trial trial, BrokerCluster cluster, String topic) {
-    Ledger acknowledged = new Ledger(PARTITIONS);
-    Ledger read = new Ledger(PARTITIONS);
-    try (Flow flow = new Flow(cluster.bootstrap(), topic, acknowledged, pace.lingerMs)) {
-      return pace == Pace.BULK
-          ? bulk(trial, cluster, topic, flow, acknowledged, read)
-          : paced(trial, cluster, topic, flow, acknowledged, read);
-    }
-  }
-
-  private static Measurement bulk(
-      Trial trial,
-      BrokerCluster cluster,
-      String topic,
-      Flow flow,
-      Ledger acknowledged,
-      Ledger read) {
-    long most = trial.scale().bulkBytes() / Flow.RECORD_BYTES;
-    flow.pour(trial.scale().warmSeconds(), most);
-    ClusterMeter meter = ClusterMeter.start(cluster.pids());
-    long records = flow.pour(trial.scale().seconds(), most);
-    Usage usage = meter.stop();
-    readBack(cluster, topic, acknowledged, read);
-    Map<Metric, Double> values = Trial.costs(usage, 0, records * Flow.RECORD_BYTES);
-    values.put(Metric.MEGABYTES_PER_SECOND, records * Flow.RECORD_BYTES / 1e6 / usage.seconds());
-    return new Measurement(values, usage.foreign(), checked(read));
-  }
-
   static void readBack(BrokerCluster cluster, String topic, Ledger acknowledged, Ledger read) {
     try (TailConsumer consumer =
         new TailConsumer(cluster.bootstrap(), topic, read, new Histogram(DIGITS))) {
@@ -128,36 +104,121 @@ public final class ReplicatedRow extends ClusterRow {
     acknowledged.mustEqual(read);
   }
 
-  private Measurement paced(
-      Trial trial,
-      BrokerCluster cluster,
-      String topic,
-      Flow flow,
-      Ledger acknowledged,
-      Ledger read) {
-    Histogram ages = new Histogram(DIGITS);
-    Usage usage;
-    long records;
-    try (TailConsumer consumer =
-        new TailConsumer(cluster.bootstrap(), topic, read, new Histogram(DIGITS))) {
-      flow.drip(trial.scale().warmSeconds(), pace.perSecond);
-      consumer.note(ages);
-      ClusterMeter meter = ClusterMeter.start(cluster.pids());
-      records = flow.drip(trial.scale().seconds(), pace.perSecond);
-      usage = meter.stop();
-      consumer.awaitAll(acknowledged.records());
-    }
-    acknowledged.mustEqual(read);
-    Map<Metric, Double> values = Trial.costs(usage, records, records * Flow.RECORD_BYTES);
-    values.put(Metric.CPU_PERCENT, 100 * usage.brokerCpuSeconds() / usage.seconds());
-    values.put(Metric.P50_MS, ages.getValueAtPercentile(50) / NANOS_PER_MS);
-    values.put(Metric.P90_MS, ages.getValueAtPercentile(90) / NANOS_PER_MS);
-    values.put(Metric.P99_MS, ages.getValueAtPercentile(99) / NANOS_PER_MS);
-    values.put(Metric.P999_MS, ages.getValueAtPercentile(99.9) / NANOS_PER_MS);
-    return new Measurement(values, usage.foreign(), checked(read));
-  }
-
   static String checked(Ledger read) {
     return "%,d records read back".formatted(read.records());
+  }
+
+  /// The producer of one run. A request of its limits is one record.
+  private abstract class Producing implements Load {
+    final BrokerCluster cluster;
+    final String topic;
+    final Ledger acknowledged = new Ledger(PARTITIONS);
+    final Ledger read = new Ledger(PARTITIONS);
+    final Flow flow;
+    private final Scale scale;
+
+    Producing(BrokerCluster cluster, String topic, Scale scale) {
+      this.cluster = cluster;
+      this.topic = topic;
+      this.scale = scale;
+      this.flow = new Flow(cluster.bootstrap(), topic, acknowledged, pace.lingerMs);
+    }
+
+    /// @return how many records were acknowledged
+    abstract long send(double seconds, long mostRecords);
+
+    /// Checks that all acknowledged records arrive, and adds this load's figures to `values`.
+    abstract void judge(Outcome outcome, Usage usage, Map<Metric, Double> values);
+
+    @Override
+    public Limit limit() {
+      return new Limit(
+          scale.bulkBytes() / Flow.RECORD_BYTES, Limit.seconds(scale.seconds()).time());
+    }
+
+    @Override
+    public Outcome run(Limit limit) {
+      long began = System.nanoTime();
+      long records = send(limit.time().toNanos() / NANOS_PER_SECOND, limit.requests());
+      return new Outcome(records, (System.nanoTime() - began) / NANOS_PER_SECOND, new Histogram(1));
+    }
+
+    @Override
+    public Supplier<Usage> meter(Trial trial) {
+      return ReplicatedRow.this.meter(cluster)::stop;
+    }
+
+    @Override
+    public Measurement finish(Outcome outcome, Usage usage) {
+      long requests = pace == Pace.BULK ? 0 : outcome.requests();
+      Map<Metric, Double> values =
+          Trial.costs(usage, requests, outcome.requests() * Flow.RECORD_BYTES);
+      judge(outcome, usage, values);
+      try (Topology topology = new Topology(cluster.bootstrap(), topic)) {
+        topology.deleteTopic();
+      }
+      return new Measurement(values, usage.foreign(), checked(read));
+    }
+
+    @Override
+    public void close() {
+      flow.close();
+    }
+  }
+
+  private final class Bulk extends Producing {
+    Bulk(BrokerCluster cluster, String topic, Scale scale) {
+      super(cluster, topic, scale);
+    }
+
+    @Override
+    long send(double seconds, long mostRecords) {
+      return flow.pour(seconds, mostRecords);
+    }
+
+    @Override
+    void judge(Outcome outcome, Usage usage, Map<Metric, Double> values) {
+      readBack(cluster, topic, acknowledged, read);
+      long bytes = outcome.requests() * Flow.RECORD_BYTES;
+      values.put(Metric.MEGABYTES_PER_SECOND, bytes / 1e6 / usage.seconds());
+    }
+  }
+
+  private final class Paced extends Producing {
+    private final Histogram ages = new Histogram(DIGITS);
+    private final TailConsumer consumer;
+
+    Paced(BrokerCluster cluster, String topic, Scale scale) {
+      super(cluster, topic, scale);
+      this.consumer = new TailConsumer(cluster.bootstrap(), topic, read, new Histogram(DIGITS));
+    }
+
+    @Override
+    long send(double seconds, long mostRecords) {
+      return flow.drip(seconds, pace.perSecond);
+    }
+
+    @Override
+    public Supplier<Usage> meter(Trial trial) {
+      consumer.note(ages);
+      return super.meter(trial);
+    }
+
+    @Override
+    void judge(Outcome outcome, Usage usage, Map<Metric, Double> values) {
+      consumer.awaitAll(acknowledged.records());
+      acknowledged.mustEqual(read);
+      values.put(Metric.CPU_PERCENT, 100 * usage.brokerCpuSeconds() / usage.seconds());
+      values.put(Metric.P50_MS, ages.getValueAtPercentile(50) / NANOS_PER_MS);
+      values.put(Metric.P90_MS, ages.getValueAtPercentile(90) / NANOS_PER_MS);
+      values.put(Metric.P99_MS, ages.getValueAtPercentile(99) / NANOS_PER_MS);
+      values.put(Metric.P999_MS, ages.getValueAtPercentile(99.9) / NANOS_PER_MS);
+    }
+
+    @Override
+    public void close() {
+      consumer.close();
+      super.close();
+    }
   }
 }

@@ -66,7 +66,7 @@ public final class SmallBatchesRow extends ClusterRow {
       Usage usage;
       try (ClosedLoop loop = producers(cluster, topology.topicId(), acknowledged)) {
         loop.run(Limit.seconds(trial.scale().warmSeconds()));
-        ClusterMeter meter = ClusterMeter.start(cluster.pids());
+        ClusterMeter meter = meter(cluster);
         outcome = loop.run(Limit.seconds(trial.scale().seconds()));
         usage = meter.stop();
       }

@@ -65,7 +65,7 @@ public final class SteadyRow extends ClusterRow {
       quorum.awaitNodes(NODES);
       epoch = quorum.quorumEpoch();
     }
-    ClusterMeter meter = ClusterMeter.start(cluster.pids());
+    ClusterMeter meter = meter(cluster);
     long begin = System.nanoTime();
     while (System.nanoTime() - begin < trial.scale().steadySeconds() * 1e9) {
       String topic = name() + "-" + ++rounds;

@@ -6,6 +6,7 @@ import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import java.io.IOException;
+import java.util.function.Supplier;
 
 /// A row whose load may pause and go on, so that brokers can take [ShortTurns]. Those brokers are
 /// prepared at the same time, each on a thread of its own.
@@ -25,6 +26,14 @@ public interface LoadRow extends Row {
       run(Limit.seconds(seconds));
     }
 
+    /// Begins to measure the processes that serve this load.
+    ///
+    /// @return ends the measurement
+    default Supplier<Usage> meter(Trial trial) {
+      Meter meter = trial.meter();
+      return () -> trial.stop(meter);
+    }
+
     /// Ends the run, and checks that what was acknowledged is there.
     ///
     /// @param outcome of all that ran since the warming
@@ -40,9 +49,9 @@ public interface LoadRow extends Row {
   default Measurement run(Trial trial) throws IOException {
     try (Load load = open(trial)) {
       load.warm(trial.scale().warmSeconds());
-      Meter meter = trial.meter();
+      Supplier<Usage> meter = load.meter(trial);
       Outcome outcome = load.run(load.limit());
-      return load.finish(outcome, trial.stop(meter));
+      return load.finish(outcome, meter.get());
     }
   }
 }

@@ -19,7 +19,8 @@ public interface Row {
   }
 
   /// Whether the brokers take turns, run by run. A row that keeps processes of its own from run to
-  /// run has all runs of one broker before those of the next, so that only one broker's live.
+  /// run has all runs of one broker before those of the next, so that only one broker's live. Two
+  /// builds share the runs of a [LoadRow] all the same.
   default boolean takesTurns() {
     return true;
   }

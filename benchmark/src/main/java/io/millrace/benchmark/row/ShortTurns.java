@@ -2,13 +2,13 @@ package io.millrace.benchmark.row;
 
 import io.millrace.benchmark.load.Limit;
 import io.millrace.benchmark.load.Outcome;
-import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// One run on several brokers, which take turns fifty times in the order A, B, B, A.
 ///
@@ -28,12 +28,12 @@ public final class ShortTurns {
         loads.add(row.open(trial));
         loads.getLast().warm(trial.scale().warmSeconds());
       }
-      List<Meter> meters = trials.stream().map(Trial::meter).toList();
-      List<Outcome> outcomes = alternate(loads);
-      List<Usage> usages = new ArrayList<>();
+      List<Supplier<Usage>> meters = new ArrayList<>();
       for (int i = 0; i < trials.size(); i++) {
-        usages.add(trials.get(i).stop(meters.get(i)));
+        meters.add(loads.get(i).meter(trials.get(i)));
       }
+      List<Outcome> outcomes = alternate(loads);
+      List<Usage> usages = meters.stream().map(Supplier::get).toList();
       List<Measurement> measurements = new ArrayList<>();
       for (int i = 0; i < trials.size(); i++) {
         Outcome outcome = outcomes.get(i);
