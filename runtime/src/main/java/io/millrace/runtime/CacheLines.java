@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 /// Memory that the kernel copies into begins at a cache line.
 ///
 /// `malloc` lets a large block begin 16 bytes into a page, and the kernel's source often begins
-/// with a page. AMD's Zen 3 copies nine times slower where the target lies 1 to 31 bytes further
+/// with a page. AMD's Zen 3 copies nine times slower where the target lies 8 or 16 bytes further
 /// into its page than the source.
 public final class CacheLines {
 

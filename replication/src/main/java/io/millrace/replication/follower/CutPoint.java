@@ -145,8 +145,10 @@ public sealed interface CutPoint {
 
     @Override
     public void cut(PartitionLog log, long target, int leaderEpoch) throws IOException {
-      if (log.beginWithin(batch, leaderEpoch) instanceof AppendOutcome.Failed failed) {
-        throw failed.cause();
+      switch (log.beginWithin(batch, leaderEpoch)) {
+        case AppendOutcome.Failed failed -> throw failed.cause();
+        // The next fetch asks from wherever the log ends now.
+        case AppendOutcome.Appended _, AppendOutcome.Duplicate _, AppendOutcome.Refused _ -> {}
       }
     }
 

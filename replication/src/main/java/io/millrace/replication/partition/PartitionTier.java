@@ -13,6 +13,8 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Where a partition meets tiered storage. Any thread.
 ///
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// or when all disks were lost. Such a replica does not lead before [#leadBehind] is called. It
 /// would give offsets out a second time.
 public final class PartitionTier {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionTier.class);
 
   private final Partition partition;
   private final Replica replica;
@@ -114,8 +118,15 @@ public final class PartitionTier {
               leaderEpoch,
               AppendOrigin.COORDINATOR,
               ApiKeys.PRODUCE.latestVersion());
-      if (outcome instanceof AppendOutcome.Failed failed) {
-        throw failed.cause();
+      switch (outcome) {
+        case AppendOutcome.Appended _, AppendOutcome.Duplicate _ -> {}
+        case AppendOutcome.Refused refused ->
+            LOG.warn(
+                "{}: the open transaction of producer {} cannot be aborted: {}",
+                partition,
+                producer.producerId(),
+                refused.message());
+        case AppendOutcome.Failed failed -> throw failed.cause();
       }
     }
   }
