@@ -48,7 +48,7 @@ public final class AotTrainCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException, InterruptedException, ClassNotFoundException {
     Logging.forNode(console.err());
     Path directory = Files.createTempDirectory("millrace-aot-train");
     try {
@@ -67,6 +67,7 @@ public final class AotTrainCommand implements Callable<Integer> {
       }
       if (status == ExitCode.OK) {
         trainCluster(directory);
+        AotTrainFailover.loadClasses();
       }
       return status;
     } finally {
@@ -94,9 +95,11 @@ public final class AotTrainCommand implements Callable<Integer> {
       if (!node.awaitReady()) {
         return ExitCode.FAILED;
       }
-      return load
-          ? commands(commandsCache, "127.0.0.1:" + port(node)).inheritIO().start().waitFor()
-          : ExitCode.OK;
+      if (!load) {
+        return ExitCode.OK;
+      }
+      AotTrainFailover.resetConnection(port(node));
+      return commands(commandsCache, "127.0.0.1:" + port(node)).inheritIO().start().waitFor();
     }
   }
 
