@@ -1,5 +1,5 @@
 /// One partition's replica on this broker: appends, reads, acknowledgements, the in-sync replicas
-/// and the high watermark.
+/// (ISR) and the high watermark.
 ///
 /// A [io.millrace.replication.partition.Partition] is a monitor around a log and a role. Each
 /// access takes the guard for a short step; whoever must be told of it gets a message afterwards. A

@@ -1,4 +1,5 @@
-/// Authentication and authorization: who a client is, and what it may do.
+/// Authentication and authorization: who a client is (TLS, SASL mechanisms), and what it may do
+/// (ACLs).
 ///
 /// [io.millrace.server.security.Authentication] decides who is at the other end of a connection;
 /// each request carries it as its [io.millrace.server.security.Caller]. Handlers ask

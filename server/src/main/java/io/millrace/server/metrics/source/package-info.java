@@ -1,5 +1,5 @@
-/// What `/metrics` tells of a node's rooms: partitions, topics, the quorum, quotas, disks and
-/// others, a class for each.
+/// The metrics of each part of a node: partitions, topics, the quorum, quotas, disks and others, a
+/// class for each.
 @NullMarked
 package io.millrace.server.metrics.source;
 
