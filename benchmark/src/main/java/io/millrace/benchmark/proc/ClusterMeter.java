@@ -63,11 +63,11 @@ public final class ClusterMeter {
   private long allocated() {
     long bytes = 0;
     for (int i = 0; i < brokers.size(); i++) {
-      long now = HeapAllocation.of(brokers.get(i));
-      if (now == HeapAllocation.UNKNOWN || allocatedBefore.get(i) == HeapAllocation.UNKNOWN) {
+      long more = HeapAllocation.since(brokers.get(i), allocatedBefore.get(i));
+      if (more == Usage.NOT_KNOWN) {
         return Usage.NOT_KNOWN;
       }
-      bytes += Math.max(0, now - allocatedBefore.get(i));
+      bytes += more;
     }
     return bytes;
   }

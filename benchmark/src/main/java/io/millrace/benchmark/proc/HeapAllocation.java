@@ -39,6 +39,15 @@ final class HeapAllocation {
     }
   }
 
+  /// Bytes allocated since [#of] gave `before`, or [Usage#NOT_KNOWN].
+  static long since(long pid, long before) {
+    if (before == UNKNOWN) {
+      return Usage.NOT_KNOWN;
+    }
+    long now = of(pid);
+    return now == UNKNOWN ? Usage.NOT_KNOWN : Math.max(0, now - before);
+  }
+
   static long sum(String threads) {
     Matcher matcher = OF_A_THREAD.matcher(threads);
     long bytes = UNKNOWN;

@@ -65,16 +65,8 @@ public final class Meter {
         Math.max(0, foreignTicks)
             / (double) ProcStat.TICKS_PER_SECOND
             / (seconds * ProcStat.processors(machine)),
-        allocatedSince(broker));
-  }
-
-  /// Asked last, so that the asking is not measured.
-  private long allocatedSince(long broker) {
-    if (allocatedBefore == HeapAllocation.UNKNOWN) {
-      return Usage.NOT_KNOWN;
-    }
-    long now = HeapAllocation.of(broker);
-    return now == HeapAllocation.UNKNOWN ? Usage.NOT_KNOWN : Math.max(0, now - allocatedBefore);
+        // Asked last, so that the asking is not measured.
+        HeapAllocation.since(broker, allocatedBefore));
   }
 
   /// Sets `VmHWM` back (proc(5), clear_refs); where that is not allowed the peak stays an older
