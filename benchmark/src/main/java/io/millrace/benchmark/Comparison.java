@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs rows on all brokers in turns: A, B, A, B. A row goes on until every broker has as many
 /// quiet runs as asked for (or as the row gets at most), or twice as many runs are over.
 ///
-/// Two builds of Millrace differ by less than the first and the second place do. So they change
-/// places with every round, and share each run in [ShortTurns] where the row allows it.
+/// Two builds of Millrace differ by less than the first and the second place do. So they take turns
+/// in every row, and change places with every round. They share each run in [ShortTurns] where the
+/// row allows it.
 final class Comparison {
   private static final int PERCENT = 100;
   private static final Set<Metric> HEADLINE =
@@ -82,7 +83,7 @@ final class Comparison {
         brokers.stream()
             .map(broker -> new Seat(broker, new RunLog(options.maxNoisePercent / PERCENT)))
             .toList();
-    if (row.takesTurns() || shared(row) != null) {
+    if (row.takesTurns() || field.hasTwoBuilds()) {
       play(row, seats);
     } else {
       for (Seat seat : seats) {

@@ -69,6 +69,7 @@ public final class FailoverRow extends ClusterRow {
     OtherWork otherWork = OtherWork.since(stage.pids());
     List<AckBook.Gap> gaps = stage.suffer(blow);
     double foreign = otherWork.share(stage.pids());
+    stage.rest();
     String checked = stage.check();
     AckBook.Gap longest =
         gaps.stream().max(Comparator.comparingLong(AckBook.Gap::ms)).orElseThrow();

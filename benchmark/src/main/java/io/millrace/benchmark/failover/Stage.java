@@ -10,7 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /// What goes on in a cluster of three nodes: a topic with a partition led by each, and a producer a
-/// partition that never stops. Lives from blow to blow.
+/// partition that no blow stops. Lives from blow to blow.
 final class Stage implements AutoCloseable {
   private static final int NODES = ClusterRow.NODES;
   private static final String TOPIC = "failover";
@@ -48,11 +48,17 @@ final class Stage implements AutoCloseable {
 
   /// Every replica in sync, every partition at its first replica, producers served; then calm.
   void makeWhole() {
+    producers.forEach(SteadyProducer::resume);
     awaitWhole();
     topology.electPreferred();
     topology.awaitEach("preferred leaders", state -> state.leader() > 0);
     awaitAcknowledgements();
     Topology.pause(CALM);
+  }
+
+  /// Leaves the machine to another cluster until [#makeWhole].
+  void rest() {
+    producers.forEach(SteadyProducer::rest);
   }
 
   /// Deals the blow and makes everything whole again.

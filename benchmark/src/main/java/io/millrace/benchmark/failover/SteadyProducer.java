@@ -20,6 +20,7 @@ final class SteadyProducer implements AutoCloseable {
   private final AckBook book;
   private final KafkaProducer<byte[], byte[]> producer;
   private final Thread thread;
+  private volatile boolean resting;
   private volatile boolean closing;
   private volatile @Nullable Exception failure;
 
@@ -51,25 +52,40 @@ final class SteadyProducer implements AutoCloseable {
   private void produce() {
     long interval = TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
     long next = System.nanoTime();
-    for (int i = 0; !closing && failure == null; i++) {
-      int number = i;
-      byte[] value = ByteBuffer.allocate(RECORD_BYTES).putInt(number).array();
-      try {
-        producer.send(
-            new ProducerRecord<>(topic, partition, null, value),
-            (record, failed) -> {
-              if (failed == null) {
-                book.acknowledge(number, record.offset(), System.nanoTime());
-              } else {
-                failure = failed;
-              }
-            });
-      } catch (RuntimeException e) {
-        failure = e;
+    int number = 0;
+    while (!closing && failure == null) {
+      if (!resting) {
+        send(number++);
       }
       next += interval;
       LockSupport.parkNanos(next - System.nanoTime());
     }
+  }
+
+  private void send(int number) {
+    byte[] value = ByteBuffer.allocate(RECORD_BYTES).putInt(number).array();
+    try {
+      producer.send(
+          new ProducerRecord<>(topic, partition, null, value),
+          (record, failed) -> {
+            if (failed == null) {
+              book.acknowledge(number, record.offset(), System.nanoTime());
+            } else {
+              failure = failed;
+            }
+          });
+    } catch (RuntimeException e) {
+      failure = e;
+    }
+  }
+
+  /// Sends nothing until [#resume], and keeps its connections.
+  void rest() {
+    resting = true;
+  }
+
+  void resume() {
+    resting = false;
   }
 
   /// The number of the record in `value`.

@@ -23,7 +23,6 @@ import org.HdrHistogram.Histogram;
 public final class ReplicatedRow extends ClusterRow implements LoadRow {
   static final int PARTITIONS = 6;
   private static final int DIGITS = 3;
-  private static final double NANOS_PER_MS = 1e6;
   private static final double NANOS_PER_SECOND = 1e9;
 
   /// As fast as the brokers take it; and slow enough that they have time.
@@ -127,8 +126,10 @@ public final class ReplicatedRow extends ClusterRow implements LoadRow {
     /// @return how many records were acknowledged
     abstract long send(double seconds, long mostRecords);
 
-    /// Checks that all acknowledged records arrive, and adds this load's figures to `values`.
-    abstract void judge(Outcome outcome, Usage usage, Map<Metric, Double> values);
+    /// Checks that all acknowledged records arrive.
+    ///
+    /// @return this load's figures
+    abstract Map<Metric, Double> judge(long records, Usage usage);
 
     @Override
     public Limit limit() {
@@ -150,10 +151,7 @@ public final class ReplicatedRow extends ClusterRow implements LoadRow {
 
     @Override
     public Measurement finish(Outcome outcome, Usage usage) {
-      long requests = pace == Pace.BULK ? 0 : outcome.requests();
-      Map<Metric, Double> values =
-          Trial.costs(usage, requests, outcome.requests() * Flow.RECORD_BYTES);
-      judge(outcome, usage, values);
+      Map<Metric, Double> values = judge(outcome.requests(), usage);
       try (Topology topology = new Topology(cluster.bootstrap(), topic)) {
         topology.deleteTopic();
       }
@@ -177,10 +175,12 @@ public final class ReplicatedRow extends ClusterRow implements LoadRow {
     }
 
     @Override
-    void judge(Outcome outcome, Usage usage, Map<Metric, Double> values) {
+    Map<Metric, Double> judge(long records, Usage usage) {
       readBack(cluster, topic, acknowledged, read);
-      long bytes = outcome.requests() * Flow.RECORD_BYTES;
+      long bytes = records * Flow.RECORD_BYTES;
+      Map<Metric, Double> values = Trial.costs(usage, 0, bytes);
       values.put(Metric.MEGABYTES_PER_SECOND, bytes / 1e6 / usage.seconds());
+      return values;
     }
   }
 
@@ -205,14 +205,17 @@ public final class ReplicatedRow extends ClusterRow implements LoadRow {
     }
 
     @Override
-    void judge(Outcome outcome, Usage usage, Map<Metric, Double> values) {
+    Map<Metric, Double> judge(long records, Usage usage) {
       consumer.awaitAll(acknowledged.records());
       acknowledged.mustEqual(read);
+      Outcome arrivals = new Outcome(records, usage.seconds(), ages);
+      Map<Metric, Double> values = Trial.costs(usage, records, records * Flow.RECORD_BYTES);
       values.put(Metric.CPU_PERCENT, 100 * usage.brokerCpuSeconds() / usage.seconds());
-      values.put(Metric.P50_MS, ages.getValueAtPercentile(50) / NANOS_PER_MS);
-      values.put(Metric.P90_MS, ages.getValueAtPercentile(90) / NANOS_PER_MS);
-      values.put(Metric.P99_MS, ages.getValueAtPercentile(99) / NANOS_PER_MS);
-      values.put(Metric.P999_MS, ages.getValueAtPercentile(99.9) / NANOS_PER_MS);
+      values.put(Metric.P50_MS, arrivals.millis(50));
+      values.put(Metric.P90_MS, arrivals.millis(90));
+      values.put(Metric.P99_MS, arrivals.millis(99));
+      values.put(Metric.P999_MS, arrivals.millis(99.9));
+      return values;
     }
 
     @Override

@@ -20,7 +20,7 @@ public interface Row {
 
   /// Whether the brokers take turns, run by run. A row that keeps processes of its own from run to
   /// run has all runs of one broker before those of the next, so that only one broker's live. Two
-  /// builds share the runs of a [LoadRow] all the same.
+  /// builds take turns all the same, so those processes must rest between runs.
   default boolean takesTurns() {
     return true;
   }
