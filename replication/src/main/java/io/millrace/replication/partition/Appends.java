@@ -3,6 +3,7 @@ package io.millrace.replication.partition;
 import io.millrace.log.ProducerStates;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.waiting.AckWaiter;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
@@ -39,6 +40,11 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
       if (requiredAcks == -1 && mustWaitForReplicas(bytes, position, length)) {
         replica.traffic.onProduce(origin, Errors.NOT_ENOUGH_REPLICAS);
         answer.refuse(Errors.NOT_ENOUGH_REPLICAS, notEnoughReplicas());
+        return;
+      }
+      if (origin.isClient() && mayOvertakeFirstBatch(bytes, position, length)) {
+        replica.traffic.onProduce(origin, Errors.NOT_LEADER_OR_FOLLOWER);
+        answer.refuse(Errors.NOT_LEADER_OR_FOLLOWER, null);
         return;
       }
       effects = replica.begin();
@@ -136,6 +142,25 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
     }
     return !leader.refusedProducers().isEmpty()
         && leader.refusedProducers().isAheadOf(bytes, position, length, replica.host.nanos());
+  }
+
+  /// The log lets an unknown producer begin at any sequence, since its state may have expired. But
+  /// its first batch may have gone to a former leader, or have come here too early. Behind a later
+  /// batch, the first would be out of order for ever (KAFKA-15591).
+  ///
+  /// A client repeats a batch only when no earlier one is open. So a repetition may begin.
+  private boolean mayOvertakeFirstBatch(ByteBuffer bytes, int position, int length) {
+    LeaderReplica leader = replica.leader();
+    return leader != null
+        && beginsInTheMiddle(bytes, position, length)
+        && (leader.leaderEpoch() > 0 || leader.isNew())
+        && !leader.unknownProducers().repeats(bytes, position, length, replica.host.nanos());
+  }
+
+  private boolean beginsInTheMiddle(ByteBuffer bytes, int position, int length) {
+    return RefusedProducers.isIdempotent(bytes, position, length)
+        && BatchHeader.baseSequence(bytes, position) > 0
+        && replica.log.producers().epochOf(BatchHeader.producerId(bytes, position)) < 0;
   }
 
   /// Whether the producer's batches before this one are missing, at which it gives up, or begins

@@ -34,6 +34,7 @@ final class LeaderReplica implements ReplicaRole {
   private final long sinceNanos;
   private final int leaderEpoch;
   private final RefusedProducers refusedProducers = new RefusedProducers();
+  private final RefusedProducers unknownProducers = new RefusedProducers();
   private FollowerProgress[] followers = {};
   private long epochStart;
   private @Nullable IsrProposal pending;
@@ -64,8 +65,14 @@ final class LeaderReplica implements ReplicaRole {
     return host.nanos() - sinceNanos < NEW_NANOS;
   }
 
+  /// Those that were refused for want of in-sync replicas.
   RefusedProducers refusedProducers() {
     return refusedProducers;
+  }
+
+  /// Those that were refused because the log knew nothing of their earlier batches.
+  RefusedProducers unknownProducers() {
+    return unknownProducers;
   }
 
   /// The log end at which this leader epoch began.

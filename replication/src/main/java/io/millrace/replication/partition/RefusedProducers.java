@@ -7,9 +7,9 @@ import java.util.Map;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
-/// Idempotent producers with a batch that was refused because too few replicas were in sync.
+/// Idempotent producers with a batch that was refused and will come again.
 ///
-/// They have more batches on the way, which may arrive when there are enough again, and must not
+/// They have more batches on the way, which may arrive when the reason is gone, and must not
 /// overtake the refused one: a producer that the log does not know would begin in the middle, and
 /// any other would be told OUT_OF_ORDER_SEQUENCE_NUMBER, at which librdkafka before 2.3 gives up
 /// for good. Kafka lets both happen.
@@ -73,11 +73,30 @@ final class RefusedProducers {
         && !isOver(refused, nowNanos)) {
       return refused.isBefore(next.sequence);
     }
-    known.remove(producer);
-    if (known.isEmpty()) {
+    forget(producer);
+    return false;
+  }
+
+  /// Whether a batch is its producer's earliest refused one, which comes again. Any other batch
+  /// counts as refused now.
+  boolean repeats(ByteBuffer bytes, int at, int length, long nowNanos) {
+    Map<Long, Batch> known = earliest;
+    long producer = BatchHeader.producerId(bytes, at);
+    Batch refused = known == null ? null : known.get(producer);
+    Batch next = batch(bytes, at, nowNanos);
+    if (refused != null && refused.epoch == next.epoch && refused.sequence == next.sequence) {
+      forget(producer);
+      return true;
+    }
+    add(bytes, at, length, nowNanos);
+    return false;
+  }
+
+  private void forget(long producer) {
+    Map<Long, Batch> known = earliest;
+    if (known != null && known.remove(producer) != null && known.isEmpty()) {
       earliest = null;
     }
-    return false;
   }
 
   private static boolean isOver(Batch refused, long nowNanos) {
@@ -90,7 +109,7 @@ final class RefusedProducers {
   }
 
   /// What a client sent was not looked at yet.
-  private static boolean isIdempotent(ByteBuffer bytes, int at, int length) {
+  static boolean isIdempotent(ByteBuffer bytes, int at, int length) {
     return length >= BatchHeader.SIZE
         && BatchHeader.magic(bytes, at) >= RecordBatch.MAGIC_VALUE_V2
         && BatchHeader.producerId(bytes, at) >= 0;

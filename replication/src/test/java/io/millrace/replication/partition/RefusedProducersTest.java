@@ -13,8 +13,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/// A producer has several batches on the way when too few replicas are in sync, and there are
-/// enough again before the last of them arrives.
+/// A producer has several batches on the way. The first is refused, and the reason is gone before
+/// the last arrives.
 class RefusedProducersTest {
 
   private static final int[] REPLICAS = {1, 2, 3};
@@ -35,6 +35,54 @@ class RefusedProducersTest {
     for (int sequence = 0; sequence < 4; sequence++) {
       assertThat(append(broker, sequence)).isEqualTo(Errors.NONE);
     }
+  }
+
+  @Test
+  void aNewLeaderWaitsForTheFirstBatchThatItRefusedAsFollower() throws IOException {
+    TwoDirectories broker = broker();
+    lead(broker, 2, 1);
+    assertThat(append(broker, 0)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+    lead(broker, 1, 2);
+    assertThat(append(broker, 1)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+    for (int sequence = 0; sequence < 3; sequence++) {
+      assertThat(append(broker, sequence)).isEqualTo(Errors.NONE);
+    }
+  }
+
+  @Test
+  void aLeaderWaitsForTheFirstBatchThatWentToItsPredecessor() throws IOException {
+    TwoDirectories broker = broker();
+    lead(broker, 1, 2);
+    world.runFor(60_000_000_000L);
+
+    assertThat(append(broker, 1)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    assertThat(append(broker, 2)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+    for (int sequence = 0; sequence < 3; sequence++) {
+      assertThat(append(broker, sequence)).isEqualTo(Errors.NONE);
+    }
+  }
+
+  @Test
+  void aProducerWhoseStateHasExpiredGoesOnWithItsRetry() throws IOException {
+    TwoDirectories broker = broker();
+    lead(broker, 1, 2);
+    assertThat(append(broker, 700)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    assertThat(append(broker, 701)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+    assertThat(append(broker, 700)).isEqualTo(Errors.NONE);
+    assertThat(append(broker, 701)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void theFirstLeaderOfAPartitionSoonTakesAnySequenceAtOnce() throws IOException {
+    TwoDirectories broker = broker();
+    lead(broker, 1, 0);
+    world.runFor(1_000_000_000L);
+
+    assertThat(append(broker, 700)).isEqualTo(Errors.NONE);
   }
 
   @Test
@@ -72,11 +120,15 @@ class RefusedProducersTest {
   }
 
   private void inSync(TwoDirectories broker, int... isr) {
-    broker
-        .partition()
-        .apply(
-            new LeaderState(1, 1, ++partitionEpoch, REPLICAS, isr, false),
-            new TopicSettings(LogConfig.DEFAULTS, 2));
+    apply(broker, new LeaderState(1, 1, ++partitionEpoch, REPLICAS, isr, false));
+  }
+
+  private void lead(TwoDirectories broker, int leader, int epoch) {
+    apply(broker, new LeaderState(leader, epoch, ++partitionEpoch, REPLICAS, REPLICAS, false));
+  }
+
+  private static void apply(TwoDirectories broker, LeaderState state) {
+    broker.partition().apply(state, new TopicSettings(LogConfig.DEFAULTS, 2));
   }
 
   private static Errors append(TwoDirectories broker, int sequence) {

@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// acknowledged, and new ones wait behind it (the Java client's
 /// `shouldStopDrainBatchesForPartition`). As there, new ones go to a new leader while the old one
 /// has not answered: five to each, so that the new one may have stored more than five behind a
-/// batch that comes once more. Only the very first goes alone until it is acknowledged, unlike the
-/// Java client's: a broker takes a producer that it has never heard of at any sequence, as Kafka
-/// does, and where it had refused the first batch or never got it, the beginning would be out of
-/// order for ever.
+/// batch that comes once more.
 final class PartitionQueue {
 
   private static final int MOST_WAITING = 20;
@@ -34,7 +31,6 @@ final class PartitionQueue {
   private int nextNew;
 
   private int made;
-  private boolean acknowledged;
 
   PartitionQueue(TopicPartition partition, boolean sequenced) {
     this.partition = partition;
@@ -66,8 +62,7 @@ final class PartitionQueue {
 
   /// The batch to send to whoever leads now, if any may be; it is in flight from now on.
   @Nullable ProducerBatch next() {
-    boolean unheardOf = sequenced && !acknowledged;
-    if (waiting.isEmpty() || (unheardOf && !inFlight.isEmpty())) {
+    if (waiting.isEmpty()) {
       return null;
     }
     ProducerBatch head = waiting.firstEntry().getValue();
@@ -83,11 +78,6 @@ final class PartitionQueue {
     inFlight.put(head.sequence(), head);
     nextNew = Math.max(nextNew, head.sequence() + 1);
     return head;
-  }
-
-  void acknowledged(ProducerBatch batch) {
-    acknowledged = true;
-    done(batch);
   }
 
   /// Whether nothing before it was unacknowledged when it was sent: no broker may find a gap then.

@@ -296,7 +296,7 @@ public final class ProducerClient implements SimulatedClient {
         for (int i = 0; i < records.size(); i++) {
           ledger.acknowledged(batch.partition(), records.get(i), base < 0 ? -1 : base + i);
         }
-        queue(batch).acknowledged(batch);
+        queue(batch).done(batch);
         return true;
       }
       case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> {

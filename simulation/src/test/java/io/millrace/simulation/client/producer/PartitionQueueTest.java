@@ -10,33 +10,27 @@ class PartitionQueueTest {
 
   private static final TopicPartition ONE = new TopicPartition("t", 0);
 
-  /// Else the first batch may be refused for want of replicas and the second, sent meanwhile, be
-  /// stored: a broker takes a producer that it has never heard of at any sequence.
+  /// As with the Java client. A broker must not let the later ones overtake it.
   @Test
-  void nothingFollowsTheFirstBatchBeforeItIsAcknowledged() {
+  void laterBatchesFollowTheFirstBeforeItIsAcknowledged() {
     PartitionQueue queue = withBatches(true);
     ProducerBatch first = next(queue);
-    assertThat(queue.next()).isNull();
-    queue.again(first);
-    assertThat(next(queue)).as("sent again").isSameAs(first);
-    assertThat(queue.wasDue(first)).isTrue();
-    assertThat(queue.next()).isNull();
+    ProducerBatch second = next(queue);
 
-    queue.acknowledged(first);
-    assertThat(next(queue).sequence()).isEqualTo(2);
-    assertThat(next(queue).sequence()).isEqualTo(4);
-    assertThat(next(queue).sequence()).isEqualTo(6);
+    assertThat(second.sequence()).isEqualTo(2);
+    assertThat(queue.wasDue(first)).isTrue();
+    assertThat(queue.wasDue(second)).isFalse();
   }
 
   @Test
   void whatIsSentAgainGoesAloneOnceItIsTheOldest() {
     PartitionQueue queue = withBatches(true);
-    queue.acknowledged(next(queue));
+    queue.done(next(queue));
     ProducerBatch second = next(queue);
     ProducerBatch third = next(queue);
     queue.again(third);
     assertThat(queue.next()).as("the second may have to come again, too").isNull();
-    queue.acknowledged(second);
+    queue.done(second);
     assertThat(next(queue)).isSameAs(third);
     assertThat(queue.wasDue(third)).isTrue();
   }
