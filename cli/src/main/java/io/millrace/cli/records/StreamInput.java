@@ -12,14 +12,18 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A pipe or a terminal. What comes without a pause is looked at first, up to a limit; what comes
-/// later can only be looked at as it comes.
+/// A pipe or a terminal. What comes without a pause is looked at first, up to limits of bytes and
+/// of time. What comes later can only be looked at as it comes.
 ///
 /// A thread of its own reads, so that whoever waits for input can still notice something else.
 final class StreamInput implements Input {
   private static final int CHUNK_BYTES = 1 << 16;
   private static final int WAITING_CHUNKS = 16;
   private static final int PREVIEW_BYTES = 16 << 20;
+
+  /// A steady trickle, as of `tail -f`, never pauses and would need hours for [#PREVIEW_BYTES].
+  private static final long PREVIEW_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private static final long PAUSE_MS = 300;
   private static final long LOOK_MS = 200;
 
@@ -74,9 +78,11 @@ final class StreamInput implements Input {
     if (!begun) {
       begun = true;
       Chunk next = next();
+      long deadline = System.nanoTime() + PREVIEW_NANOS;
       while (next != null) {
         beginning.writeBytes(next.bytes());
-        next = next.end() || beginning.size() >= PREVIEW_BYTES ? null : poll(PAUSE_MS);
+        boolean enough = beginning.size() >= PREVIEW_BYTES || System.nanoTime() - deadline > 0;
+        next = next.end() || enough ? null : poll(PAUSE_MS);
       }
     }
     byte[] known = beginning.toByteArray();
