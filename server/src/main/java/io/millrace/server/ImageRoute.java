@@ -57,8 +57,6 @@ final class ImageRoute {
     quorum.addListener(rights);
     // Hears of the active controller only, to which clients' requests are forwarded.
     quorum.addListener(envelopes);
-    // Says what happens to partitions and settings before they log what they make of it.
-    quorum.addListener(changes);
     // Read what they do from it; nobody waits for them.
     additions.forEach(quorum::addListener);
     if (broker != null) {
@@ -74,6 +72,8 @@ final class ImageRoute {
       quorum.addListener(clients);
       quorum.addListener(new FirstImage(onReady));
     }
+    // Logs what has changed. A new leader serves first: clients wait for it.
+    quorum.addListener(changes);
     // Writes what all others have applied without a failure.
     quorum.addListener(quorum.snapshots());
     // A controller's own duties ask for further changes, once this node follows the last ones.
