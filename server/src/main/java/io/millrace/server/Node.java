@@ -39,6 +39,10 @@ public final class Node implements AutoCloseable {
   private @Nullable Figures figures;
   private final List<Addition> additions;
   private volatile boolean ready;
+
+  /// Steps fail while the threads of an aborted node end one by one. That is no fault.
+  private volatile boolean aborted;
+
   private volatile @Nullable Throwable fault;
 
   private Node(NodeConfig config, FormatOptions format, List<Addition> additions) {
@@ -114,6 +118,9 @@ public final class Node implements AutoCloseable {
 
   /// A broken invariant stops the node; only the step pays for everything else that it threw.
   private void onStepFault(String where, Throwable cause) {
+    if (aborted) {
+      return;
+    }
     if (Faults.endsNode(cause)) {
       onFault("a step of " + where + " failed", cause);
     } else {
@@ -130,6 +137,9 @@ public final class Node implements AutoCloseable {
   }
 
   private void onFault(String what, Throwable cause) {
+    if (aborted) {
+      return;
+    }
     @Nullable DiskFullException full = fullDisk(cause);
     if (full != null) {
       LOG.error(
@@ -202,6 +212,19 @@ public final class Node implements AutoCloseable {
       ended.countDown();
       readyOrEnded.countDown();
       world.close();
+    }
+    additions.forEach(Addition::end);
+  }
+
+  /// Ends as a killed process does: no leadership is handed over, and the next start recovers the
+  /// logs. Their files stay open until this process ends. Idempotent.
+  public void abort() {
+    if (ended.getCount() > 0) {
+      aborted = true;
+      ended.countDown();
+      readyOrEnded.countDown();
+      world.close();
+      assembly.abandon();
     }
     additions.forEach(Addition::end);
   }

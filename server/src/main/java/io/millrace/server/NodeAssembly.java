@@ -470,7 +470,7 @@ public final class NodeAssembly {
     path.close(role);
   }
 
-  /// After a start that failed: gives sockets and locks back.
+  /// After a start that failed, or when no thread runs any more: gives sockets and locks back.
   void abandon() {
     BoundListeners bound = listeners;
     if (bound != null) {

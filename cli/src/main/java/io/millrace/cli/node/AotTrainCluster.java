@@ -7,6 +7,7 @@ import io.millrace.cli.input.NodeProperties;
 import io.millrace.server.Node;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,14 +15,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Three nodes of this process as a cluster, for the AOT cache: each is stopped and started again
-/// while another process writes, so that all that a node does for its leaders, followers and the
-/// quorum has been done once. Used by one thread.
+/// Three nodes of this process as a cluster, for the AOT cache: each is stopped, and later killed,
+/// while another process writes. So a node has done all that a failover asks of it.
+///
+/// The first class that the cache lacks makes the JVM open the jars before it. That holds an event
+/// loop for some 40 ms, while clients wait. `-Xlog:class+load` names such classes.
+///
+/// Used by one thread.
 final class AotTrainCluster {
   private static final int NODES = 3;
   private static final int PATIENCE_SECONDS = 120;
@@ -32,6 +38,12 @@ final class AotTrainCluster {
 
   /// Between two blows: followers settle.
   private static final int CALM_MS = 1_000;
+
+  /// The other nodes find a node dead in this time, and take its partitions.
+  private static final int ABSENT_MS = 300;
+
+  /// ApiVersions of version 0 without a client id, with its size.
+  private static final byte[] API_VERSIONS = {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, -1, -1};
 
   /// The commands that write, as a process.
   interface Commands {
@@ -69,12 +81,9 @@ final class AotTrainCluster {
       Thread feed = Thread.ofPlatform().name("feed").start(() -> feed(writer.getOutputStream()));
       try {
         TimeUnit.MILLISECONDS.sleep(CALM_MS);
-        for (int i = 0; i < NODES; i++) {
-          nodes[i].close();
-          nodes[i] = NodeProcess.start(properties.get(i), format);
-          awaitReady(nodes[i]);
-          TimeUnit.MILLISECONDS.sleep(CALM_MS);
-        }
+        restartEach(Node::close);
+        restartEach(Node::abort);
+        resetConnection(nodes[0]);
       } finally {
         enough = true;
         feed.join();
@@ -86,6 +95,29 @@ final class AotTrainCluster {
       return writer.exitValue();
     } finally {
       close();
+    }
+  }
+
+  private void restartEach(Consumer<Node> end) throws InterruptedException {
+    for (int i = 0; i < NODES; i++) {
+      end.accept(nodes[i]);
+      TimeUnit.MILLISECONDS.sleep(ABSENT_MS);
+      nodes[i] = NodeProcess.start(properties.get(i), format);
+      awaitReady(nodes[i]);
+      TimeUnit.MILLISECONDS.sleep(CALM_MS);
+    }
+  }
+
+  /// Ends a connection by a reset, as the kernel does for a killed process with unread requests.
+  private static void resetConnection(Node node) throws IOException {
+    try (Socket socket = new Socket("127.0.0.1", AotTrainCommand.port(node))) {
+      socket.setSoTimeout(PATIENCE_SECONDS * 1_000);
+      socket.setSoLinger(true, 0);
+      socket.getOutputStream().write(API_VERSIONS);
+      // The response shows that the node reads this connection.
+      if (socket.getInputStream().read() < 0) {
+        throw new IOException("the node closed the training's connection without a response");
+      }
     }
   }
 

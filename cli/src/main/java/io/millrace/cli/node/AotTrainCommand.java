@@ -25,9 +25,9 @@ import picocli.CommandLine.Option;
 /// `millrace aot-train`: the run that the launcher makes the AOT caches from. Starts a node in a
 /// directory that is deleted afterwards, has the common commands talk to it ([AotTrainCommands]),
 /// and starts it again on what they left, so that the cache knows the classes of first starts and
-/// of later ones. Then three nodes form a cluster here, and each is stopped and started again under
-/// load ([AotTrainCluster]): a partition's leader, and the quorum's, is replaced at once only by a
-/// node that need not load the classes for it first.
+/// of later ones. Then three nodes form a cluster here, and each is stopped and killed under load
+/// ([AotTrainCluster]): a partition's leader, and the quorum's, is replaced at once only by a node
+/// that need not load the classes for it first.
 ///
 /// The commands run in a JVM of their own and make a cache of their own: the JVM loads and links
 /// every class of its cache before `main`, and a node has no use for a client's.
@@ -48,13 +48,14 @@ public final class AotTrainCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException, ClassNotFoundException {
+  public Integer call() throws IOException, InterruptedException {
     Logging.forNode(console.err());
     Path directory = Files.createTempDirectory("millrace-aot-train");
     try {
       Map<String, String> properties = NodeProperties.local(1, 0, 0, directory);
       properties.put("offsets.topic.num.partitions", "1");
-      properties.put("metrics.listener", "127.0.0.1:0");
+      // At the console's address, the console would serve the metrics.
+      properties.put("metrics.listener", "localhost:0");
       properties.put("console.listener", "127.0.0.1:0");
       Path file = Files.writeString(directory.resolve("server.properties"), "node.id=1\n");
       SecretAdvice.on(file, NodeProperties.read(file), List.of());
@@ -67,7 +68,6 @@ public final class AotTrainCommand implements Callable<Integer> {
       }
       if (status == ExitCode.OK) {
         trainCluster(directory);
-        AotTrainFailover.loadClasses();
       }
       return status;
     } finally {
@@ -98,12 +98,11 @@ public final class AotTrainCommand implements Callable<Integer> {
       if (!load) {
         return ExitCode.OK;
       }
-      AotTrainFailover.resetConnection(port(node));
       return commands(commandsCache, "127.0.0.1:" + port(node)).inheritIO().start().waitFor();
     }
   }
 
-  private static int port(Node node) {
+  static int port(Node node) {
     Integer port = node.ports().get(new ListenerName("PLAINTEXT"));
     if (port == null) {
       throw CommandFailure.failed("no PLAINTEXT listener: " + NodeProcess.describe(node), "");

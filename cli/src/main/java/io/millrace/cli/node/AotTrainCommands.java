@@ -7,6 +7,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -46,8 +49,18 @@ public final class AotTrainCommands implements Callable<Integer> {
   }
 
   private int writeWhatComes() {
-    command("", "topic", "create", "replicated", "-p", "6", "-b", at);
-    run(console.in(), "produce", "replicated", "-K", ":", "-X", "linger.ms=0", "-b", at);
+    command(
+        "", "topic", "create", "replicated", "-p", "6", "-c", "min.insync.replicas=2", "-b", at);
+    try (ScheduledExecutorService beside = Executors.newScheduledThreadPool(2)) {
+      // A leader that loses its partition under load truncates its log.
+      var _ =
+          beside.scheduleWithFixedDelay(
+              () -> command("", "partition", "elect", "-b", at), 0, 1, TimeUnit.SECONDS);
+      // A consumer asks each new leader where the former epoch ends.
+      beside.execute(() -> command("", "consume", "replicated", "--idle-timeout", "3", "-b", at));
+      run(console.in(), "produce", "replicated", "-K", ":", "-X", "linger.ms=0", "-b", at);
+    }
+    command("", "quorum", "describe", "-b", at);
     consume("replicated", "consumer", 1);
     return ExitCode.OK;
   }

@@ -490,7 +490,8 @@ public final class LogDirectories {
     return partition != null && scrubber.rebuildIndex(partition, segmentOffset);
   }
 
-  /// Gives the locks back after a start that failed. Nothing was loaded.
+  /// Gives the locks back and closes no log. For a start that failed, or a node whose threads have
+  /// ended.
   public void abandon() {
     release(locks);
   }
