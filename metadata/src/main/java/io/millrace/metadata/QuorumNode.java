@@ -9,6 +9,7 @@ import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumEndpoints;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.controller.ActiveController;
+import io.millrace.metadata.controller.BlockedElections;
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerHost;
 import io.millrace.metadata.controller.ControllerLocator;
@@ -62,6 +63,7 @@ public final class QuorumNode {
   /// @param brokers fences those that died, while this controller is the active one
   /// @param leader replaces one that died, while another controller is
   /// @param silence goes on with the silence of the active controller before this one
+  /// @param elections gets leaders for partitions that wait for a former replica
   /// @param balancer moves replicas, while this controller is the active one; null when nobody
   ///   wants it to
   private record ControllerRole(
@@ -70,10 +72,12 @@ public final class QuorumNode {
       BrokerEvidence brokers,
       LeaderEvidence leader,
       InheritedSilence silence,
+      BlockedElections elections,
       @Nullable AutomaticBalancer balancer) {
 
     List<ImageListener> duties() {
-      List<ImageListener> duties = new ArrayList<>(List.of(registrar, brokers, leader, silence));
+      List<ImageListener> duties =
+          new ArrayList<>(List.of(registrar, brokers, leader, silence, elections));
       if (balancer != null) {
         duties.add(balancer);
       }
@@ -168,6 +172,7 @@ public final class QuorumNode {
                     channel),
                 new LeaderEvidence(world, controlLoop, identity.nodeId(), raft, locator),
                 new InheritedSilence(identity.nodeId(), raft, host),
+                new BlockedElections(identity.nodeId(), host.controller()),
                 balancer(world, settings, identity, peers.brokers(), host));
     broker =
         settings.isBroker()

@@ -193,12 +193,23 @@ class ReassignmentsTest {
   void aReplicaThatWasAwayComesAgainWhereNobodyIsInSync() throws Exception {
     moveFrom2To3();
     fence(3);
-    assertThat(partition().elr).contains(2, 3);
 
     assertThat(alter(3, 2)).isEqualTo(Errors.NONE);
 
     assertThat(shown()).isEqualTo("[3, 2] adding [2] removing []");
     assertThat(partition().elr).containsExactly(3);
+  }
+
+  @Test
+  void anOfflinePartitionDoesNotWaitForAReplicaThatWasTakenAway() throws Exception {
+    moveFrom2To3();
+    fence(3);
+
+    // A new process that names no former epoch may have lost records, and is not eligible.
+    register(3, new Uuid(33, 33));
+    unfence(3);
+
+    assertThat(partition().leader).as("the last known leader").isEqualTo(3);
   }
 
   private void moveFrom2To3() throws Exception {
@@ -287,6 +298,10 @@ class ReassignmentsTest {
 
   /// Registers a broker that nobody runs.
   private void register(int id) throws Exception {
+    register(id, new Uuid(id, id));
+  }
+
+  private void register(int id, Uuid incarnation) throws Exception {
     FeatureCollection features = new FeatureCollection();
     new TreeMap<>(QuorumFeatures.defaultSupportedFeatureMap(false))
         .forEach((name, range) ->
@@ -302,15 +317,17 @@ class ReassignmentsTest {
             .setHost("127.0.0.1")
             .setPort(silent.getLocalPort()));
     await(
-        controller.registerBroker(
-            TestNode.context(),
-            new BrokerRegistrationRequestData()
-                .setBrokerId(id)
-                .setClusterId(node.identity().clusterId())
-                .setIncarnationId(new Uuid(id, id))
-                .setListeners(listeners)
-                .setFeatures(features)
-                .setLogDirs(List.of(new Uuid(1_000, id)))));
+        node.quorum()
+            .controllerHost()
+            .registerBroker(
+                TestNode.context(),
+                new BrokerRegistrationRequestData()
+                    .setBrokerId(id)
+                    .setClusterId(node.identity().clusterId())
+                    .setIncarnationId(incarnation)
+                    .setListeners(listeners)
+                    .setFeatures(features)
+                    .setLogDirs(List.of(new Uuid(1_000, id)))));
   }
 
   private void unfence(int... ids) throws Exception {

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
@@ -19,6 +20,9 @@ public final class EligibleLeaders {
 
   /// The first version of the record that names eligible leaders, who have to be there already.
   private static final short RECORD_VERSION = 2;
+
+  /// Of one call; the controller writes at most 10,000 records at once.
+  private static final int MOST_RECORDS = 1_000;
 
   private EligibleLeaders() {}
 
@@ -40,18 +44,58 @@ public final class EligibleLeaders {
             ControllerResult.atomicOf(changes(controller.replicationControl(), partitions), null));
   }
 
+  /// Forgets those eligible leaders, and then holds a clean election for each of the partitions
+  /// that has no leader. Any thread.
+  public static CompletableFuture<@Nullable Void> electWithoutStrangers(
+      QuorumController controller,
+      ControllerRequestContext context,
+      List<TopicPartition> partitions) {
+    List<TopicPartition> some = partitions.subList(0, Math.min(MOST_RECORDS, partitions.size()));
+    // The controller's queue keeps the order: the election sees the first event's records.
+    return CompletableFuture.allOf(
+        forgetStrangers(controller, context, some),
+        controller.appendWriteEvent(
+            "electWithoutStrangers",
+            context.deadlineNs(),
+            () -> ControllerResult.of(elections(controller.replicationControl(), some), null)));
+  }
+
+  /// Whether one of the partition's eligible leaders is no replica of it.
+  public static boolean hasStrangers(PartitionRegistration partition) {
+    return Arrays.stream(partition.elr).anyMatch(id -> !isReplica(partition, id));
+  }
+
+  private static List<ApiMessageAndVersion> elections(
+      ReplicationControlManager replication, List<TopicPartition> partitions) {
+    List<ApiMessageAndVersion> records = new ArrayList<>();
+    for (TopicPartition partition : partitions) {
+      PartitionRegistration now = registration(replication, partition);
+      if (now != null && !now.hasLeader()) {
+        // Where no replica may lead yet, the next broker that is unfenced is tried as usual.
+        var _ =
+            replication.electLeader(
+                partition.topic(), partition.partition(), ElectionType.PREFERRED, records);
+      }
+    }
+    return records;
+  }
+
+  private static @Nullable PartitionRegistration registration(
+      ReplicationControlManager replication, TopicPartition partition) {
+    Uuid topic = replication.getTopicId(partition.topic());
+    return topic == null ? null : replication.getPartition(topic, partition.partition());
+  }
+
   private static List<ApiMessageAndVersion> changes(
       ReplicationControlManager replication, Collection<TopicPartition> partitions) {
     List<ApiMessageAndVersion> changes = new ArrayList<>();
     for (TopicPartition partition : partitions) {
-      Uuid topic = replication.getTopicId(partition.topic());
-      PartitionRegistration now =
-          topic == null ? null : replication.getPartition(topic, partition.partition());
-      if (now != null && Arrays.stream(now.elr).anyMatch(id -> !isReplica(now, id))) {
+      PartitionRegistration now = registration(replication, partition);
+      if (now != null && hasStrangers(now)) {
         changes.add(
             new ApiMessageAndVersion(
                 new PartitionChangeRecord()
-                    .setTopicId(topic)
+                    .setTopicId(replication.getTopicId(partition.topic()))
                     .setPartitionId(partition.partition())
                     .setEligibleLeaderReplicas(
                         Arrays.stream(now.elr).filter(id -> isReplica(now, id)).boxed().toList()),
