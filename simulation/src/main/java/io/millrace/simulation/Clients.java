@@ -37,7 +37,6 @@ final class Clients {
   private static final String TRANSFERS = "transfers";
   private static final String COPIES = "copies";
   private static final int TRANSFER_PARTITIONS = 3;
-  private static final String BAIT = "bait";
 
   private final World world;
   private final SimulatedCluster cluster;
@@ -116,8 +115,9 @@ final class Clients {
       case TIERED -> {} // Its clients need the store, and join later.
       case TRANSACTIONS -> transfers(scenario);
       case HOSTILE -> {
-        topics.add(new TopicSetUp(world, open, BAIT, PARTITIONS, scenario.replicas()));
-        clients.add(new HostileClient(world, open, BAIT));
+        topics.add(
+            new TopicSetUp(world, open, HostileClient.TOPIC, PARTITIONS, scenario.replicas()));
+        clients.add(new HostileClient(world, open));
       }
       case STRANGER -> {
         members.add(new MemberSetUp(world, open, cluster.rightsOf(SignIn.MEMBER)));

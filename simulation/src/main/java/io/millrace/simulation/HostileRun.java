@@ -19,7 +19,6 @@ public final class HostileRun {
   private static final long CALM_NANOS = 3 * SECOND;
   private static final long HOSTILE_NANOS = 20 * SECOND;
   private static final long STEP_NANOS = SECOND / 10;
-  private static final String BAIT = "bait";
 
   private HostileRun() {}
 
@@ -33,13 +32,14 @@ public final class HostileRun {
     stage.await("the cluster forms", cluster::allReady);
     stage.serve(PARTITIONS, CLIENT_PATIENCE_MS);
     var machine = stage.world.node(SimulatedCluster.CLIENTS);
-    TopicSetUp bait = new TopicSetUp(machine, cluster.bootstrap(), BAIT, PARTITIONS, 3);
+    TopicSetUp bait =
+        new TopicSetUp(machine, cluster.bootstrap(), HostileClient.TOPIC, PARTITIONS, 3);
     bait.start();
     stage.await("the topic of the hostile client", bait::isDone);
     stage.world.runFor(CALM_NANOS);
     stage.clients.forEach(SteadyClient::forgetGaps);
     int reigns = cluster.reigns();
-    new HostileClient(machine, cluster.bootstrap(), BAIT).start();
+    new HostileClient(machine, cluster.bootstrap()).start();
     long end = stage.world.nanos() + HOSTILE_NANOS;
     while (stage.world.nanos() < end) {
       stage.world.runFor(STEP_NANOS);

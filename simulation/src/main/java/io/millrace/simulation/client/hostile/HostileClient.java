@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// whatever other clients notice is the nodes' fault. Lives on one loop.
 public final class HostileClient extends RestlessClient {
 
+  /// The topic that it names, and nobody else.
+  public static final String TOPIC = "bait";
+
   private static final long EVERY_NANOS = 50_000_000L;
 
   /// Longer than a well-behaved client waits for anything.
@@ -58,7 +61,6 @@ public final class HostileClient extends RestlessClient {
   private final EventLoop loop;
   private final ClusterClient cluster;
   private final List<String> nodes;
-  private final String topic;
   private final RandomGenerator random;
   private final List<ApiKeys> apis =
       ApiKeys.brokerApis().stream().filter(api -> !LEFT_OUT.contains(api)).toList();
@@ -67,13 +69,11 @@ public final class HostileClient extends RestlessClient {
   private @Nullable RequestShapes shapes;
 
   /// @param nodes `host:port` of all of them
-  /// @param topic that nobody else uses
-  public HostileClient(World world, List<String> nodes, String topic) {
+  public HostileClient(World world, List<String> nodes) {
     this.world = world;
     this.loop = world.loops().getLast();
     this.cluster = new ClusterClient(world, loop, "hostile", nodes);
     this.nodes = nodes;
-    this.topic = topic;
     this.random = world.entropy().stream("hostile");
     this.mutation = new Mutation(random);
     this.batches = new BatchShapes(random);
@@ -81,13 +81,13 @@ public final class HostileClient extends RestlessClient {
 
   @Override
   public void start() {
-    loop.execute(() -> cluster.awaitTopic(topic, this::begin));
+    loop.execute(() -> cluster.awaitTopic(TOPIC, this::begin));
   }
 
   private void begin() {
     shapes =
         new RequestShapes(
-            random, List.of(topic, topic, topic, "missing", ""), List.of(cluster.topicId(topic)));
+            random, List.of(TOPIC, TOPIC, TOPIC, "missing", ""), List.of(cluster.topicId(TOPIC)));
     loop.execute(this::next);
   }
 
@@ -126,11 +126,11 @@ public final class HostileClient extends RestlessClient {
     data.topicData()
         .add(
             new TopicProduceData()
-                .setTopicId(cluster.topicId(topic))
+                .setTopicId(cluster.topicId(TOPIC))
                 .setPartitionData(
                     List.of(
                         new PartitionProduceData()
-                            .setIndex(random.nextInt(cluster.partitions(topic)))
+                            .setIndex(random.nextInt(cluster.partitions(TOPIC)))
                             .setRecords(
                                 MemoryRecords.readableRecords(ByteBuffer.wrap(batches.batch()))))));
     short version = ApiKeys.PRODUCE.latestVersion();
