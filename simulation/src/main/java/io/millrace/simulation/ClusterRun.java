@@ -327,7 +327,7 @@ public final class ClusterRun {
       NoHandlerFails.check(cluster.nodes());
     }
     if (chaos) {
-      content.look(cluster.isLed());
+      content.look(cluster.nodes().stream().anyMatch(SimulatedNode::isUp), cluster.isLed());
       if (FaultKind.areMostlySlow(scenario.possibleFaults())) {
         slow.look(cluster.nodes(), world.nanos());
       }

@@ -21,6 +21,7 @@ final class MinimumContent {
   private final Scenario scenario;
   private int looks;
   private int withoutLeader;
+  private int withoutNode;
 
   MinimumContent(Scenario scenario) {
     this.scenario = scenario;
@@ -28,9 +29,11 @@ final class MinimumContent {
 
   /// Seen again and again during the chaos.
   ///
+  /// @param up whether the process of any node runs
   /// @param led whether every partition has a leader
-  void look(boolean led) {
+  void look(boolean up, boolean led) {
     looks++;
+    withoutNode += up ? 0 : 1;
     withoutLeader += led ? 0 : 1;
   }
 
@@ -43,10 +46,10 @@ final class MinimumContent {
     int seconds = scenario.seconds();
     String idle =
         String.format(
-            "some partition had no leader in %d %% of the time",
-            100 * withoutLeader / Math.max(1, looks));
-    atLeast(PRODUCE_REQUESTS_IN_30_S * seconds / 30, produceRequests, "produce requests", idle);
-    atLeast(FETCH_REQUESTS_IN_30_S * seconds / 30, fetchRequests, "fetch requests", idle);
+            "some partition had no leader in %d %% of the time, and no node ran in %d %%",
+            percent(withoutLeader), percent(withoutNode));
+    atLeast(due(PRODUCE_REQUESTS_IN_30_S), produceRequests, "produce requests", idle);
+    atLeast(due(FETCH_REQUESTS_IN_30_S), fetchRequests, "fetch requests", idle);
     if (!scenario.possibleFaults().isEmpty() && !scenario.mayHaveFewFaults()) {
       atLeast(
           seconds / SECONDS_A_FAULT,
@@ -54,6 +57,16 @@ final class MinimumContent {
           "faults",
           drawn + " were drawn, and the others would not have been survived");
     }
+  }
+
+  /// Nothing is due while faults keep all nodes down. Time without a leader is no excuse: the nodes
+  /// may be to blame for it.
+  private int due(int in30Seconds) {
+    return in30Seconds * scenario.seconds() / 30 * (100 - percent(withoutNode)) / 100;
+  }
+
+  private int percent(int ofLooks) {
+    return 100 * ofLooks / Math.max(1, looks);
   }
 
   private static void atLeast(int least, long found, String what, String why) {

@@ -24,11 +24,23 @@ class MinimumContentTest {
         .isInstanceOf(InvariantBroken.class)
         .hasMessage(
             "MinimumContent: 199 produce requests, where 200 are due: some partition had no leader"
-                + " in 0 % of the time");
+                + " in 0 % of the time, and no node ran in 0 %");
     assertThatThrownBy(() -> new MinimumContent(FULL).check(200, 99, 15, 5))
         .hasMessageContaining("fetch");
     assertThatThrownBy(() -> new MinimumContent(FULL).check(200, 100, 15, 4))
         .hasMessageContaining("fault");
+  }
+
+  @Test
+  void onlyTimeWithoutAnyNodeExcusesClients() {
+    MinimumContent content = new MinimumContent(FULL);
+    content.look(true, false);
+    content.look(false, true);
+
+    assertThatCode(() -> content.check(100, 50, 15, 5)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> content.check(100, 49, 15, 5))
+        .hasMessageContaining("49 fetch requests, where 50 are due")
+        .hasMessageContaining("no node ran in 50 %");
   }
 
   @Test
