@@ -25,7 +25,7 @@ final class ControlMutants {
                 "commits metadata alone",
                 ANY + "kill,cut",
                 inKafka("raft.LeaderState", "maybeUpdateHighWatermark").takes("size", 0))
-            .caught(3, Mutant.SPLIT),
+            .caught(3, Mutant.METADATA_LOST),
         Mutant.of(
                 "leaves settings out of metadata snapshots",
                 "nodes=3 durability=page-cache seconds=20 workloads=admin faults=upgrade,kill",
