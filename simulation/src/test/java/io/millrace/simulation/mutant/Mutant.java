@@ -38,10 +38,7 @@ record Mutant(String name, String scenario, long known, Set<String> caughtBy, Li
 
   /// Committed metadata is gone: nodes disagree, or a voter stops rather than cut its log.
   static final Set<String> METADATA_LOST =
-      Set.of(
-          "OneLeaderAnEpoch",
-          "ImagesAgree",
-          "org.apache.kafka.common.KafkaException: The leader requested truncation");
+      Set.of("OneLeaderAnEpoch", "ImagesAgree", "KafkaException: The leader requested truncation");
 
   /// A leader or follower believes itself further than it may be.
   static final Set<String> UNSAFE =
