@@ -5,16 +5,24 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
 
 /// The receive buffers of one loop: 256 KiB each, lent to connections that have something
 /// unfinished. Touched by its loop only, so thousands of idle connections share a handful, and so
 /// do those that keep a request unfinished: where many do, each has to move what it holds to memory
 /// of that size.
+///
+/// A few wide blocks serve longer frames, such as the responses to a busy follower. New memory for
+/// each would have to be zeroed first.
 final class LoopMemory {
 
   /// Measured from 128 KiB to 1 MiB: no difference. Fits the level-2 cache.
   static final int STANDARD_BYTES = 256 * 1024;
+
+  /// Kafka's usual `max.request.size`, and the most that standard memory grows to in one step.
+  static final int WIDE_BYTES = 4 * STANDARD_BYTES;
+
+  /// Wide blocks take half as much memory as the standard ones, at most.
+  private static final int KEPT_FOR_EACH_WIDE = 8;
 
   private static final int MOST_KEPT = 64;
   private static final int LEAST_KEPT = 4;
@@ -29,7 +37,9 @@ final class LoopMemory {
   private final int kept;
 
   private final ArrayDeque<Block> spare = new ArrayDeque<>();
+  private final ArrayDeque<Block> spareWide = new ArrayDeque<>();
   private int standardLent;
+  private int wideLent;
   private long bytesLent;
   private int ahead;
 
@@ -42,12 +52,22 @@ final class LoopMemory {
 
   /// Memory of at least `bytes` bytes.
   Block take(int bytes) {
-    if (bytes > STANDARD_BYTES) {
-      return lend(new Block(bytes));
+    if (bytes <= STANDARD_BYTES) {
+      return lend(spare.isEmpty() ? new Block(STANDARD_BYTES) : spare.removeLast());
     }
-    standardLent++;
-    @Nullable Block block = spare.pollLast();
-    return lend(block != null ? block : new Block(STANDARD_BYTES));
+    if (bytes <= WIDE_BYTES && hasWide()) {
+      return lend(spareWide.isEmpty() ? new Block(WIDE_BYTES) : spareWide.removeLast());
+    }
+    return lend(new Block(bytes));
+  }
+
+  /// Whether a connection may have [#WIDE_BYTES] although it needs less.
+  boolean hasWide() {
+    return wideLent < mostWide() && !isScarce();
+  }
+
+  private int mostWide() {
+    return kept / KEPT_FOR_EACH_WIDE;
   }
 
   /// Memory for `bytes` bytes that wait for more, of less than [#STANDARD_BYTES].
@@ -57,8 +77,14 @@ final class LoopMemory {
   }
 
   private Block lend(Block block) {
-    bytesLent += block.capacity();
+    count(block, 1);
     return block;
+  }
+
+  private void count(Block block, int lent) {
+    bytesLent += (long) lent * block.capacity();
+    standardLent += block.capacity() == STANDARD_BYTES ? lent : 0;
+    wideLent += block.capacity() == WIDE_BYTES ? lent : 0;
   }
 
   /// Whether a connection may encrypt [Output#MOST_ENCRYPTED_AHEAD_BYTES] ahead of its socket,
@@ -87,13 +113,12 @@ final class LoopMemory {
   }
 
   void giveBack(Block block) {
-    bytesLent -= block.capacity();
-    if (block.capacity() == STANDARD_BYTES) {
-      standardLent--;
-    }
+    count(block, -1);
+    block.clear();
     if (block.capacity() == STANDARD_BYTES && standardLent + spare.size() < kept) {
-      block.clear();
       spare.addLast(block);
+    } else if (block.capacity() == WIDE_BYTES && wideLent + spareWide.size() < mostWide()) {
+      spareWide.addLast(block);
     } else {
       block.netty.release();
     }
@@ -102,6 +127,8 @@ final class LoopMemory {
   void close() {
     spare.forEach(block -> block.netty.release());
     spare.clear();
+    spareWide.forEach(block -> block.netty.release());
+    spareWide.clear();
   }
 
   /// Netty's buffer and one view of all its bytes. (A view, not `internalNioBuffer()`: that one is

@@ -27,6 +27,10 @@ final class ReceiveMemory implements RecvByteBufAllocator {
   private int readIndex;
   private int needed;
 
+  /// The peer has sent a frame that standard memory did not hold. Its next ones begin in wide
+  /// memory, where they need not move.
+  private boolean sendsLongFrames;
+
   ReceiveMemory(LoopMemory memory) {
     this.memory = memory;
   }
@@ -108,7 +112,8 @@ final class ReceiveMemory implements RecvByteBufAllocator {
   private ByteBuf room() {
     Block into = block;
     if (into == null) {
-      into = memory.take(LoopMemory.STANDARD_BYTES);
+      boolean wide = sendsLongFrames && memory.hasWide();
+      into = memory.take(wide ? LoopMemory.WIDE_BYTES : LoopMemory.STANDARD_BYTES);
       block = into;
       readIndex = into.start;
       return into.netty;
@@ -134,6 +139,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
   private ByteBuf move(Block from, int unfinished, int missing) {
     long enough = (long) unfinished + Math.max(missing, LEAST_ROOM);
     int capacity = (int) Math.min(enough, Math.max(4L * unfinished, LoopMemory.STANDARD_BYTES));
+    sendsLongFrames |= capacity > LoopMemory.STANDARD_BYTES;
     return moveTo(capacity <= from.capacity() ? from : memory.take(capacity), from, unfinished);
   }
 

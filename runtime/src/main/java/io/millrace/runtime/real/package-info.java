@@ -9,7 +9,8 @@
 /// is and the next read continues behind it, so that bulk data is never copied on its way from the
 /// socket to the file. Netty's usual cumulators copy split frames, which costs a quarter more CPU.
 /// A connection with nothing unfinished holds no buffer at all. A long frame moves to larger memory
-/// as it arrives, each time to at most four times of what has come.
+/// as it arrives, each time to at most four times of what has come. A few buffers of 1 MiB are kept
+/// for peers that send such frames.
 ///
 /// **Sending.** Answers are encoded into the connection's output buffer and leave with one send a
 /// read burst; file slices leave by `sendfile` ([Output], [BulkTurns]). The output hands Netty

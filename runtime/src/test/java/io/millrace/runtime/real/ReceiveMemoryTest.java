@@ -18,6 +18,7 @@ class ReceiveMemoryTest {
   private static final int CONNECTIONS = 1_000;
   private static final long DIRECT_BYTES = 64L << 20;
   private static final int LARGE = 32 << 20;
+  private static final int LONG = LoopMemory.STANDARD_BYTES * 3 / 2;
 
   private final LoopMemory memory = new LoopMemory(DIRECT_BYTES, 1);
   private final List<Receiver> receivers = new ArrayList<>();
@@ -133,6 +134,36 @@ class ReceiveMemoryTest {
       assertThat(receiver.unfinished()).isEqualTo(bytes(i, 7));
       assertThat(receiver.shown.bytes().alignmentOffset(receiver.shown.readIndex(), 64)).isZero();
     }
+  }
+
+  /// Reads all but the end of a frame that is half again as long as standard memory.
+  private static void beginLongFrame(Receiver receiver) {
+    receiver.receive(bytes(0, LoopMemory.STANDARD_BYTES), 0, LONG);
+    receiver.receive(bytes(0, LONG - LoopMemory.STANDARD_BYTES - 1), 0, LONG);
+  }
+
+  @Test
+  void theNextLongFrameBeginsAndEndsInTheMemoryOfTheLast() {
+    Receiver follower = new Receiver();
+    beginLongFrame(follower);
+    ByteBuffer used = follower.shown.bytes();
+    follower.receive(bytes(0, 1), LONG, 0);
+
+    follower.receive(bytes(3, LONG), 0, 0);
+
+    assertThat(follower.unfinished()).isEqualTo(bytes(3, LONG));
+    assertThat(follower.shown.bytes()).isSameAs(used);
+  }
+
+  @Test
+  void onlyAFewLongFramesGetMoreMemoryThanTheyNeed() {
+    for (int i = 0; i < 20; i++) {
+      beginLongFrame(new Receiver());
+    }
+
+    assertThat(memory.bytesLent()).isEqualTo(2L * LoopMemory.WIDE_BYTES + 18L * LONG);
+    assertThat(receivers)
+        .allSatisfy(receiver -> assertThat(receiver.unfinished()).isEqualTo(bytes(0, LONG - 1)));
   }
 
   @Test
