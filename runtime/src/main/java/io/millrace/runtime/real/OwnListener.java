@@ -2,6 +2,7 @@ package io.millrace.runtime.real;
 
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.TlsSettings.ClientCertificate;
+import io.millrace.runtime.real.kernel.TimeSlice;
 import io.millrace.runtime.real.tls.CurrentTls;
 import io.millrace.runtime.real.tls.TlsChannels;
 import io.netty.bootstrap.ServerBootstrap;
@@ -24,7 +25,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Accepts connections for a part of the process that is not the core, such as the web console. It
-/// has a loop of its own, so that no client of the node waits for what happens there.
+/// has a loop of its own, so that no client of the node waits for what happens there. That loop and
+/// all threads that it starts give way to the node's own ([TimeSlice#yielding]).
 public final class OwnListener implements AutoCloseable {
 
   private final EventLoopGroup group;
@@ -64,6 +66,7 @@ public final class OwnListener implements AutoCloseable {
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory(name, true), transport.handlers());
     ChannelGroup accepted = new DefaultChannelGroup(group.next(), true);
+    TimeSlice slice = TimeSlice.yielding();
     ChannelFuture bound =
         new ServerBootstrap()
             .group(group)
@@ -74,6 +77,7 @@ public final class OwnListener implements AutoCloseable {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel connection) {
+                    slice.askNow();
                     accepted.add(connection);
                     if (encryption != null) {
                       encryption.channels().encrypt(connection);

@@ -1,7 +1,5 @@
 package io.millrace.runtime.real.kernel;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
@@ -76,54 +74,40 @@ public final class LibC {
 
   /// Links them at once. Only where [#supported].
   public static void link() {
-    if (pageBytes() > 0) {
+    if (!linked && pageBytes() > 0) {
       linked = true;
+      TimeSlice.yieldCompilers();
     }
   }
 
   /// Opens an existing file. Returns the descriptor, or -1.
   public static int open(Path path, int mode) {
     try (Arena arena = Arena.ofConfined()) {
-      return (int) Handles.OPEN.invokeExact(arena.allocateFrom(path.toString()), mode | O_CLOEXEC);
-    } catch (Throwable e) {
-      throw new LinkageError("open", e);
+      long name = arena.allocateFrom(path.toString()).address();
+      return (int) call(Functions.OPEN, name, mode | O_CLOEXEC, 0, 0, 0, 0);
     }
   }
 
   /// Writes at a position. Returns the bytes written, or -1.
   public static long pwrite(int descriptor, long address, long length, long position) {
-    try {
-      return (long) Handles.PWRITE.invokeExact(descriptor, address, length, position);
-    } catch (Throwable e) {
-      throw new LinkageError("pwrite", e);
-    }
+    return call(Functions.PWRITE, descriptor, address, length, position, 0, 0);
   }
 
   /// Maps a file from its beginning for reading, also beyond its end. Returns the address, or -1.
   public static long map(int descriptor, long bytes) {
-    try {
-      return (long) Handles.MMAP.invokeExact(0L, bytes, PROT_READ, MAP_SHARED, descriptor, 0L);
-    } catch (Throwable e) {
-      throw new LinkageError("mmap", e);
-    }
+    return call(Functions.MMAP, 0, bytes, PROT_READ, MAP_SHARED, descriptor, 0);
   }
 
   public static void unmap(long address, long bytes) {
-    try {
-      int ignored = (int) Handles.MUNMAP.invokeExact(address, bytes);
-    } catch (Throwable e) {
-      throw new LinkageError("munmap", e);
-    }
+    call(Functions.MUNMAP, address, bytes, 0, 0, 0, 0);
   }
 
   /// Asks which pages of a mapping are in the page cache: one byte a page, its lowest bit set if
   /// so. Returns 0, or -1.
+  ///
+  /// @param pages native memory that the caller keeps alive
   public static int mincore(long address, long bytes, MemorySegment pages) {
-    try {
-      return (int) Handles.MINCORE.invokeExact(address, bytes, pages);
-    } catch (Throwable e) {
-      throw new LinkageError("mincore", e);
-    }
+    return (int) call(Functions.MINCORE, address, bytes, pages.address(), 0, 0, 0);
   }
 
   /// How many pages of a file's range are in the page cache, without touching a page: 0.2 µs a MiB
@@ -146,85 +130,66 @@ public final class LibC {
 
   /// A call that the C library may have no name for. Its fourth argument is 0.
   static long syscall(long number, long first, long second, long third) {
-    try {
-      return (long) Handles.SYSCALL.invokeExact(number, first, second, third, 0L);
-    } catch (Throwable e) {
-      throw new LinkageError("syscall", e);
-    }
+    return call(Functions.SYSCALL, number, first, second, third, 0, 0);
   }
 
   /// Syncs the file system of a descriptor. Returns 0, or -1.
   public static int syncfs(int descriptor) {
-    try {
-      return (int) Handles.SYNCFS.invokeExact(descriptor);
-    } catch (Throwable e) {
-      throw new LinkageError("syncfs", e);
-    }
+    return (int) call(Functions.SYNCFS, descriptor, 0, 0, 0, 0, 0);
   }
 
   public static int pageBytes() {
-    try {
-      return (int) Handles.GETPAGESIZE.invokeExact();
-    } catch (Throwable e) {
-      throw new LinkageError("getpagesize", e);
-    }
+    return (int) call(Functions.GETPAGESIZE, 0, 0, 0, 0, 0, 0);
   }
 
   /// What the system says of an error, in the language of this process, as Java's exceptions do.
   @SuppressWarnings("restricted")
   public static String errorText(int number) {
-    try {
-      MemorySegment text = (MemorySegment) Handles.STRERROR.invokeExact(number);
-      return text.reinterpret(MOST_TEXT_BYTES).getString(0, NATIVE_CHARSET);
-    } catch (Throwable e) {
-      throw new LinkageError("strerror", e);
-    }
+    MemorySegment text = MemorySegment.ofAddress(call(Functions.STRERROR, number, 0, 0, 0, 0, 0));
+    return text.reinterpret(MOST_TEXT_BYTES).getString(0, NATIVE_CHARSET);
   }
 
   public static void close(int descriptor) {
+    call(Functions.CLOSE, descriptor, 0, 0, 0, 0, 0);
+  }
+
+  /// All functions here take and give integers or addresses, which 64-bit Linux passes in
+  /// registers. A function ignores the registers that it has no parameter for, so one stub serves
+  /// them all. A stub for each made the JVM generate a hundred classes while clients were served.
+  ///
+  /// @return to be cast where the function gives an `int`: the upper half is undefined then
+  private static long call(MemorySegment function, long a, long b, long c, long d, long e, long f) {
     try {
-      int ignored = (int) Handles.CLOSE.invokeExact(descriptor);
-    } catch (Throwable e) {
-      throw new LinkageError("close", e);
+      return (long) Functions.STUB.invokeExact(function, a, b, c, d, e, f);
+    } catch (Throwable thrown) {
+      throw new LinkageError("a call of the C library has failed", thrown);
     }
   }
 
   /// Bound on first use, so that other systems never try.
-  private static final class Handles {
-    static final MethodHandle OPEN =
-        handle(
-            "open",
-            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
-            Linker.Option.firstVariadicArg(2));
-    static final MethodHandle PWRITE =
-        handle(
-            "pwrite", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG));
-    static final MethodHandle CLOSE = handle("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
-    static final MethodHandle SYNCFS = handle("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
-    static final MethodHandle MMAP =
-        handle(
-            "mmap",
-            FunctionDescriptor.of(
-                JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG));
-    static final MethodHandle MUNMAP =
-        handle("munmap", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG));
-    static final MethodHandle MINCORE =
-        handle("mincore", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, ADDRESS));
-    static final MethodHandle SYSCALL =
-        handle(
-            "syscall",
-            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
-            Linker.Option.firstVariadicArg(1));
-    static final MethodHandle STRERROR =
-        handle("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
-    static final MethodHandle GETPAGESIZE = handle("getpagesize", FunctionDescriptor.of(JAVA_INT));
-
+  private static final class Functions {
+    /// Variadic, as `open` and `syscall` are.
     @SuppressWarnings("restricted")
-    private static MethodHandle handle(
-        String name, FunctionDescriptor shape, Linker.Option... options) {
-      Linker linker = Linker.nativeLinker();
-      MemorySegment symbol = linker.defaultLookup().find(name).orElseThrow();
-      return linker.downcallHandle(symbol, shape, options);
+    static final MethodHandle STUB =
+        Linker.nativeLinker()
+            .downcallHandle(
+                FunctionDescriptor.of(
+                    JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+                Linker.Option.firstVariadicArg(1));
+
+    static final MemorySegment OPEN = find("open");
+    static final MemorySegment PWRITE = find("pwrite");
+    static final MemorySegment CLOSE = find("close");
+    static final MemorySegment SYNCFS = find("syncfs");
+    static final MemorySegment MMAP = find("mmap");
+    static final MemorySegment MUNMAP = find("munmap");
+    static final MemorySegment MINCORE = find("mincore");
+    static final MemorySegment SYSCALL = find("syscall");
+    static final MemorySegment STRERROR = find("strerror");
+    static final MemorySegment GETPAGESIZE = find("getpagesize");
+
+    private static MemorySegment find(String name) {
+      return Linker.nativeLinker().defaultLookup().findOrThrow(name);
     }
   }
 }
