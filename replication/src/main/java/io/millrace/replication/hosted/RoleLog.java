@@ -2,7 +2,7 @@ package io.millrace.replication.hosted;
 
 import io.millrace.replication.state.RoleChange;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,22 +58,32 @@ public final class RoleLog {
   }
 
   private static void write(List<RoleChange> changes) {
-    Map<String, List<RoleChange>> kinds = new LinkedHashMap<>();
+    List<List<RoleChange>> kinds = new ArrayList<>();
     for (RoleChange change : changes) {
-      kinds
-          .computeIfAbsent(change.to() + ", " + change.reason(), _ -> new ArrayList<>())
-          .add(change);
+      kindOf(change, kinds).add(change);
     }
-    kinds
-        .values()
-        .forEach(alike -> {
-          if (alike.size() <= MOST_LINES) {
-            alike.forEach(change -> LOG.info("{}", change));
-          } else {
-            LOG.info("{}", inOneLine(alike));
-            alike.forEach(change -> LOG.debug("{}", change));
-          }
-        });
+    for (List<RoleChange> alike : kinds) {
+      if (alike.size() <= MOST_LINES) {
+        alike.forEach(change -> LOG.info("{}", change));
+      } else {
+        LOG.info("{}", inOneLine(alike));
+        if (LOG.isDebugEnabled()) {
+          alike.forEach(change -> LOG.debug("{}", change));
+        }
+      }
+    }
+  }
+
+  /// There is about one kind for each broker, so a search costs less than a key for each change.
+  private static List<RoleChange> kindOf(RoleChange change, List<List<RoleChange>> kinds) {
+    for (List<RoleChange> alike : kinds) {
+      RoleChange first = alike.getFirst();
+      if (first.to().equals(change.to()) && first.reason().equals(change.reason())) {
+        return alike;
+      }
+    }
+    kinds.add(new ArrayList<>());
+    return kinds.getLast();
   }
 
   /// Such as `14 partitions become leader in epochs 3 to 7, broker 1 is elected: orders 0-11 14,
@@ -81,8 +91,12 @@ public final class RoleLog {
   ///
   /// @param alike changes to the same role for the same reason
   static String inOneLine(List<RoleChange> alike) {
-    int first = alike.stream().mapToInt(RoleChange::epoch).min().orElse(-1);
-    int last = alike.stream().mapToInt(RoleChange::epoch).max().orElse(-1);
+    int first = alike.getFirst().epoch();
+    int last = first;
+    for (RoleChange change : alike) {
+      first = Math.min(first, change.epoch());
+      last = Math.max(last, change.epoch());
+    }
     return alike.size()
         + " partitions become "
         + alike.getFirst().to()
@@ -94,36 +108,32 @@ public final class RoleLog {
   }
 
   private static String byTopic(List<RoleChange> changes) {
-    Map<String, List<Integer>> topics = new TreeMap<>();
+    Map<String, BitSet> topics = new TreeMap<>();
     for (RoleChange change : changes) {
       topics
-          .computeIfAbsent(change.partition().topic(), _ -> new ArrayList<>())
-          .add(change.partition().partition());
+          .computeIfAbsent(change.partition().topic(), _ -> new BitSet())
+          .set(change.partition().partition());
     }
     StringBuilder text = new StringBuilder();
     int named = 0;
-    for (Map.Entry<String, List<Integer>> topic : topics.entrySet()) {
+    for (Map.Entry<String, BitSet> topic : topics.entrySet()) {
       if (named == MOST_TOPICS) {
         return text.append(" and ").append(topics.size() - named).append(" more topics").toString();
       }
       text.append(named++ == 0 ? "" : ", ").append(topic.getKey());
-      ranges(topic.getValue().stream().sorted().toList(), text);
+      ranges(topic.getValue(), text);
     }
     return text.toString();
   }
 
-  private static void ranges(List<Integer> sorted, StringBuilder into) {
-    int i = 0;
-    while (i < sorted.size()) {
-      int last = i;
-      while (last + 1 < sorted.size() && sorted.get(last + 1) == sorted.get(last) + 1) {
-        last++;
+  private static void ranges(BitSet partitions, StringBuilder into) {
+    for (int first = partitions.nextSetBit(0); first >= 0; ) {
+      int last = partitions.nextClearBit(first) - 1;
+      into.append(' ').append(first);
+      if (last > first) {
+        into.append('-').append(last);
       }
-      into.append(' ').append(sorted.get(i));
-      if (last > i) {
-        into.append('-').append(sorted.get(last));
-      }
-      i = last + 1;
+      first = partitions.nextSetBit(last + 1);
     }
   }
 }

@@ -5,23 +5,35 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicDelta;
 import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 
 /// Changes of who is in sync, such as `orders-0: ISR from [1, 2] to [1], broker 2 lags behind`.
 ///
 /// A broker that comes or goes changes thousands of partitions at once: of more than [#MOST_ALIKE]
-/// for the same reason, one line has the number and the first.
+/// for the same reason, one line has the number and the first. Clients wait for the same cores just
+/// then, so only the partitions that are named get a text.
 final class IsrChanges {
 
   static final int MOST_ALIKE = 5;
 
+  private static final String UNCHANGED = "";
+
   private IsrChanges() {}
 
-  private record Change(String partition, String fromTo) {}
+  private record Change(
+      String topic, int index, PartitionRegistration before, PartitionRegistration now) {
+
+    @Override
+    public String toString() {
+      return topic + "-" + index + ": ISR from " + sorted(before.isr) + " to " + sorted(now.isr);
+    }
+  }
 
   /// @param leader whose partitions are told of
   static List<String> lines(TopicsDelta topics, MetadataImage image, int leader) {
@@ -30,52 +42,50 @@ final class IsrChanges {
       topic
           .partitionChanges()
           .forEach((index, now) -> {
-            PartitionRegistration before = topic.image().partitions().get(index);
-            if (before != null && now.leader == leader) {
-              List<Integer> from = sorted(before.isr);
-              List<Integer> to = sorted(now.isr);
-              if (!from.equals(to)) {
-                byReason
-                    .computeIfAbsent(reason(from, to, now, image), _ -> new ArrayList<>())
-                    .add(new Change(topic.name() + "-" + index, "ISR from " + from + " to " + to));
-              }
+            PartitionRegistration before =
+                now.leader == leader ? topic.image().partitions().get(index) : null;
+            if (before != null) {
+              byReason
+                  .computeIfAbsent(reason(before.isr, now, image), _ -> new ArrayList<>())
+                  .add(new Change(topic.name(), index, before, now));
             }
           });
     }
+    byReason.remove(UNCHANGED);
     List<String> lines = new ArrayList<>();
     byReason.forEach((reason, alike) -> {
       if (alike.size() <= MOST_ALIKE) {
-        alike.forEach(
-            change -> lines.add(change.partition() + ": " + change.fromTo() + ", " + reason));
+        alike.forEach(change -> lines.add(change + ", " + reason));
       } else {
-        Change first = alike.getFirst();
         lines.add(
             alike.size()
                 + " partitions have another ISR, "
                 + reason
                 + "; the first is "
-                + first.partition()
-                + ": "
-                + first.fromTo());
+                + alike.getFirst());
       }
     });
     return lines;
   }
 
-  private static String reason(
-      List<Integer> from, List<Integer> to, PartitionRegistration now, MetadataImage image) {
-    List<String> reasons = new ArrayList<>();
-    for (int broker : from) {
-      if (!to.contains(broker)) {
-        reasons.add("broker " + broker + leaving(broker, now, image));
-      }
+  /// [#UNCHANGED] where the same brokers are in sync.
+  private static String reason(int[] from, PartitionRegistration now, MetadataImage image) {
+    StringJoiner reasons = new StringJoiner(", ");
+    for (int broker : sortedWithout(from, now.isr)) {
+      reasons.add("broker " + broker + leaving(broker, now, image));
     }
-    for (int broker : to) {
-      if (!from.contains(broker)) {
-        reasons.add("broker " + broker + (broker == now.leader ? " leads" : " has caught up"));
-      }
+    for (int broker : sortedWithout(now.isr, from)) {
+      reasons.add("broker " + broker + (broker == now.leader ? " leads" : " has caught up"));
     }
-    return String.join(", ", reasons);
+    return reasons.toString();
+  }
+
+  private static int[] sortedWithout(int[] brokers, int[] others) {
+    int[] left = Replicas.copyWithout(brokers, others);
+    if (left.length > 1) {
+      Arrays.sort(left);
+    }
+    return left;
   }
 
   private static String leaving(int broker, PartitionRegistration now, MetadataImage image) {
@@ -87,9 +97,7 @@ final class IsrChanges {
     } else if (registration.fenced()) {
       return " is fenced";
     }
-    return Arrays.stream(now.replicas).anyMatch(replica -> replica == broker)
-        ? " lags behind"
-        : " is no replica any more";
+    return Replicas.contains(now.replicas, broker) ? " lags behind" : " is no replica any more";
   }
 
   private static List<Integer> sorted(int[] brokers) {

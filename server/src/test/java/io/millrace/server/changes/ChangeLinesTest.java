@@ -79,6 +79,13 @@ class ChangeLinesTest {
   }
 
   @Test
+  void theSameBrokersInAnotherOrderAreNoChange() {
+    createTopic(1);
+
+    assertThat(commit(isr(0, 2, 1))).isEmpty();
+  }
+
+  @Test
   void manyPartitionsShareALine() {
     createTopic(6);
     ApiMessage[] all = new ApiMessage[6];
