@@ -13,7 +13,6 @@ import io.millrace.metadata.peer.ClusterPeers;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.replication.traffic.TrafficBook;
-import io.millrace.replication.traffic.TrafficTotals;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.TlsSettings;
@@ -363,11 +362,9 @@ public final class NodeAssembly {
     return brokerSide == null ? TopicTable.EMPTY : brokerSide.hosted();
   }
 
-  TrafficBook.Reading traffic() {
+  TrafficBook traffic() {
     BrokerAssembly brokerSide = broker;
-    return brokerSide == null
-        ? new TrafficBook.Reading(TrafficTotals.NONE, Map.of())
-        : brokerSide.partitions().traffic().read();
+    return brokerSide == null ? new TrafficBook() : brokerSide.partitions().traffic();
   }
 
   List<FetchSessions.Place> readers() {

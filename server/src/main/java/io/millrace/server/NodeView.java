@@ -56,7 +56,7 @@ public final class NodeView {
   }
 
   /// What went in and out of this broker's partitions.
-  public TrafficBook.Reading traffic() {
+  public TrafficBook traffic() {
     return assembly.traffic();
   }
 

@@ -5,7 +5,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -42,6 +42,9 @@ public final class ConsoleAtScale {
 
   /// An open page asks so often.
   private static final long PAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final String IN_USE = "producer, console in use";
+  private static final String UNUSED = "producer, nobody looks";
 
   private static final List<String> CALLS =
       List.of(
@@ -126,25 +129,35 @@ public final class ConsoleAtScale {
     try (var thread = Executors.newSingleThreadExecutor()) {
       for (int round = 0; round <= rounds; round++) {
         var browsing = thread.submit(() -> browse(console));
-        produce(producer, "producer, console in use");
+        produce(producer, IN_USE);
         browsing.get();
-        produce(producer, "producer, nobody looks");
+        produce(producer, UNUSED);
         if (round == 0) {
           times.clear();
         }
       }
     }
-    times.forEach((what, nanos) -> {
-      Collections.sort(nanos);
-      System.out.printf(
-          Locale.ROOT,
-          "%-34s %6d times, ms: p50 %6.1f  p95 %6.1f  p99 %6.1f%n",
-          what,
-          nanos.size(),
-          ms(nanos, 0.5),
-          ms(nanos, 0.95),
-          ms(nanos, 0.99));
-    });
+    times.forEach((what, nanos) ->
+        System.out.printf(
+            Locale.ROOT,
+            "%-34s %6d times, ms: p50 %7.2f  p95 %7.2f  p99 %7.2f%n",
+            what,
+            nanos.size(),
+            ms(nanos, 0.5),
+            ms(nanos, 0.95),
+            ms(nanos, 0.99)));
+    printRounds(IN_USE, rounds);
+    printRounds(UNUSED, rounds);
+  }
+
+  /// One stall of the machine can decide the p99 of all rounds together, so each is shown alone.
+  private void printRounds(String phase, int rounds) {
+    List<Long> all = times.get(phase);
+    System.out.printf("%-34s p99 of each round:", phase);
+    all.stream()
+        .gather(Gatherers.windowFixed(all.size() / rounds))
+        .forEach(round -> System.out.printf(Locale.ROOT, " %.2f", ms(round, 0.99)));
+    System.out.println();
   }
 
   /// A record's time counts from when it was due, so a stall hides nothing.
@@ -191,7 +204,8 @@ public final class ConsoleAtScale {
     times.computeIfAbsent(what, _ -> new ArrayList<>()).add(System.nanoTime() - beganNanos);
   }
 
-  private static double ms(List<Long> sorted, double share) {
+  private static double ms(List<Long> nanos, double share) {
+    List<Long> sorted = nanos.stream().sorted().toList();
     return sorted.get((int) Math.ceil(share * sorted.size()) - 1) / 1e6;
   }
 }

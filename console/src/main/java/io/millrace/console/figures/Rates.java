@@ -17,8 +17,4 @@ public record Rates(double records, double in, double out) {
         Math.max(0, now.in() - before.in()) / seconds,
         Math.max(0, now.out() - before.out()) / seconds);
   }
-
-  Rates plus(Rates more) {
-    return new Rates(records + more.records, in + more.in, out + more.out);
-  }
 }

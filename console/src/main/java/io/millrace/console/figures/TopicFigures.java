@@ -1,11 +1,9 @@
 package io.millrace.console.figures;
 
-import org.jspecify.annotations.Nullable;
-
 /// Rates and size of one topic, summed over its leaders. Belongs to the guard of [Traffic].
 ///
-/// Each look changes it in place. New objects for all topics would be copied by the next
-/// collection, which pauses the node's clients.
+/// Each look changes it in place, and writes only numbers. The next collection would copy new
+/// objects and scan around each written reference, for all topics. That pauses the node's clients.
 final class TopicFigures {
 
   private static final double DAY_MS = 86_400_000;
@@ -13,7 +11,10 @@ final class TopicFigures {
   private static final long MOST_GROWTH_MS = 3_600_000;
 
   private final History history = new History();
-  private @Nullable Rates rates;
+  private boolean hasRates;
+  private double records;
+  private double in;
+  private double out;
 
   private final Size now = new Size();
   private final Size before = new Size();
@@ -36,14 +37,20 @@ final class TopicFigures {
   }
 
   void beginLook() {
-    rates = null;
+    hasRates = false;
+    records = 0;
+    in = 0;
+    out = 0;
     before.set(now);
     now.bytes = 0;
     now.partitions = 0;
   }
 
   void addRates(Rates more) {
-    rates = rates == null ? more : rates.plus(more);
+    hasRates = true;
+    records += more.records();
+    in += more.in();
+    out += more.out();
   }
 
   void addSize(int partitions, long bytes) {
@@ -59,8 +66,8 @@ final class TopicFigures {
     } else if (nowMs - base.ms > MOST_GROWTH_MS) {
       base.set(before);
     }
-    if (rates != null) {
-      history.add(lookedMs, nowMs, rates.in(), rates.out());
+    if (hasRates) {
+      history.add(lookedMs, nowMs, in, out);
     }
   }
 
@@ -68,7 +75,7 @@ final class TopicFigures {
     boolean sized = now.partitions > 0;
     long ms = now.ms - base.ms;
     return new TopicTraffic(
-        rates,
+        hasRates ? new Rates(records, in, out) : null,
         sized ? now.bytes : null,
         sized && ms >= LEAST_GROWTH_MS ? (long) ((now.bytes - base.bytes) * (DAY_MS / ms)) : null);
   }

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
@@ -54,14 +55,16 @@ record Judgement(
 
   /// The partition whose next record has waited longest; null where nothing waits.
   private @Nullable TopicPartition worst() {
-    return group.committed().keySet().stream()
-        .filter(partition -> lag(partition) > 0)
-        .max(
-            Comparator.comparingLong(partition -> {
-              Long ms = behindMs(partition);
-              return ms == null ? 0 : ms;
-            }))
-        .orElse(null);
+    TopicPartition worst = null;
+    long longestMs = Long.MIN_VALUE;
+    for (TopicPartition partition : group.committed().keySet()) {
+      long waitedMs = Objects.requireNonNullElse(behindMs(partition), 0L);
+      if (lag(partition) > 0 && waitedMs > longestMs) {
+        worst = partition;
+        longestMs = waitedMs;
+      }
+    }
+    return worst;
   }
 
   private long committed(TopicPartition partition) {

@@ -65,7 +65,11 @@ final class Progress {
 
   /// The sum of all offsets; -1 before the first look.
   long committed() {
-    return members == -1 ? -1 : commits.values().stream().mapToLong(Commit::offset).sum();
+    long sum = 0;
+    for (Commit commit : commits.values()) {
+      sum += commit.offset;
+    }
+    return members == -1 ? -1 : sum;
   }
 
   Commit commit(TopicPartition partition) {

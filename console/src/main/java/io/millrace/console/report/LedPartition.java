@@ -33,7 +33,7 @@ public record LedPartition(TopicPartition id, long start, long end, long bytes, 
     return led;
   }
 
-  static boolean isLed(PartitionStatus status) {
+  private static boolean isLed(PartitionStatus status) {
     return status.leads() && status.logStartOffset() >= 0;
   }
 

@@ -59,8 +59,7 @@ enum Report {
   }
 
   /// The lines as a few large values, which a connection's loop only has to copy.
-  DescribeConfigsResult result(List<String> lines) {
-    String text = String.join("\n", lines);
+  DescribeConfigsResult result(CharSequence text) {
     List<DescribeConfigsResourceResult> pieces = new ArrayList<>();
     int from = 0;
     while (from < text.length()) {
@@ -71,7 +70,7 @@ enum Report {
       pieces.add(
           new DescribeConfigsResourceResult()
               .setName(String.valueOf(pieces.size()))
-              .setValue(text.substring(from, to))
+              .setValue(text.subSequence(from, to).toString())
               .setReadOnly(true)
               .setConfigSource(ConfigSource.UNKNOWN.id()));
       from = to;
@@ -82,11 +81,9 @@ enum Report {
         .setConfigs(pieces);
   }
 
-  static List<String> lines(DescribeConfigsResult result) {
+  static String text(DescribeConfigsResult result) {
     return result.configs().stream()
         .map(DescribeConfigsResourceResult::value)
-        .collect(Collectors.joining())
-        .lines()
-        .toList();
+        .collect(Collectors.joining());
   }
 }

@@ -3,7 +3,8 @@ package io.millrace.console.report;
 import io.millrace.console.report.TrafficReport.Counts;
 import io.millrace.console.report.TrafficReport.Sample;
 import io.millrace.replication.hosted.TopicTable;
-import io.millrace.replication.traffic.TrafficBook;
+import io.millrace.replication.traffic.TrafficTotals;
+import io.millrace.runtime.real.kernel.TimeSlice;
 import io.millrace.server.Addition;
 import io.millrace.server.NodeView;
 import io.millrace.server.config.AuditSettings;
@@ -24,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -46,6 +48,7 @@ public final class Reporter implements Addition {
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("reports").daemon().factory());
+  private final TimeSlice slice = TimeSlice.yielding();
   private final Semaphore waiting = new Semaphore(MOST_WAITING);
   private volatile @Nullable NodeView begun;
 
@@ -69,48 +72,46 @@ public final class Reporter implements Addition {
   }
 
   private void noteMinute(NodeView node) {
-    minutes.addLast(sample(node.traffic()));
+    minutes.addLast(sample(node.traffic().read((_, _) -> {})));
     if (minutes.size() > MINUTES_KEPT) {
       minutes.removeFirst();
     }
   }
 
-  private Sample sample(TrafficBook.Reading reading) {
+  private Sample sample(TrafficTotals all) {
     return new Sample(
-        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos), Counts.of(reading.all()));
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos), Counts.of(all));
   }
 
-  private TrafficReport traffic(NodeView node) {
-    TrafficBook.Reading reading = node.traffic();
-    List<Sample> samples = new ArrayList<>(minutes);
-    samples.add(sample(reading));
+  private CharSequence traffic(NodeView node) {
     TopicTable hosted = node.hosted();
-    return new TrafficReport(
-        startedMs,
-        samples,
-        () ->
-            reading.byTopic().entrySet().stream()
-                .map(it ->
-                    TopicReport.of(
-                        it.getKey(), Counts.of(it.getValue()), hosted.topic(it.getKey())))
-                .iterator());
+    TrafficReport.Writer report = new TrafficReport.Writer();
+    TrafficTotals all =
+        node.traffic()
+            .read((topic, sum) ->
+                report.add(TopicReport.of(topic, Counts.of(sum), hosted.topic(topic))));
+    List<Sample> samples = new ArrayList<>(minutes);
+    samples.add(sample(all));
+    return report.finish(startedMs, samples);
   }
 
-  private List<String> lines(NodeView node, Report report, List<String> arguments) {
+  private CharSequence text(NodeView node, Report report, List<String> arguments) {
     return switch (report) {
-      case TRAFFIC -> traffic(node).lines();
+      case TRAFFIC -> traffic(node);
       case PARTITIONS ->
           arguments.stream()
               .distinct()
               .flatMap(topic -> LedPartition.of(node.hosted().topic(topic)).stream())
               .map(LedPartition::line)
-              .toList();
+              .collect(Collectors.joining("\n"));
       case READERS ->
-          ReaderPlace.of(node, new HashSet<>(arguments)).stream().map(ReaderPlace::line).toList();
-      case CHANGES ->
-          AuditTail.read(
-                  AuditSettings.of(node.config().values().originals()).file(), position(arguments))
-              .lines();
+          ReaderPlace.of(node, new HashSet<>(arguments)).stream()
+              .map(ReaderPlace::line)
+              .collect(Collectors.joining("\n"));
+      case CHANGES -> {
+        String file = AuditSettings.of(node.config().values().originals()).file();
+        yield String.join("\n", AuditTail.read(file, position(arguments)).lines());
+      }
     };
   }
 
@@ -155,9 +156,10 @@ public final class Reporter implements Addition {
         AnswerMeter meter = new AnswerMeter(request.version());
         thread.execute(() -> {
           waiting.release();
+          slice.maybeAsk();
           try {
             DescribeConfigsResult result =
-                report.result(lines(node, report, Report.arguments(asked)));
+                report.result(text(node, report, Report.arguments(asked)));
             meter.add(result);
             out.respond(new DescribeConfigsResponseData().setResults(List.of(result)));
           } catch (RuntimeException e) {

@@ -32,12 +32,11 @@ public final class Reports {
   public Map<Integer, List<LedPartition>> partitions(List<String> topics)
       throws InterruptedException {
     return ask(
-        Report.PARTITIONS, _ -> topics, lines -> lines.stream().map(LedPartition::parse).toList());
+        Report.PARTITIONS, _ -> topics, text -> text.lines().map(LedPartition::parse).toList());
   }
 
   public Map<Integer, List<ReaderPlace>> readers(List<String> topics) throws InterruptedException {
-    return ask(
-        Report.READERS, _ -> topics, lines -> lines.stream().map(ReaderPlace::parse).toList());
+    return ask(Report.READERS, _ -> topics, text -> text.lines().map(ReaderPlace::parse).toList());
   }
 
   /// @param positions up to which each broker's file is known
@@ -45,11 +44,11 @@ public final class Reports {
     return ask(
         Report.CHANGES,
         broker -> List.of(String.valueOf(positions.getOrDefault(broker, 0L))),
-        AuditTail::parse);
+        text -> AuditTail.parse(text.lines().toList()));
   }
 
   private <T> Map<Integer, T> ask(
-      Report report, IntFunction<List<String>> arguments, Function<List<String>, T> parser)
+      Report report, IntFunction<List<String>> arguments, Function<String, T> parser)
       throws InterruptedException {
     Map<Integer, T> found = new TreeMap<>();
     try {
@@ -63,7 +62,7 @@ public final class Reports {
       answers.forEach((broker, answer) -> {
         for (var result : answer.data().results()) {
           if (result.errorCode() == Errors.NONE.code()) {
-            found.put(broker, parser.apply(Report.lines(result)));
+            found.put(broker, parser.apply(Report.text(result)));
           } else {
             LOG.debug("broker {} gives no report {}: {}", broker, report, result.errorMessage());
           }

@@ -3,7 +3,6 @@ package io.millrace.console.report;
 import io.millrace.console.report.TrafficReport.Counts;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.state.PartitionStatus;
 import org.jspecify.annotations.Nullable;
 
 /// A topic as one broker has it.
@@ -18,10 +17,10 @@ public record TopicReport(String name, Counts counts, int led, long ledBytes) {
     long bytes = 0;
     for (int i = 0; topic != null && i < topic.bound(); i++) {
       Partition partition = topic.partition(i);
-      PartitionStatus status = partition == null ? null : partition.status();
-      if (status != null && LedPartition.isLed(status)) {
+      long size = partition == null ? -1 : partition.ledBytes();
+      if (size >= 0) {
         led++;
-        bytes += status.bytes();
+        bytes += size;
       }
     }
     return new TopicReport(name, counts, led, bytes);
@@ -31,8 +30,7 @@ public record TopicReport(String name, Counts counts, int led, long ledBytes) {
     counts.writeTo(text.append(name)).append(' ').append(led).append(' ').append(ledBytes);
   }
 
-  static TopicReport parse(String line) {
-    Words words = new Words(line);
+  static TopicReport parse(Words words) {
     return new TopicReport(words.text(), Counts.parse(words), words.smallNumber(), words.number());
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.console.report;
 
 import io.millrace.replication.traffic.TrafficTotals;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /// What clients have written to a broker and read from it since its start. Replication is left out,
@@ -37,32 +38,48 @@ public record TrafficReport(long startedMs, List<Sample> samples, Iterable<Topic
     }
   }
 
-  List<String> lines() {
-    List<String> lines = new ArrayList<>();
-    lines.add(startedMs + " " + samples.size());
-    for (Sample sample : samples) {
-      lines.add(sample.counts.writeTo(new StringBuilder().append(sample.uptimeMs)).toString());
+  /// Makes a report's text topic by topic, so that no collection has to copy an object for each.
+  static final class Writer {
+    private final StringBuilder topics = new StringBuilder();
+
+    void add(TopicReport topic) {
+      topic.writeTo(topics.append('\n'));
     }
-    StringBuilder line = new StringBuilder();
-    for (TopicReport topic : topics) {
-      line.setLength(0);
-      topic.writeTo(line);
-      lines.add(line.toString());
+
+    CharSequence finish(long startedMs, List<Sample> samples) {
+      StringBuilder head = new StringBuilder().append(startedMs).append(' ').append(samples.size());
+      for (Sample sample : samples) {
+        sample.counts.writeTo(head.append('\n').append(sample.uptimeMs));
+      }
+      return topics.insert(0, head);
     }
-    return lines;
   }
 
-  static TrafficReport parse(List<String> lines) {
-    Words head = new Words(lines.getFirst());
-    long startedMs = head.number();
-    int firstTopic = 1 + head.smallNumber();
-    List<Sample> samples =
-        lines.subList(1, firstTopic).stream()
-            .map(Words::new)
-            .map(words -> new Sample(words.number(), Counts.parse(words)))
-            .toList();
-    List<String> topics = lines.subList(firstTopic, lines.size());
-    return new TrafficReport(
-        startedMs, samples, () -> topics.stream().map(TopicReport::parse).iterator());
+  static TrafficReport parse(String text) {
+    Words words = new Words(text);
+    long startedMs = words.number();
+    List<Sample> samples = new ArrayList<>();
+    for (int left = words.smallNumber(); left > 0; left--) {
+      samples.add(new Sample(words.nextLine().number(), Counts.parse(words)));
+    }
+    return new TrafficReport(startedMs, samples, () -> topics(text, samples.size()));
+  }
+
+  private static Iterator<TopicReport> topics(String text, int samples) {
+    Words words = new Words(text);
+    for (int i = 0; i < samples; i++) {
+      words.nextLine();
+    }
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return words.hasNextLine();
+      }
+
+      @Override
+      public TopicReport next() {
+        return TopicReport.parse(words.nextLine());
+      }
+    };
   }
 }

@@ -1,24 +1,38 @@
 package io.millrace.console.report;
 
-/// Reads the words of a report's line in order. A number makes no garbage: a report may have a line
-/// for each of 10,000 topics, and collections pause the broker's clients.
+/// Reads the words of a report in order. Numbers and lines make no garbage: a report may have a
+/// line for each of 10,000 topics, and collections pause the broker's clients.
 final class Words {
 
-  private final String line;
+  private final String text;
   private int from;
+  private int lineEnd = -1;
 
-  Words(String line) {
-    this.line = line;
+  Words(String text) {
+    this.text = text;
+    nextLine();
+  }
+
+  boolean hasNextLine() {
+    return lineEnd < text.length();
+  }
+
+  /// Skips the words that a later version has added to this line.
+  Words nextLine() {
+    from = lineEnd + 1;
+    int found = text.indexOf('\n', from);
+    lineEnd = found < 0 ? text.length() : found;
+    return this;
   }
 
   String text() {
     int start = from;
-    return line.substring(start, advance());
+    return text.substring(start, advance());
   }
 
   long number() {
     int start = from;
-    return Long.parseLong(line, start, advance(), 10);
+    return Long.parseLong(text, start, advance(), 10);
   }
 
   int smallNumber() {
@@ -27,8 +41,8 @@ final class Words {
 
   /// @return the end of the word
   private int advance() {
-    int space = line.indexOf(' ', from);
-    int end = space < 0 ? line.length() : space;
+    int space = text.indexOf(' ', from, lineEnd);
+    int end = space < 0 ? lineEnd : space;
     from = end + 1;
     return end;
   }

@@ -20,11 +20,11 @@ class ReportTest {
 
   @Test
   void longLinesOfAnyCharactersCrossTheWire() {
-    List<String> lines = List.of("a" + "🌊".repeat(30_000), "€".repeat(40_000), "end");
+    String text = String.join("\n", "a" + "🌊".repeat(30_000), "€".repeat(40_000), "end");
     short version = ApiKeys.DESCRIBE_CONFIGS.latestVersion();
-    var wire = MessageUtil.toByteBufferAccessor(Report.CHANGES.result(lines), version);
+    var wire = MessageUtil.toByteBufferAccessor(Report.CHANGES.result(text), version);
 
-    assertThat(Report.lines(new DescribeConfigsResult(wire, version))).isEqualTo(lines);
+    assertThat(Report.text(new DescribeConfigsResult(wire, version))).isEqualTo(text);
   }
 
   @Test
@@ -39,12 +39,30 @@ class ReportTest {
     List<Sample> samples = List.of(new Sample(60_000, new Counts(1, 2, 3)));
     TopicReport orders = new TopicReport("orders", new Counts(4, 5, Long.MAX_VALUE), 7, 8);
 
-    TrafficReport read =
-        TrafficReport.parse(new TrafficReport(9, samples, List.of(orders)).lines());
+    TrafficReport.Writer written = new TrafficReport.Writer();
+    written.add(orders);
+
+    TrafficReport read = TrafficReport.parse(written.finish(9, samples).toString());
 
     assertThat(read.startedMs()).isEqualTo(9);
     assertThat(read.samples()).isEqualTo(samples);
     assertThat(read.topics()).containsExactly(orders);
+  }
+
+  @Test
+  void aLaterVersionMayAddWordsToEachLineOfTraffic() {
+    TrafficReport read = TrafficReport.parse("9 1 x\n5 1 2 3 x\na 1 2 3 4 5 x y\nb 0 0 0 1 6 x");
+
+    assertThat(read.samples()).containsExactly(new Sample(5, new Counts(1, 2, 3)));
+    assertThat(read.topics())
+        .containsExactly(
+            new TopicReport("a", new Counts(1, 2, 3), 4, 5),
+            new TopicReport("b", new Counts(0, 0, 0), 1, 6));
+  }
+
+  @Test
+  void aBrokerWithoutReplicasReportsNoTopic() {
+    assertThat(TrafficReport.parse("9 1\n5 0 0 0").topics()).isEmpty();
   }
 
   @Test

@@ -440,6 +440,14 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     }
   }
 
+  /// The log's size on disk where this replica leads, else -1. Unlike [#status] it makes no
+  /// garbage.
+  public long ledBytes() {
+    synchronized (replica) {
+      return replica.ledBytes();
+    }
+  }
+
   @Override
   public TrafficTotals traffic() {
     synchronized (replica) {

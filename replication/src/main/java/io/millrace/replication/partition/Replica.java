@@ -128,26 +128,23 @@ final class Replica {
     if (next == role) {
       return;
     }
+    String from = role.describe();
+    String to = next.describe();
     if (next != ReplicaRole.None.NONE) {
-      Invariant.check(!stopped, "%s is stopped and becomes %s", id, next.describe());
+      Invariant.check(!stopped, "%s is stopped and becomes %s", id, to);
       Invariant.check(
           next.leaderEpoch() > roleEpoch,
           "%s was %s in epoch %s and becomes %s in epoch %s",
           id,
-          role.describe(),
+          from,
           roleEpoch,
-          next.describe(),
+          to,
           next.leaderEpoch());
       roleEpoch = next.leaderEpoch();
     }
     effects.changeRole(
         new RoleChange(
-            id.topicPartition(),
-            role.describe(),
-            next.describe(),
-            state.leaderEpoch(),
-            log.logEndOffset(),
-            reason));
+            id.topicPartition(), from, to, state.leaderEpoch(), log.logEndOffset(), reason));
     if (leading && !(next instanceof LeaderReplica)) {
       hasLed = true;
       ledUntilNanos = host.nanos();
@@ -334,9 +331,13 @@ final class Replica {
         .toList();
   }
 
+  long ledBytes() {
+    return leader() != null && isUsable() ? log.size() : -1;
+  }
+
   PartitionStatus status() {
     Map<Integer, Long> lags = new TreeMap<>();
-    boolean usable = !offline && !deleted && !cutting;
+    boolean usable = isUsable();
     LeaderReplica leader = leader();
     if (leader != null) {
       for (FollowerProgress follower : leader.followers()) {

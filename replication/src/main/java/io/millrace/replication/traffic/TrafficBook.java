@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /// The traffic of all partitions that this broker has hosted since the process started. A counter
 /// that a monitoring system reads must never fall: what a partition has counted stays when the
@@ -82,16 +83,23 @@ public final class TrafficBook {
     }
   }
 
-  public synchronized Reading read() {
-    TrafficTotals all = forgotten;
+  public Reading read() {
     Map<String, TrafficTotals> byTopic = new LinkedHashMap<>();
+    return new Reading(read(byTopic::put), byTopic);
+  }
+
+  /// Tells each topic that has partitions here, by name, under the monitor.
+  ///
+  /// @return the figures of this process, whatever has left
+  public synchronized TrafficTotals read(BiConsumer<String, TrafficTotals> eachTopic) {
+    TrafficTotals all = forgotten;
     for (Map.Entry<String, Topic> entry : topics.entrySet()) {
       TrafficTotals sum = entry.getValue().sum();
       all = all.plus(sum);
       if (!entry.getValue().partitions.isEmpty()) {
-        byTopic.put(entry.getKey(), sum);
+        eachTopic.accept(entry.getKey(), sum);
       }
     }
-    return new Reading(all, byTopic);
+    return all;
   }
 }

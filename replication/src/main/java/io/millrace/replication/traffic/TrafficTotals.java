@@ -24,7 +24,11 @@ public record TrafficTotals(
 
   public static final TrafficTotals NONE = new TrafficTotals(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
+  @SuppressWarnings("ReferenceEquality") // Each topic's sum begins with this very object.
   public TrafficTotals plus(TrafficTotals more) {
+    if (this == NONE) {
+      return more;
+    }
     return new TrafficTotals(
         recordsIn + more.recordsIn,
         bytesIn + more.bytesIn,
