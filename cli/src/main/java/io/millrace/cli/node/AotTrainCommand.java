@@ -9,6 +9,8 @@ import io.millrace.console.WebConsole;
 import io.millrace.server.Node;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,15 +27,17 @@ import picocli.CommandLine.Option;
 /// `millrace aot-train`: the run that the launcher makes the AOT caches from. Starts a node in a
 /// directory that is deleted afterwards, has the common commands talk to it ([AotTrainCommands]),
 /// and starts it again on what they left, so that the cache knows the classes of first starts and
-/// of later ones. Then three nodes form a cluster here, and each is stopped and killed under load
-/// ([AotTrainCluster]): a partition's leader, and the quorum's, is replaced at once only by a node
-/// that need not load the classes for it first.
+/// of later ones. Between the two, three nodes form a cluster here, and each is stopped and killed
+/// under load ([AotTrainCluster]): a partition's leader, and the quorum's, is replaced at once only
+/// by a node that need not load the classes for it first.
 ///
 /// The commands run in a JVM of their own and make a cache of their own: the JVM loads and links
 /// every class of its cache before `main`, and a node has no use for a client's.
 @Command(name = "aot-train", hidden = true)
 public final class AotTrainCommand implements Callable<Integer> {
   private static final String OWN_CACHE = "-XX:AOTCacheOutput=";
+  private static final String SCRAPE = "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n";
+  private static final int SCRAPE_PATIENCE_MS = 120_000;
 
   private final Console console;
   private final Class<?> main;
@@ -62,14 +66,8 @@ public final class AotTrainCommand implements Callable<Integer> {
       Files.delete(file);
       PlainStart.of(console, "start", "-c", "server.properties");
       PlainStart.of(console, "dev", "--port", "9092");
-      int status = run(properties, true);
-      if (status == ExitCode.OK) {
-        status = run(properties, false);
-      }
-      if (status == ExitCode.OK) {
-        trainCluster(directory);
-      }
-      return status;
+      int status = run(properties, node -> use(node, directory));
+      return status == ExitCode.OK ? run(properties, _ -> ExitCode.OK) : status;
     } finally {
       deleteTree(directory);
     }
@@ -88,17 +86,38 @@ public final class AotTrainCommand implements Callable<Integer> {
     }
   }
 
-  private int run(Map<String, String> properties, boolean load)
+  /// What is done with a node that serves.
+  private interface Use {
+    /// @return an exit status
+    int of(Node node) throws IOException, InterruptedException;
+  }
+
+  private static int run(Map<String, String> properties, Use use)
       throws IOException, InterruptedException {
     try (Node node = NodeProcess.start(properties, new FormatChoices());
         WebConsole _ = NodeProcess.serveConsole(node, null)) {
-      if (!node.awaitReady()) {
-        return ExitCode.FAILED;
+      return node.awaitReady() ? use.of(node) : ExitCode.FAILED;
+    }
+  }
+
+  /// The node lives on while the cluster is trained, long enough for its regular duties to run.
+  private int use(Node node, Path directory) throws IOException, InterruptedException {
+    int status = commands(commandsCache, "127.0.0.1:" + port(node)).inheritIO().start().waitFor();
+    if (status == ExitCode.OK) {
+      scrape(node);
+      trainCluster(directory);
+    }
+    return status;
+  }
+
+  /// As Prometheus does. The first scrape runs partly on the loops of clients.
+  private static void scrape(Node node) throws IOException {
+    try (Socket socket = new Socket("localhost", node.metricsPort())) {
+      socket.setSoTimeout(SCRAPE_PATIENCE_MS);
+      socket.getOutputStream().write(SCRAPE.getBytes(StandardCharsets.US_ASCII));
+      if (socket.getInputStream().read() < 0) {
+        throw new IOException("the node closed the training's scrape without a response");
       }
-      if (!load) {
-        return ExitCode.OK;
-      }
-      return commands(commandsCache, "127.0.0.1:" + port(node)).inheritIO().start().waitFor();
     }
   }
 
