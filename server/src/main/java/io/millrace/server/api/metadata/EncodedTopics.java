@@ -10,13 +10,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.MessageSizeAccumulator;
-import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.Writable;
+import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /// Topics of a Metadata response, encoded as they are found: of a topic that is merely missing,
@@ -44,17 +43,14 @@ final class EncodedTopics {
     this.version = version;
   }
 
-  /// Adds topics as Kafka's classes encode them.
-  void addAll(List<MetadataResponseTopic> topics) {
-    if (topics.isEmpty()) {
-      return;
-    }
-    ObjectSerializationCache cache = new ObjectSerializationCache();
-    MessageSizeAccumulator size = new MessageSizeAccumulator();
-    topics.forEach(topic -> topic.addSize(size, cache, version));
-    Writable out = new ByteBufferAccessor(take(size.totalSize()));
-    topics.forEach(topic -> topic.write(out, cache, version));
-    count += topics.size();
+  /// Adds a topic with all its partitions.
+  void add(TopicImage topic, PartitionEncoder encoder, int operations) {
+    byte[] name = topic.name().getBytes(StandardCharsets.UTF_8);
+    begin(Errors.NONE, name.length).put(name);
+    afterName(topic.id(), Topic.isInternal(topic.name()), topic.partitions().size());
+    IntFunction<ByteBuffer> room = this::take;
+    topic.partitions().forEach((index, partition) -> encoder.encode(index, partition, room));
+    end(operations);
   }
 
   /// Adds a topic of which only an error is told.
@@ -83,20 +79,23 @@ final class EncodedTopics {
         out.put((byte) text.charAt(i));
       }
     }
-    end(out, id, internal, operations);
+    afterName(id, internal, 0);
+    end(operations);
   }
 
   /// Adds a topic that does not exist and is not internal.
   void addMissing(AskedTopics asked, int index) {
     ByteBuffer out = begin(Errors.UNKNOWN_TOPIC_OR_PARTITION, asked.nameLength(index));
     asked.copyName(index, out);
-    end(out, Uuid.ZERO_UUID, false, NO_OPERATIONS);
+    afterName(Uuid.ZERO_UUID, false, 0);
+    end(NO_OPERATIONS);
   }
 
-  /// Up to the bytes of the name.
+  /// Up to the bytes of the name, with room for them.
   private ByteBuffer begin(Errors error, int nameLength) {
     boolean compact = version >= FIRST_FLEXIBLE;
-    ByteBuffer out = take(sizeOfError(compact, nameLength));
+    ByteBuffer out =
+        take(2 + (compact ? sizeOfUnsignedVarint(nameLength + 1) : 2) + Math.max(0, nameLength));
     out.putShort(error.code());
     if (compact) {
       unsignedVarint(out, nameLength + 1);
@@ -106,34 +105,26 @@ final class EncodedTopics {
     return out;
   }
 
-  /// From the bytes of the name on.
-  private void end(ByteBuffer out, Uuid id, boolean internal, int operations) {
+  /// Up to the partitions.
+  private void afterName(Uuid id, boolean internal, int partitions) {
     boolean compact = version >= FIRST_FLEXIBLE;
     if (version >= FIRST_WITH_IDS) {
-      uuid(out, id);
+      uuid(take(16), id);
     }
     if (version >= FIRST_WITH_INTERNAL) {
-      out.put((byte) (internal ? 1 : 0));
+      take(1).put((byte) (internal ? 1 : 0));
     }
-    length(out, compact, 0);
-    if (version >= FIRST_WITH_OPERATIONS) {
-      out.putInt(operations);
-    }
-    if (compact) {
-      out.put((byte) 0);
-    }
-    count++;
+    length(take(sizeOfLength(compact, partitions)), compact, partitions);
   }
 
-  private int sizeOfError(boolean compact, int nameLength) {
-    return 2
-        + (compact ? sizeOfUnsignedVarint(nameLength + 1) : 2)
-        + Math.max(0, nameLength)
-        + (version >= FIRST_WITH_IDS ? 16 : 0)
-        + (version >= FIRST_WITH_INTERNAL ? 1 : 0)
-        + sizeOfLength(compact, 0)
-        + (version >= FIRST_WITH_OPERATIONS ? 4 : 0)
-        + (compact ? 1 : 0);
+  private void end(int operations) {
+    if (version >= FIRST_WITH_OPERATIONS) {
+      take(4).putInt(operations);
+    }
+    if (version >= FIRST_FLEXIBLE) {
+      take(1).put((byte) 0); // tagged fields
+    }
+    count++;
   }
 
   private static boolean isAscii(String name) {

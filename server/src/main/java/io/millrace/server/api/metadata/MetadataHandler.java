@@ -18,13 +18,14 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,6 @@ public final class MetadataHandler implements ApiHandler<MetadataQuestion> {
   /// What a loop can answer in half a millisecond.
   private static final int SOME_TOPICS = 500;
 
-  private static final int FIRST_WITH_LISTENER_NOT_FOUND = 6;
   private static final int FIRST_WITH_OPERATIONS = 8;
   private static final int LAST_WITH_CLUSTER_OPERATIONS = 10;
   private static final int FIRST_WITH_IDS_IN_REQUEST = 12;
@@ -220,18 +220,15 @@ public final class MetadataHandler implements ApiHandler<MetadataQuestion> {
 
   private void addExisting(
       Request request, MetadataQuestion question, Set<String> names, EncodedTopics answers) {
-    List<MetadataResponseTopic> topics =
-        cluster
-            .cache()
-            .getTopicMetadata(
-                names,
-                request.listenerName(),
-                request.version() == 0,
-                request.version() >= FIRST_WITH_LISTENER_NOT_FOUND);
-    for (MetadataResponseTopic topic : topics) {
-      topic.setTopicAuthorizedOperations(topicOperations(request, question, topic.name()));
+    MetadataImage image = cluster.image();
+    PartitionEncoder encoder =
+        new PartitionEncoder(image.cluster(), request.listenerName().value(), request.version());
+    for (String name : names) {
+      TopicImage topic = image.topics().getTopic(name);
+      if (topic != null && !topic.partitions().isEmpty()) {
+        answers.add(topic, encoder, topicOperations(request, question, name));
+      }
     }
-    answers.addAll(topics);
   }
 
   private void addMissing(

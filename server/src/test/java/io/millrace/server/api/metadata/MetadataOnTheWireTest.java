@@ -7,17 +7,21 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.KRaftMetadataCache;
+import org.apache.kafka.server.common.KRaftVersion;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +30,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MetadataOnTheWireTest {
 
   private static final List<String> NAMES = List.of("orders", "", "bücher", "x".repeat(300), "a");
+
+  private static final MetadataImage IMAGE = TroubledCluster.image();
+
+  private static MetadataResponseTopic asKafkaTells(String topic, short version) {
+    KRaftMetadataCache cache = new KRaftMetadataCache(1, () -> KRaftVersion.KRAFT_VERSION_1);
+    cache.setImage(IMAGE);
+    ListenerName listener = new ListenerName(TroubledCluster.LISTENER);
+    return cache.getTopicMetadata(Set.of(topic), listener, version == 0, version >= 6).getFirst();
+  }
 
   static List<Short> versions() {
     List<Short> versions = new ArrayList<>();
@@ -94,11 +107,6 @@ class MetadataOnTheWireTest {
   @ParameterizedTest
   @MethodSource("versions")
   void writesAResponse(short version) {
-    MetadataResponseTopic known =
-        new MetadataResponseTopic()
-            .setName("known")
-            .setTopicId(new Uuid(1, 2))
-            .setPartitions(List.of(new MetadataResponsePartition().setReplicaNodes(List.of(1, 2))));
     int operations = version >= 8 ? 3_000 : EncodedTopics.NO_OPERATIONS;
     int onCluster = version >= 8 && version <= 10 ? 5 : EncodedTopics.NO_OPERATIONS;
     MetadataResponseData expected =
@@ -110,9 +118,13 @@ class MetadataOnTheWireTest {
     expected
         .brokers()
         .add(new MetadataResponseBroker().setNodeId(2).setHost("host").setPort(9092).setRack("r"));
-    expected.topics().add(known);
     EncodedTopics first = new EncodedTopics(version);
-    first.addAll(List.of(known.duplicate()));
+    PartitionEncoder encoder =
+        new PartitionEncoder(IMAGE.cluster(), TroubledCluster.LISTENER, version);
+    for (String name : TroubledCluster.TOPICS) {
+      first.add(IMAGE.topics().getTopic(name), encoder, operations);
+      expected.topics().add(asKafkaTells(name, version).setTopicAuthorizedOperations(operations));
+    }
     EncodedTopics second = new EncodedTopics(version);
     for (int i = 0; i < 1_000; i++) {
       String name = NAMES.get(i % NAMES.size()) + i;
