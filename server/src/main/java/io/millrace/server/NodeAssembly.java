@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.coordination.group.GroupView;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.config.NodeIdentity;
@@ -42,8 +43,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.image.MetadataImage;
@@ -365,6 +368,13 @@ public final class NodeAssembly {
   TrafficBook traffic() {
     BrokerAssembly brokerSide = broker;
     return brokerSide == null ? new TrafficBook() : brokerSide.partitions().traffic();
+  }
+
+  CompletableFuture<List<GroupView>> groups(TopicPartition shard) {
+    BrokerAssembly brokerSide = broker;
+    return brokerSide == null
+        ? CompletableFuture.completedFuture(List.of())
+        : brokerSide.coordinators().groups().groups(shard);
   }
 
   List<FetchSessions.Place> readers() {

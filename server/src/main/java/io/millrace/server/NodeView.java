@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.coordination.group.GroupView;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.replication.traffic.TrafficBook;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataImage;
 
@@ -48,6 +50,11 @@ public final class NodeView {
   /// What this broker hosts.
   public TopicTable hosted() {
     return assembly.hosted();
+  }
+
+  /// The groups that this broker coordinates in one partition of the offsets topic.
+  public CompletableFuture<List<GroupView>> groups(TopicPartition shard) {
+    return assembly.groups(shard);
   }
 
   /// Where consumers are that read from this broker.

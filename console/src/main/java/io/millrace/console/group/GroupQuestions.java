@@ -2,6 +2,7 @@ package io.millrace.console.group;
 
 import io.millrace.console.access.ClusterClients;
 import io.millrace.console.group.GroupFacts.Member;
+import io.millrace.console.report.CoordinatedGroup;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -39,24 +40,46 @@ final class GroupQuestions {
     this.clients = clients;
   }
 
+  /// By Kafka's APIs alone, which every broker knows.
   List<GroupFacts> all() throws InterruptedException {
-    List<GroupListing> groups = listed().stream().filter(GroupQuestions::consumes).toList();
+    List<String> names =
+        listed().stream().filter(GroupQuestions::consumes).map(GroupListing::groupId).toList();
+    return inPortions(names, Map.of());
+  }
+
+  /// Adds the members to what the brokers have reported. Empty groups take no request.
+  List<GroupFacts> complete(Map<String, CoordinatedGroup> reported) throws InterruptedException {
+    List<GroupFacts> found = new ArrayList<>();
+    List<String> withMembers = new ArrayList<>();
+    for (CoordinatedGroup group : reported.values()) {
+      if (group.state() == GroupState.EMPTY) {
+        found.add(
+            new GroupFacts(
+                group.id(), group.state(), kind(group.type()), List.of(), group.committed()));
+      } else {
+        withMembers.add(group.id());
+      }
+    }
+    found.addAll(inPortions(withMembers, reported));
+    return found;
+  }
+
+  private List<GroupFacts> inPortions(List<String> names, Map<String, CoordinatedGroup> reported)
+      throws InterruptedException {
     List<GroupFacts> found = new ArrayList<>();
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
     int from = 0;
     // A coordinator that has died must not cost a timeout for each request.
-    while (from + AT_A_TIME < groups.size() && deadlineNanos - System.nanoTime() > 0) {
-      found.addAll(ofListed(groups.subList(from, from + AT_A_TIME)));
+    while (from + AT_A_TIME < names.size() && deadlineNanos - System.nanoTime() > 0) {
+      found.addAll(ask(names.subList(from, from + AT_A_TIME), reported));
       from += AT_A_TIME;
     }
-    found.addAll(ofListed(groups.subList(from, groups.size())));
+    found.addAll(ask(names.subList(from, names.size()), reported));
     return found;
   }
 
   private static boolean consumes(GroupListing group) {
-    return group.type().filter(type -> type == GroupType.CONSUMER).isPresent()
-        || group.protocol().isEmpty()
-        || group.protocol().equals("consumer");
+    return CoordinatedGroup.consumes(group.type().orElse(GroupType.UNKNOWN), group.protocol());
   }
 
   private Collection<GroupListing> listed() throws InterruptedException {
@@ -71,24 +94,13 @@ final class GroupQuestions {
     }
   }
 
-  /// The list tells all that a description of an empty group would.
-  private List<GroupFacts> ofListed(List<GroupListing> groups) throws InterruptedException {
-    Map<String, GroupType> empty = new HashMap<>();
-    for (GroupListing group : groups) {
-      if (group.groupState().orElse(GroupState.UNKNOWN) == GroupState.EMPTY) {
-        group.type().ifPresent(type -> empty.put(group.groupId(), type));
-      }
-    }
-    return ask(groups.stream().map(GroupListing::groupId).toList(), empty);
-  }
-
   /// Groups that are gone, or whose coordinator does not answer, are missing.
   List<GroupFacts> of(List<String> names) throws InterruptedException {
     return ask(names, Map.of());
   }
 
-  /// @param empty the groups that are known to have no members
-  private List<GroupFacts> ask(List<String> names, Map<String, GroupType> empty)
+  /// @param reported the groups whose offsets are known
+  private List<GroupFacts> ask(List<String> names, Map<String, CoordinatedGroup> reported)
       throws InterruptedException {
     List<GroupFacts> found = new ArrayList<>();
     if (names.isEmpty()) {
@@ -98,11 +110,12 @@ final class GroupQuestions {
         clients
             .admin()
             .describeConsumerGroups(
-                names.stream().filter(name -> !empty.containsKey(name)).toList(),
-                new DescribeConsumerGroupsOptions().timeoutMs(TIMEOUT_MS))
+                names, new DescribeConsumerGroupsOptions().timeoutMs(TIMEOUT_MS))
             .describedGroups();
     Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
-    names.forEach(name -> specs.put(name, new ListConsumerGroupOffsetsSpec()));
+    names.stream()
+        .filter(name -> !reported.containsKey(name))
+        .forEach(name -> specs.put(name, new ListConsumerGroupOffsetsSpec()));
     var offsets =
         clients
             .admin()
@@ -110,12 +123,12 @@ final class GroupQuestions {
                 specs, new ListConsumerGroupOffsetsOptions().timeoutMs(TIMEOUT_MS));
     for (String name : names) {
       try {
-        var committed = committed(offsets.partitionsToOffsetAndMetadata(name).get());
-        GroupType type = empty.get(name);
-        found.add(
-            type == null
-                ? facts(Objects.requireNonNull(described.get(name)).get(), committed)
-                : new GroupFacts(name, GroupState.EMPTY, kind(type), List.of(), committed));
+        CoordinatedGroup known = reported.get(name);
+        var committed =
+            known == null
+                ? committed(offsets.partitionsToOffsetAndMetadata(name).get())
+                : known.committed();
+        found.add(facts(Objects.requireNonNull(described.get(name)).get(), committed));
       } catch (ExecutionException _) {
         // The next look finds it, if it is there.
       }

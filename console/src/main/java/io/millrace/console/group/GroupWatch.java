@@ -5,6 +5,7 @@ import io.millrace.console.figures.History;
 import io.millrace.console.figures.Kept;
 import io.millrace.console.group.Arrivals.Waiting;
 import io.millrace.console.group.Ends.Extent;
+import io.millrace.console.report.CoordinatedGroup;
 import io.millrace.console.report.LedPartition;
 import io.millrace.console.report.ReaderPlace;
 import io.millrace.console.report.Reports;
@@ -29,6 +30,7 @@ public final class GroupWatch {
   /// So many records are dated anew in one look.
   private static final int DATED = 500;
 
+  private final NodeView node;
   private final Reports reports;
   private final GroupQuestions questions;
   private final Ends ends;
@@ -40,6 +42,7 @@ public final class GroupWatch {
   private long lookedMs;
 
   public GroupWatch(NodeView node, ClusterClients clients, Reports reports) {
+    this.node = node;
     this.reports = reports;
     this.views = Kept.ofAllTopics(node, 2_500, this::look);
     this.questions = new GroupQuestions(clients);
@@ -66,7 +69,7 @@ public final class GroupWatch {
 
   /// One at a time: [Kept] sees to it.
   private Map<String, GroupView> look() throws InterruptedException {
-    List<GroupFacts> groups = questions.all();
+    List<GroupFacts> groups = groups();
     Set<TopicPartition> partitions = new HashSet<>();
     groups.forEach(group -> partitions.addAll(group.committed().keySet()));
     Map<TopicPartition, Extent> extents = extents(partitions);
@@ -97,6 +100,19 @@ public final class GroupWatch {
     histories.keySet().retainAll(found.keySet());
     lookedMs = nowMs;
     return found;
+  }
+
+  /// One report of each coordinator. A broker of an older version gives none.
+  private List<GroupFacts> groups() throws InterruptedException {
+    Map<Integer, List<CoordinatedGroup>> told = reports.groups();
+    if (node.image().cluster().brokers().values().stream()
+        .anyMatch(broker -> !broker.fenced() && !told.containsKey(broker.id()))) {
+      return questions.all();
+    }
+    // Two brokers may tell of a group whose coordinator is just moving.
+    Map<String, CoordinatedGroup> byId = new HashMap<>();
+    told.values().forEach(groups -> groups.forEach(group -> byId.put(group.id(), group)));
+    return questions.complete(byId);
   }
 
   /// One report of each leader, which keeps its connections' loops free. ListOffsets finds the

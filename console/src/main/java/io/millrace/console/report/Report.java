@@ -21,6 +21,8 @@ enum Report {
   PARTITIONS,
   /// [ReaderPlace]s of the topics that the arguments name.
   READERS,
+  /// [CoordinatedGroup]s.
+  GROUPS,
   /// An [AuditTail] from the position that the argument names.
   CHANGES;
 

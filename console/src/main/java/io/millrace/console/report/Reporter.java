@@ -108,6 +108,7 @@ public final class Reporter implements Addition {
           ReaderPlace.of(node, new HashSet<>(arguments)).stream()
               .map(ReaderPlace::line)
               .collect(Collectors.joining("\n"));
+      case GROUPS -> CoordinatedGroup.linesOf(node);
       case CHANGES -> {
         String file = AuditSettings.of(node.config().values().originals()).file();
         yield String.join("\n", AuditTail.read(file, position(arguments)).lines());

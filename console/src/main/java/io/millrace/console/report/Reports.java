@@ -39,6 +39,11 @@ public final class Reports {
     return ask(Report.READERS, _ -> topics, text -> text.lines().map(ReaderPlace::parse).toList());
   }
 
+  public Map<Integer, List<CoordinatedGroup>> groups() throws InterruptedException {
+    return ask(
+        Report.GROUPS, _ -> List.of(), text -> text.lines().map(CoordinatedGroup::parse).toList());
+  }
+
   /// @param positions up to which each broker's file is known
   public Map<Integer, AuditTail> changes(Map<Integer, Long> positions) throws InterruptedException {
     return ask(

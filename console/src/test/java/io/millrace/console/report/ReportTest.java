@@ -9,6 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -63,6 +66,22 @@ class ReportTest {
   @Test
   void aBrokerWithoutReplicasReportsNoTopic() {
     assertThat(TrafficReport.parse("9 1\n5 0 0 0").topics()).isEmpty();
+  }
+
+  @Test
+  void groupsOfAnyNameCrossTheWire() {
+    Map<TopicPartition, Long> committed =
+        Map.of(new TopicPartition("orders", 3), Long.MAX_VALUE, new TopicPartition("b", 0), 0L);
+    List<CoordinatedGroup> groups =
+        List.of(
+            new CoordinatedGroup(
+                "a b+%20\r\n🌊", GroupType.CLASSIC, GroupState.PREPARING_REBALANCE, committed),
+            new CoordinatedGroup("", GroupType.CONSUMER, GroupState.EMPTY, Map.of()));
+    StringBuilder text = new StringBuilder();
+
+    groups.forEach(group -> group.writeTo(text));
+
+    assertThat(text.toString().lines().map(CoordinatedGroup::parse)).isEqualTo(groups);
   }
 
   @Test

@@ -13,9 +13,12 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 
 /// A group as its coordinator has it: for monitoring.
 ///
+/// @param type such as `classic` or `consumer`
+/// @param protocol that its members speak, such as `consumer` or `connect`; empty for none
 /// @param state in Kafka's words: `Stable`, `Empty`, `PreparingRebalance`, `Reconciling` and others
 /// @param offsets that it has committed
-public record GroupView(String id, String state, Map<TopicPartition, Long> offsets) {
+public record GroupView(
+    String id, String type, String protocol, String state, Map<TopicPartition, Long> offsets) {
 
   /// All groups of a shard, as of what is committed. On the shard's loop.
   static List<GroupView> of(GroupCoordinatorShard shard, long committedOffset) {
@@ -23,7 +26,11 @@ public record GroupView(String id, String state, Map<TopicPartition, Long> offse
     for (ListedGroup group : shard.listGroups(List.of(), List.of(), committedOffset)) {
       groups.add(
           new GroupView(
-              group.groupId(), group.groupState(), offsets(shard, group, committedOffset)));
+              group.groupId(),
+              group.groupType(),
+              group.protocolType(),
+              group.groupState(),
+              offsets(shard, group, committedOffset)));
     }
     return groups;
   }

@@ -1,0 +1,91 @@
+package io.millrace.console.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.millrace.console.access.NodeClients;
+import io.millrace.console.report.Reporter;
+import io.millrace.console.report.Reports;
+import io.millrace.server.FormatOptions;
+import io.millrace.server.Node;
+import io.millrace.server.config.NodeConfig;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The groups of a real node.
+class GroupWatchTest {
+
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+  private static final String RESTING = "two words\nand a line";
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void groupsLookTheSameWhetherTheirBrokerReportsOrNot(boolean reporting, @TempDir Path dir)
+      throws Exception {
+    try (Node node = start(dir, reporting);
+        NodeClients clients = new NodeClients(node.view());
+        var member =
+            clients.consumer(
+                Map.of(
+                    "group.id",
+                    "working",
+                    "group.protocol",
+                    "consumer",
+                    "auto.offset.reset",
+                    "earliest"))) {
+      writeThreeRecords(clients);
+      clients.admin().alterConsumerGroupOffsets(RESTING, at(1)).all().get();
+      member.subscribe(List.of(ORDERS.topic()));
+      assertThat(member.poll(Duration.ofMinutes(1))).isNotEmpty();
+      member.commitSync(at(2));
+      Reports reports = new Reports(clients);
+
+      assertThat(new GroupWatch(node.view(), clients, reports).views().values())
+          .extracting(GroupView::row)
+          .extracting(GroupRow::id, GroupRow::kind, GroupRow::members, GroupRow::behind)
+          .containsExactlyInAnyOrder(
+              tuple(RESTING, "classic", 0, "2"), tuple("working", "consumer", 1, "1"));
+      assertThat(reports.groups().getOrDefault(1, List.of())).hasSize(reporting ? 2 : 0);
+    }
+  }
+
+  private static Map<TopicPartition, OffsetAndMetadata> at(long offset) {
+    return Map.of(ORDERS, new OffsetAndMetadata(offset));
+  }
+
+  private static Node start(Path dir, boolean reporting) throws Exception {
+    Node node =
+        Node.start(
+            NodeConfig.parse(
+                Map.of(
+                    "process.roles", "broker,controller",
+                    "node.id", "1",
+                    "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+                    "controller.listener.names", "CONTROLLER",
+                    "log.dirs", dir.toString(),
+                    "offsets.topic.num.partitions", "3")),
+            new FormatOptions(new Uuid(17, 1).toString(), null, false, Map.of(), null),
+            reporting ? List.of(new Reporter()) : List.of());
+    assertThat(node.awaitReady()).isTrue();
+    return node;
+  }
+
+  private static void writeThreeRecords(NodeClients clients) throws Exception {
+    clients.admin().createTopics(List.of(new NewTopic(ORDERS.topic(), 1, (short) 1))).all().get();
+    try (var producer = clients.producer(Map.of())) {
+      for (int i = 0; i < 3; i++) {
+        producer.send(new ProducerRecord<>(ORDERS.topic(), new byte[1])).get();
+      }
+    }
+  }
+}
