@@ -441,6 +441,10 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
       LOG.warn("Heartbeat of broker {} was refused: {}", identity.brokerId(), error);
       sendAgainAtOnce = false;
       if (state == BrokerState.PENDING_CONTROLLED_SHUTDOWN) {
+        if (error == Errors.REQUEST_TIMED_OUT) {
+          // The controller is there, and busy: most often with the partitions of this broker.
+          awaitController();
+        }
         return SHUTDOWN_RETRY_MS;
       }
       registered &= error != Errors.STALE_BROKER_EPOCH;

@@ -246,6 +246,22 @@ class BrokerLifecycleTest {
   }
 
   @Test
+  void waitsForAControllerThatIsTooBusyForItsHeartbeats() {
+    running();
+    controller.onHeartbeat =
+        _ ->
+            new ControllerReply.Answered(
+                new BrokerHeartbeatResponseData().setErrorCode(Errors.REQUEST_TIMED_OUT.code()));
+    lifecycle.beginControlledShutdown(() -> told.add("done"));
+    run(10_000);
+    assertThat(told).isEmpty();
+
+    controller.onHeartbeat = _ -> new ControllerReply.Unanswered("nobody leads");
+    run(4_000);
+    assertThat(told).containsExactly("done");
+  }
+
+  @Test
   void sendsAHeartbeatEveryInterval() {
     running();
     int before = controller.heartbeats.size();
