@@ -18,6 +18,7 @@ import io.millrace.metadata.controller.ControllerRegistrar;
 import io.millrace.metadata.controller.KnownVoters;
 import io.millrace.metadata.controller.LocalController;
 import io.millrace.metadata.evidence.BrokerEvidence;
+import io.millrace.metadata.evidence.ClusterStop;
 import io.millrace.metadata.evidence.InheritedSilence;
 import io.millrace.metadata.evidence.LeaderEvidence;
 import io.millrace.metadata.format.BootstrapFile;
@@ -101,6 +102,7 @@ public final class QuorumNode {
   private record BrokerRole(BrokerLifecycle lifecycle, ProducerIds producerIds) {}
 
   private final World world;
+  private final int nodeId;
   private final EventLoop metadataLoop;
   private final EventLoop controlLoop;
   private final RaftHost raft;
@@ -121,6 +123,7 @@ public final class QuorumNode {
       BiConsumer<String, Throwable> onFault)
       throws IOException {
     this.world = world;
+    this.nodeId = identity.nodeId();
     AbstractConfig config = settings.config();
     metadataLoop = world.dedicatedLoop("metadata");
     controlLoop = world.loops().getFirst();
@@ -385,6 +388,10 @@ public final class QuorumNode {
     return broker == null ? -1 : broker.lifecycle().brokerEpoch();
   }
 
+  private boolean mayHaveSuccessor() {
+    return !ClusterStop.hasReachedTheOthers(image().cluster(), nodeId);
+  }
+
   /// Stops the lifecycle, the image, its snapshots, raft and the controller, in this order, and
   /// closes the log. A controlled shutdown comes before, if there is to be one.
   ///
@@ -399,11 +406,13 @@ public final class QuorumNode {
     channel.close();
     images.stop(() ->
         snapshots.stop(() ->
-            raft.stop(() -> {
-              if (controller != null) {
-                controller.host().close();
-              }
-              onStopped.run();
-            })));
+            raft.stop(
+                mayHaveSuccessor(),
+                () -> {
+                  if (controller != null) {
+                    controller.host().close();
+                  }
+                  onStopped.run();
+                })));
   }
 }

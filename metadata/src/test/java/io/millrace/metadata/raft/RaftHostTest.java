@@ -248,7 +248,7 @@ class RaftHostTest {
     stage.awaitLeader();
     voter.append("orders");
     List<String> stopped = new ArrayList<>();
-    voter.raft.stop(() -> stopped.add("stopped"));
+    voter.raft.stop(true, () -> stopped.add("stopped"));
     stage.world().runFor(SECOND);
     long before = stage.world().trace().entries();
     stage.world().runFor(60 * SECOND);
@@ -256,6 +256,25 @@ class RaftHostTest {
     assertThat(stopped).hasSize(1);
     assertThat(voter.faults).isEmpty();
     assertThat(stage.world().trace().entries()).isEqualTo(before);
+  }
+
+  @Test
+  void aQuorumThatStopsAsAWholeWaitsForNobodyAndKeepsItsRecords() {
+    RaftStage stage = new RaftStage(1, 3);
+    stage.startAll();
+    stage.awaitLeader().append("orders");
+    stage.awaitCommitted(List.of("orders"));
+    List<RaftStage.Voter> stopped = new ArrayList<>();
+    for (int id = 1; id <= 3; id++) {
+      RaftStage.Voter voter = stage.voter(id);
+      voter.raft.stop(false, () -> stopped.add(voter));
+    }
+    stage.world().runFor(SECOND / 10);
+    assertThat(stopped).hasSize(3).allSatisfy(voter -> assertThat(voter.faults).isEmpty());
+
+    stopped.forEach(stage::powerOff);
+    stage.startAll();
+    stage.awaitCommitted(List.of("orders"));
   }
 
   private static OffsetAndEpoch id(RaftStage.Voter voter) {
