@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A direct buffer is written with `pwrite` through [RawFile]: the channel's write costs 0.3 µs a
 /// small and 2.5 µs a bulk request more. What `pwrite` does not take, the channel writes, and
-/// throws what there is to throw.
+/// throws what there is to throw. Reads go the same way.
 public final class NioFile implements DiskFile {
 
   /// What was appended through this handle counts as cached: up to so many bytes, for so long.
@@ -150,6 +150,9 @@ public final class NioFile implements DiskFile {
     int done = 0;
     Descriptor open = enter();
     try {
+      if (dst.isDirect() && !dst.isReadOnly()) {
+        done = open.raw().read(dst, position);
+      }
       while (dst.hasRemaining()) {
         int n = open.channel().read(dst, position + done);
         if (n <= 0) {

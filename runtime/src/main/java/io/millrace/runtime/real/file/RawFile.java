@@ -14,7 +14,7 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// The system calls on one file that its [java.nio.channels.FileChannel] has no way to: `pwrite`
-/// without its overhead, and the question which pages are cached.
+/// and `pread` without its overhead, and the question which pages are cached.
 ///
 /// The channel keeps its descriptor to itself, so this opens the file once more, when first needed:
 /// files that are appended to, and those whose pages are asked for. The path may lead to another
@@ -71,17 +71,34 @@ final class RawFile {
       return 0;
     }
     long n = LibC.pwrite(target, MemorySegment.ofBuffer(src).address(), src.remaining(), position);
-    Reference.reachabilityFence(src);
-    if (n <= 0) {
+    return advance(src, n);
+  }
+
+  /// Reads into a direct buffer as [#write] writes, where the file has been written to.
+  ///
+  /// Followers, consumers and the journal read what was just appended. Through the channel, such a
+  /// read would store a new time of access in the inode, even under `relatime`.
+  int read(ByteBuffer dst, long position) {
+    int source = descriptor;
+    if (source < 0) {
       return 0;
     }
-    src.position(src.position() + (int) n);
-    return (int) n;
+    long n = LibC.pread(source, MemorySegment.ofBuffer(dst).address(), dst.remaining(), position);
+    return advance(dst, n);
+  }
+
+  /// @param result of a system call that has used the buffer's memory
+  private static int advance(ByteBuffer buffer, long result) {
+    Reference.reachabilityFence(buffer);
+    int bytes = (int) Math.max(0, result);
+    buffer.position(buffer.position() + bytes);
+    return bytes;
   }
 
   private synchronized int openForWrite(Path path) {
     if (descriptor == NOT_OPENED && !closed) {
-      descriptor = keepOpen(path, LibC.O_WRONLY);
+      int owned = keepOpen(path, LibC.O_RDWR | LibC.O_NOATIME);
+      descriptor = owned >= 0 ? owned : keepOpen(path, LibC.O_RDWR);
     }
     return descriptor;
   }

@@ -27,7 +27,11 @@ public final class LibC {
   private static final int WANTED_OFTEN = 256;
 
   public static final int O_RDONLY = 0;
-  public static final int O_WRONLY = 1;
+  public static final int O_RDWR = 2;
+
+  /// Reads leave the time of access alone. Only the file's owner may ask for that.
+  public static final int O_NOATIME = 0x40000;
+
   private static final int O_CLOEXEC = 0x80000;
 
   /// No space left on the volume.
@@ -76,7 +80,6 @@ public final class LibC {
   public static void link() {
     if (!linked && pageBytes() > 0) {
       linked = true;
-      TimeSlice.yieldCompilers();
     }
   }
 
@@ -86,6 +89,11 @@ public final class LibC {
       long name = arena.allocateFrom(path.toString()).address();
       return (int) call(Functions.OPEN, name, mode | O_CLOEXEC, 0, 0, 0, 0);
     }
+  }
+
+  /// Reads at a position. Returns the bytes read, or -1.
+  public static long pread(int descriptor, long address, long length, long position) {
+    return call(Functions.PREAD, descriptor, address, length, position, 0, 0);
   }
 
   /// Writes at a position. Returns the bytes written, or -1.
@@ -178,6 +186,7 @@ public final class LibC {
                 Linker.Option.firstVariadicArg(1));
 
     static final MemorySegment OPEN = find("open");
+    static final MemorySegment PREAD = find("pread");
     static final MemorySegment PWRITE = find("pwrite");
     static final MemorySegment CLOSE = find("close");
     static final MemorySegment SYNCFS = find("syncfs");

@@ -1,13 +1,8 @@
 package io.millrace.runtime.real.kernel;
 
-import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /// Asks Linux for a time slice for the thread that owns this. A thread that wakes gets the core of
 /// one with a longer slice at once. Shares of the CPU stay the same, so nobody starves and this
@@ -58,7 +53,7 @@ public final class TimeSlice {
   public void maybeAsk() {
     if (!asked && LibC.isLinked()) {
       asked = true;
-      ask(THIS_THREAD);
+      ask();
     }
   }
 
@@ -70,40 +65,14 @@ public final class TimeSlice {
     }
   }
 
-  /// Has the JVM's compilers give way to all other threads. They work for minutes after a start,
-  /// and again whenever a failover or a browser runs code that was cold.
-  static void yieldCompilers() {
-    if (SET < 0) {
-      return;
-    }
-    try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
-      for (Path thread : threads) {
-        if (isCompiler(thread)) {
-          yielding().ask(Integer.parseInt(String.valueOf(thread.getFileName())));
-        }
-      }
-    } catch (IOException | DirectoryIteratorException _) {
-      // Without /proc they keep the usual slice.
-    }
-  }
-
-  /// Linux keeps 15 bytes of a name such as `C2 CompilerThread0`.
-  private static boolean isCompiler(Path thread) {
-    try {
-      return Files.readString(thread.resolve("comm")).contains(" CompilerThre");
-    } catch (IOException _) {
-      return false; // The thread has ended.
-    }
-  }
-
   /// What an operator has set stays: the nice value, or another policy.
-  private void ask(int thread) {
+  private void ask() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment attributes = arena.allocate(BYTES, Long.BYTES);
-      if (LibC.syscall(SET + 1, thread, attributes.address(), BYTES) == 0
+      if (LibC.syscall(SET + 1, THIS_THREAD, attributes.address(), BYTES) == 0
           && attributes.get(ValueLayout.JAVA_INT, POLICY) == USUAL_POLICY) {
         attributes.set(ValueLayout.JAVA_LONG, RUNTIME, nanos);
-        LibC.syscall(SET, thread, attributes.address(), 0);
+        LibC.syscall(SET, THIS_THREAD, attributes.address(), 0);
       }
     }
   }

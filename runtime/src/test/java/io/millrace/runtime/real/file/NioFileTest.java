@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,22 @@ class NioFileTest {
     file.write(direct("d"), 6);
     file.release();
     assertThat(Files.readString(directory.resolve("f"))).isEqualTo("\0\0\0abcd");
+  }
+
+  @Test
+  void readsWhatItAppendedWithoutAChangeOfTheInode() throws IOException {
+    Path path = directory.resolve("f");
+    DiskFile file = disk.open(path);
+    file.write(direct("abcd"), 0);
+    Files.setAttribute(path, "lastAccessTime", FileTime.fromMillis(0));
+    ByteBuffer into = direct(".....");
+
+    assertThat(file.read(into.position(1).limit(3), 1)).isEqualTo(2);
+    assertThat(Files.getAttribute(path, "lastAccessTime")).isEqualTo(FileTime.fromMillis(0));
+    assertThat(file.read(into.limit(5), 3)).isEqualTo(1);
+    assertThat(file.read(into, 4)).isZero();
+    assertThat(into.clear()).isEqualTo(direct(".bcd."));
+    file.release();
   }
 
   @Test

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,10 +20,10 @@ class TimeSliceTest {
   private static final Path THIS_THREAD = Path.of("/proc/thread-self");
   private static final String YIELDING = "se\\.slice\\s+:\\s+5000000\\n";
 
-  /// Empty for a thread that has ended, and on other systems.
-  private static String scheduling(Path thread) {
+  /// Empty on other systems.
+  private static String scheduling() {
     try {
-      return Files.readString(thread.resolve("sched"));
+      return Files.readString(THIS_THREAD.resolve("sched"));
     } catch (IOException _) {
       return "";
     }
@@ -32,26 +31,15 @@ class TimeSliceTest {
 
   @BeforeEach
   void theKernelTakesSlices() {
-    assumeThat(scheduling(THIS_THREAD)).contains("se.slice");
+    assumeThat(scheduling()).contains("se.slice");
     String[] version = System.getProperty("os.version").split("\\D", -1);
     assumeThat(100 * Integer.parseInt(version[0]) + Integer.parseInt(version[1]))
         .isGreaterThanOrEqualTo(612);
   }
 
   @Test
-  void theCompilersGiveWayAndTheCallerDoesNot() throws IOException {
-    TimeSlice.yieldCompilers();
-
-    try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
-      assertThat(threads.map(TimeSliceTest::scheduling).filter(it -> it.startsWith("C1 Compiler")))
-          .anySatisfy(compiler -> assertThat(compiler).containsPattern(YIELDING));
-    }
-    assertThat(scheduling(THIS_THREAD)).doesNotContainPattern(YIELDING);
-  }
-
-  @Test
   void aThreadThatTheConsolesListenerStartsGivesWay() throws Exception {
-    FutureTask<String> look = new FutureTask<>(() -> scheduling(THIS_THREAD));
+    FutureTask<String> look = new FutureTask<>(TimeSliceTest::scheduling);
     InetAddress host = InetAddress.getLoopbackAddress();
 
     try (OwnListener listener =
