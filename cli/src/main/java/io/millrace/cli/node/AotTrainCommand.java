@@ -58,6 +58,7 @@ public final class AotTrainCommand implements Callable<Integer> {
     try {
       Map<String, String> properties = NodeProperties.local(1, 0, 0, directory);
       properties.put("offsets.topic.num.partitions", "1");
+      properties.put("log.retention.check.interval.ms", "1000");
       // At the console's address, the console would serve the metrics.
       properties.put("metrics.listener", "localhost:0");
       properties.put("console.listener", "127.0.0.1:0");
