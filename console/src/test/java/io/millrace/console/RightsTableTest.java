@@ -10,9 +10,7 @@ import io.millrace.console.call.Visitor;
 import io.millrace.console.records.HandWrittenCall;
 import io.millrace.console.records.RecordSettings;
 import io.millrace.console.report.Reporter;
-import io.millrace.server.FormatOptions;
 import io.millrace.server.Node;
-import io.millrace.server.config.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +28,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -120,22 +117,15 @@ class RightsTableTest {
   @Test
   void eachCallTellsAndDoesWhatTheVisitorMay(@TempDir Path dir) throws Exception {
     Path audit = dir.resolve("audit");
-    NodeConfig config =
-        NodeConfig.parse(
-            Map.of(
-                "process.roles", "broker,controller",
-                "node.id", "1",
-                "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
-                "controller.listener.names", "CONTROLLER",
-                "log.dirs", dir.resolve("data").toString(),
-                "offsets.topic.num.partitions", "1",
-                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                "super.users", "User:ANONYMOUS",
-                "audit.log.file", audit.toString()));
-    FormatOptions format =
-        new FormatOptions(new Uuid(17, 1).toString(), null, false, Map.of(), null);
-    try (Node node = Node.start(config, format, List.of(new Reporter()))) {
-      assertThat(node.awaitReady()).isTrue();
+    Map<String, String> settings =
+        Map.of(
+            "authorizer.class.name",
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "super.users",
+            "User:ANONYMOUS",
+            "audit.log.file",
+            audit.toString());
+    try (Node node = TestNodes.start(dir.resolve("data"), settings, List.of(new Reporter()))) {
       try (NodeClients clients = new NodeClients(node.view())) {
         fill(clients);
         awaitText(audit, "CreateAcls");

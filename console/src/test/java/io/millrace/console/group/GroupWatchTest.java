@@ -3,12 +3,11 @@ package io.millrace.console.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.millrace.console.TestNodes;
 import io.millrace.console.access.NodeClients;
 import io.millrace.console.report.Reporter;
 import io.millrace.console.report.Reports;
-import io.millrace.server.FormatOptions;
 import io.millrace.server.Node;
-import io.millrace.server.config.NodeConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +16,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,20 +62,10 @@ class GroupWatchTest {
   }
 
   private static Node start(Path dir, boolean reporting) throws Exception {
-    Node node =
-        Node.start(
-            NodeConfig.parse(
-                Map.of(
-                    "process.roles", "broker,controller",
-                    "node.id", "1",
-                    "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
-                    "controller.listener.names", "CONTROLLER",
-                    "log.dirs", dir.toString(),
-                    "offsets.topic.num.partitions", "3")),
-            new FormatOptions(new Uuid(17, 1).toString(), null, false, Map.of(), null),
-            reporting ? List.of(new Reporter()) : List.of());
-    assertThat(node.awaitReady()).isTrue();
-    return node;
+    return TestNodes.start(
+        dir,
+        Map.of("offsets.topic.num.partitions", "3"),
+        reporting ? List.of(new Reporter()) : List.of());
   }
 
   private static void writeThreeRecords(NodeClients clients) throws Exception {

@@ -1,17 +1,13 @@
 package io.millrace.console.records;
 
+import io.millrace.console.TestNodes;
 import io.millrace.console.access.ClusterClients;
-import io.millrace.runtime.real.RealWorld;
-import io.millrace.server.FormatOptions;
-import io.millrace.server.NodeAssembly;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.Node;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -19,7 +15,6 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -29,41 +24,19 @@ final class RunningNode implements ClusterClients, AutoCloseable {
 
   private static final long PATIENCE_S = 60;
 
-  private final List<String> faults = new CopyOnWriteArrayList<>();
-  private final RealWorld world;
-  private final NodeAssembly node;
+  private final Node node;
   private final Admin admin;
 
   RunningNode(Path dir) throws Exception {
-    NodeConfig config =
-        NodeConfig.parse(
-            Map.of(
-                "process.roles", "broker,controller",
-                "node.id", "1",
-                "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
-                "controller.listener.names", "CONTROLLER",
-                "log.dirs", dir.toString(),
-                "offsets.topic.num.partitions", "1",
-                "transaction.state.log.num.partitions", "1",
-                "group.initial.rebalance.delay.ms", "0"));
-    world =
-        RealWorld.builder()
-            .loops(1)
-            .faultHandler((where, fault) -> faults.add(where + ": " + fault))
-            .build();
     node =
-        new NodeAssembly(
-            world,
-            config,
-            new FormatOptions(new Uuid(17, 1).toString(), null, false, Map.of(), null),
-            "localhost",
-            (what, cause) -> faults.add(what + ": " + cause));
-    CountDownLatch ready = new CountDownLatch(1);
-    node.open(ready::countDown);
-    node.begin();
-    if (!ready.await(PATIENCE_S, TimeUnit.SECONDS)) {
-      throw new AssertionError("the node does not start: " + faults);
-    }
+        TestNodes.start(
+            dir,
+            Map.of(
+                "transaction.state.log.num.partitions",
+                "1",
+                "group.initial.rebalance.delay.ms",
+                "0"),
+            List.of());
     admin = Admin.create(connection());
   }
 
@@ -107,13 +80,8 @@ final class RunningNode implements ClusterClients, AutoCloseable {
   }
 
   @Override
-  public void close() throws Exception {
+  public void close() {
     admin.close();
-    CountDownLatch stopped = new CountDownLatch(1);
-    node.stop(_ -> stopped.countDown());
-    if (!stopped.await(PATIENCE_S, TimeUnit.SECONDS)) {
-      throw new AssertionError("the node does not stop");
-    }
-    world.close();
+    node.close();
   }
 }

@@ -1,0 +1,39 @@
+package io.millrace.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.server.Addition;
+import io.millrace.server.FormatOptions;
+import io.millrace.server.Node;
+import io.millrace.server.config.NodeConfig;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+
+/// Starts whole nodes in this process, each a cluster of its own.
+public final class TestNodes {
+
+  private TestNodes() {}
+
+  /// Returns when the node serves.
+  public static Node start(Path dir, Map<String, String> settings, List<Addition> additions)
+      throws Exception {
+    Map<String, String> all =
+        new HashMap<>(
+            Map.of(
+                "process.roles", "broker,controller",
+                "node.id", "1",
+                "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+                "controller.listener.names", "CONTROLLER",
+                "log.dirs", dir.toString(),
+                "offsets.topic.num.partitions", "1"));
+    all.putAll(settings);
+    FormatOptions format =
+        new FormatOptions(new Uuid(17, 1).toString(), null, false, Map.of(), null);
+    Node node = Node.start(NodeConfig.parse(all), format, additions);
+    assertThat(node.awaitReady()).isTrue();
+    return node;
+  }
+}
