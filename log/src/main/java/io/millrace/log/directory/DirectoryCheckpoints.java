@@ -8,13 +8,11 @@ import io.millrace.log.hosted.LogOwner;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +28,6 @@ import org.slf4j.LoggerFactory;
 final class DirectoryCheckpoints {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryCheckpoints.class);
-
-  private static final Comparator<TopicPartition> BY_NAME =
-      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
   private final Disk disk;
   private final LogDirectories owner;
@@ -56,6 +51,20 @@ final class DirectoryCheckpoints {
 
     Map<TopicPartition, Long> file(String name) {
       return files.getOrDefault(name, Map.of());
+    }
+
+    /// Changes only what differs. Each young collection would have to copy a new map of all
+    /// partitions, while clients wait.
+    void onWritten(String name, Map<TopicPartition, Long> offsets) {
+      Map<TopicPartition, Long> known = files.computeIfAbsent(name, _ -> new LinkedHashMap<>());
+      offsets.forEach((partition, offset) -> {
+        if (!offset.equals(known.get(partition))) {
+          known.put(partition, offset);
+        }
+      });
+      if (known.size() > offsets.size()) {
+        known.keySet().retainAll(offsets.keySet());
+      }
     }
 
     boolean hasOffsets(TopicPartition partition) {
@@ -157,7 +166,7 @@ final class DirectoryCheckpoints {
   /// Writes what has changed since the last time. Blocks.
   void write(LogDirectory directory) throws IOException {
     int loweredBefore = lowered(directory);
-    Map<TopicPartition, Long> points = new TreeMap<>(BY_NAME);
+    Map<TopicPartition, Long> points = new LinkedHashMap<>();
     for (LogEntry entry : owner.entriesIn(directory)) {
       TopicPartition partition = entry.hosted.partition();
       // An owner that no longer lets anybody in leaves what was stored before.
@@ -177,7 +186,7 @@ final class DirectoryCheckpoints {
   /// Writes the log starts if one has changed. Blocks.
   void writeLogStarts(LogDirectory directory) throws IOException {
     synchronized (startsRound) {
-      Map<TopicPartition, Long> starts = new TreeMap<>(BY_NAME);
+      Map<TopicPartition, Long> starts = new LinkedHashMap<>();
       for (LogEntry entry : owner.entriesIn(directory)) {
         TopicPartition partition = entry.hosted.partition();
         long before = logStartAtLoad(directory, partition);
@@ -244,15 +253,13 @@ final class DirectoryCheckpoints {
   }
 
   private Map<TopicPartition, Long> copy(LogDirectory directory, String name) {
-    Map<TopicPartition, Long> copy = new TreeMap<>(BY_NAME);
-    copy.putAll(of(directory).file(name));
-    return copy;
+    return new LinkedHashMap<>(of(directory).file(name));
   }
 
   /// Writes the high watermarks if one has changed. Blocks.
   void writeHighWatermarks(LogDirectory directory) throws IOException {
     int loweredBefore = lowered(directory);
-    Map<TopicPartition, Long> watermarks = new TreeMap<>(BY_NAME);
+    Map<TopicPartition, Long> watermarks = new LinkedHashMap<>();
     for (LogEntry entry : owner.entriesIn(directory)) {
       LogOwner guardian = entry.owner;
       TopicPartition partition = entry.hosted.partition();
@@ -270,7 +277,7 @@ final class DirectoryCheckpoints {
   /// Writes how far logs are compacted, if that has changed. Blocks.
   void writeCompacted(LogDirectory directory) throws IOException {
     int loweredBefore = lowered(directory);
-    Map<TopicPartition, Long> compacted = new TreeMap<>(BY_NAME);
+    Map<TopicPartition, Long> compacted = new LinkedHashMap<>();
     for (LogEntry entry : owner.entriesIn(directory)) {
       ask(
           entry,
@@ -303,7 +310,7 @@ final class DirectoryCheckpoints {
     Stored at = of(directory);
     if (!at.files.containsKey(name) || !offsets.equals(at.file(name))) {
       OffsetCheckpoint.write(disk, directory.path().resolve(name), offsets);
-      at.files.put(name, offsets);
+      at.onWritten(name, offsets);
     }
   }
 
