@@ -10,6 +10,10 @@ public interface FlushTicket {
   /// Everything below is durable once [#run] has returned.
   long upToOffset();
 
+  /// Lets go of what was written so far: its volume was synced since, or the log is deleted. [#run]
+  /// then syncs only what it writes itself.
+  void skipSyncs();
+
   /// Waits for the device. Runs at most once; a failure takes the log directory offline.
   void run() throws IOException;
 }

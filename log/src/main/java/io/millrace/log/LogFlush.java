@@ -24,8 +24,8 @@ final class LogFlush implements FlushTicket {
   private final long upToOffset;
   private final long firstUndecided;
   private final int truncations;
-  private final boolean syncFolder;
-  private final boolean syncParent;
+  private boolean syncFolder;
+  private boolean syncParent;
   private final List<DiskFile> files = new ArrayList<>();
   private final List<Path> smallFiles = new ArrayList<>();
   private List<Path> superseded = List.of();
@@ -163,14 +163,26 @@ final class LogFlush implements FlushTicket {
   }
 
   @Override
+  public void skipSyncs() {
+    releaseFiles();
+    smallFiles.clear();
+    syncFolder = changesClaim();
+    syncParent = false;
+  }
+
+  private void releaseFiles() {
+    files.forEach(DiskFile::release);
+    files.clear();
+  }
+
+  @Override
   public void run() throws IOException {
     try {
       for (DiskFile file : files) {
         file.sync();
       }
     } finally {
-      files.forEach(DiskFile::release);
-      files.clear();
+      releaseFiles();
     }
     for (Path file : smallFiles) {
       syncIfThere(disk, file);

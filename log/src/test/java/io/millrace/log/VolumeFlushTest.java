@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.shutdown.CleanShutdown;
 import io.millrace.runtime.virtual.Crash;
 import io.millrace.runtime.virtual.DiskFaults;
 import java.io.IOException;
@@ -75,6 +76,52 @@ class VolumeFlushTest {
 
     assertThat(log.recoveryPoint()).isZero();
     assertThat(hosted.offline).contains(hosted.directory(DATA));
+  }
+
+  @Test
+  void manyLogsAreClosedWithoutASyncOfTheirOwn() {
+    HostedWorld hosted = written(1);
+    hosted.runFor(2);
+    ALL.forEach(partition -> hosted.append(partition, 50));
+    List<Path> synced = hosted.watchSyncs();
+
+    hosted.stop();
+
+    assertThat(synced).noneMatch(path -> path.toString().contains("orders"));
+    hosted.powerOff();
+    hosted.start();
+    ALL.forEach(partition -> hosted.verify(partition, 150));
+  }
+
+  @Test
+  void aStopCountsAsCleanOnlyWhenAllIsDurable() {
+    boolean crashed = true;
+    for (int operation = 1; crashed; operation++) {
+      HostedWorld hosted = written(operation);
+      crashed = hosted.crashes(operation, Crash.POWER, hosted::stop);
+      hosted.powerOff();
+      boolean clean = CleanShutdown.isMarked(hosted.disk(), DATA);
+      hosted.start();
+
+      assertThat(clean || crashed).isTrue();
+      if (clean) {
+        ALL.forEach(partition -> hosted.verify(partition, 100));
+      }
+    }
+  }
+
+  @Test
+  void aStopWhoseVolumeFailsPromisesNothing() {
+    HostedWorld hosted = written(1);
+    hosted.runFor(2);
+    ALL.forEach(partition -> hosted.append(partition, 50));
+    List<PartitionLog> logs = ALL.stream().map(hosted::log).toList();
+    hosted.disk().faults().errors(DiskFaults.Operation.SYNC, 1);
+
+    hosted.stop();
+
+    assertThat(logs).extracting(PartitionLog::recoveryPoint).containsOnly(100L);
+    assertThat(CleanShutdown.isMarked(hosted.disk(), DATA)).isFalse();
   }
 
   @Test

@@ -1,12 +1,12 @@
 package io.millrace.log.directory;
 
-import io.millrace.log.FlushTicket;
 import io.millrace.log.hosted.LogDirectory;
-import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.shutdown.CleanShutdown;
+import io.millrace.runtime.Volume;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,13 +17,18 @@ import org.jspecify.annotations.Nullable;
 /// clean shutdown: markers last, and only where every log could be closed. Used once.
 final class DirectoryClose {
 
+  /// So many logs share one sync of their volume. Each needs five syncs of its own otherwise.
+  private static final int BATCH_LOGS = 1024;
+
+  private record Batch(LogDirectory directory, List<LogEntry> logs) {}
+
   private final World world;
   private final LogDirectoriesConfig config;
   private final LogDirectories owner;
   private final DirectoryCheckpoints checkpoints;
 
   private final Object guard = new Object();
-  private final ArrayDeque<LogEntry> toClose;
+  private final ArrayDeque<Batch> toClose;
   private int running;
 
   /// Directories with a log that could not be closed: the next start needs their journals.
@@ -40,7 +45,24 @@ final class DirectoryClose {
     this.config = config;
     this.owner = owner;
     this.checkpoints = checkpoints;
-    this.toClose = new ArrayDeque<>(owner.entries());
+    this.toClose = new ArrayDeque<>(batches());
+  }
+
+  /// Logs that sync their own files go one by one, so that all workers have some.
+  private List<Batch> batches() {
+    List<Batch> batches = new ArrayList<>();
+    for (LogDirectory directory : owner.directories()) {
+      List<LogEntry> logs = owner.entriesIn(directory);
+      int size = volume(directory, logs.size()) == null ? 1 : BATCH_LOGS;
+      for (int from = 0; from < logs.size(); from += size) {
+        batches.add(new Batch(directory, logs.subList(from, Math.min(from + size, logs.size()))));
+      }
+    }
+    return batches;
+  }
+
+  private @Nullable Volume volume(LogDirectory directory, int logs) {
+    return directory.isOnline() ? world.disk().volumeToSync(directory.path(), logs) : null;
   }
 
   void run(long brokerEpoch, Consumer<@Nullable IOException> done) {
@@ -54,19 +76,8 @@ final class DirectoryClose {
   }
 
   private void drain(long brokerEpoch, Consumer<@Nullable IOException> done) {
-    for (LogEntry entry = next(); entry != null; entry = next()) {
-      boolean closed = false;
-      try {
-        closed = close(entry);
-      } catch (IOException e) {
-        owner.fail(entry.hosted.directory(), e);
-        note(e);
-      }
-      if (!closed) {
-        synchronized (guard) {
-          unclosed.add(entry.hosted.directory());
-        }
-      }
+    for (Batch batch = next(); batch != null; batch = next()) {
+      close(batch.directory(), batch.logs().stream().map(LogClose::new).toList());
     }
     synchronized (guard) {
       if (--running > 0) {
@@ -92,36 +103,28 @@ final class DirectoryClose {
     done.accept(failure);
   }
 
-  /// @return false where its owner let nobody in
-  private static boolean close(LogEntry entry) throws IOException {
-    synchronized (entry.upkeep) {
-      @Nullable FlushTicket[] last = new FlushTicket[1];
-      boolean[] begun = new boolean[1];
-      guarded(
-          entry,
-          log -> {
-            last[0] = log.beginClose(false);
-            begun[0] = true;
-          });
-      FlushTicket taken = last[0];
-      if (taken != null) {
-        taken.run();
+  private void close(LogDirectory directory, List<LogClose> logs) {
+    logs.forEach(log -> attempt(directory, log::begin));
+    Volume volume = volume(directory, (int) logs.stream().filter(LogClose::needsSync).count());
+    Volume synced = volume != null && volume.sync() ? volume : null;
+    logs.forEach(log -> attempt(directory, () -> log.end(synced)));
+    if (!logs.stream().allMatch(LogClose::isClosed)) {
+      synchronized (guard) {
+        unclosed.add(directory);
       }
-      guarded(entry, log -> log.endClose(taken));
-      return begun[0];
     }
   }
 
-  private static void guarded(LogEntry entry, LogOwner.LogStep step) throws IOException {
-    LogOwner guardian = entry.owner;
-    if (guardian == null) {
-      step.run(entry.hosted.log());
-    } else {
-      guardian.guarded(step);
+  private void attempt(LogDirectory directory, LogDirectories.DiskStep step) {
+    try {
+      step.run();
+    } catch (IOException e) {
+      owner.fail(directory, e);
+      note(e);
     }
   }
 
-  private @Nullable LogEntry next() {
+  private @Nullable Batch next() {
     synchronized (guard) {
       return toClose.poll();
     }

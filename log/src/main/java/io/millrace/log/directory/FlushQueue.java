@@ -89,7 +89,7 @@ final class FlushQueue {
   /// Blocks.
   ///
   /// @return whether all that was appended before is synced, or the log is gone; false where its
-  ///   owner let nobody in
+  ///   owner let nobody in, or it is being closed
   static boolean flush(LogEntry entry, boolean full) throws IOException {
     boolean[] synced = new boolean[1];
     return !entry.maintain(() -> synced[0] = flushExclusively(entry, full)) || synced[0];
@@ -97,7 +97,7 @@ final class FlushQueue {
 
   private static boolean flushExclusively(LogEntry entry, boolean full) throws IOException {
     LogOwner owner = entry.owner;
-    if (owner == null || !entry.hosted.directory().isOnline()) {
+    if (owner == null || entry.closing || !entry.hosted.directory().isOnline()) {
       return false;
     }
     boolean[] synced = new boolean[1];

@@ -17,6 +17,9 @@ final class LogEntry {
   /// Under [#upkeep]: the folder is no longer this log's.
   boolean gone;
 
+  /// Under [#upkeep]: the last flush has begun, and no other may overtake it.
+  boolean closing;
+
   /// A copy is taking the log's place: the journal takes nothing more of it.
   volatile boolean moving;
 
