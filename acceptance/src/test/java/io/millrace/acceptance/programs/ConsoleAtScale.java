@@ -1,9 +1,12 @@
 package io.millrace.acceptance.programs;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,6 +46,8 @@ public final class ConsoleAtScale {
   /// An open page asks so often.
   private static final long PAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private static final int PATIENCE_MS = 60_000;
+  private static final String OK = "HTTP/1.1 200";
   private static final String IN_USE = "producer, console in use";
   private static final String UNUSED = "producer, nobody looks";
 
@@ -59,8 +64,6 @@ public final class ConsoleAtScale {
           "changes",
           "find?q=77");
 
-  private final HttpClient browser =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final Map<String, List<Long>> times = new TreeMap<>();
 
   private final long callNanos;
@@ -181,15 +184,27 @@ public final class ConsoleAtScale {
     for (int i = 0; i < PHASE_NANOS / callNanos; i++) {
       String call = CALLS.get(calls++ % CALLS.size());
       long due = awaitNanos(began + i * callNanos);
-      HttpRequest request =
-          HttpRequest.newBuilder(URI.create(console + "/api/" + call))
-              .header("X-Millrace", "1")
-              .build();
-      int status = browser.sendAsync(request, BodyHandlers.discarding()).join().statusCode();
-      if (status != 200) {
-        throw new IllegalStateException(call + " is answered with " + status);
-      }
+      get(URI.create(console), "/api/" + call);
       note("call " + call, due);
+    }
+  }
+
+  /// By a plain socket: the threads and the garbage of an HTTP client would delay the producer in
+  /// this process.
+  private static void get(URI console, String target) {
+    String request =
+        "GET %s HTTP/1.1\r\nHost: %s\r\nX-Millrace: 1\r\nConnection: close\r\n\r\n"
+            .formatted(target, console.getAuthority());
+    try (Socket socket = new Socket(console.getHost(), console.getPort())) {
+      socket.setSoTimeout(PATIENCE_MS);
+      socket.getOutputStream().write(request.getBytes(US_ASCII));
+      String status = new String(socket.getInputStream().readNBytes(OK.length()), US_ASCII);
+      if (!status.equals(OK)) {
+        throw new IllegalStateException(target + " is answered with " + status);
+      }
+      socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
