@@ -171,7 +171,7 @@ final class DirectoryCheckpoints {
       TopicPartition partition = entry.hosted.partition();
       // An owner that no longer lets anybody in leaves what was stored before.
       points.put(partition, Math.max(0, recoveryPointAtLoad(directory, partition)));
-      ask(entry, log -> points.put(partition, log.checkpointOffset()));
+      entry.guarded(log -> points.put(partition, log.checkpointOffset()));
     }
     synchronized (guard) {
       // A point lowered meanwhile stands in the file; the next round writes the others.
@@ -193,13 +193,11 @@ final class DirectoryCheckpoints {
         if (before > 0) {
           starts.put(partition, before);
         }
-        ask(
-            entry,
-            log -> {
-              if (log.logStartOffset() > 0) {
-                starts.put(partition, log.logStartOffset());
-              }
-            });
+        entry.guarded(log -> {
+          if (log.logStartOffset() > 0) {
+            starts.put(partition, log.logStartOffset());
+          }
+        });
       }
       synchronized (guard) {
         replace(directory, OffsetCheckpoint.LOG_START_OFFSETS, starts);
@@ -279,29 +277,17 @@ final class DirectoryCheckpoints {
     int loweredBefore = lowered(directory);
     Map<TopicPartition, Long> compacted = new LinkedHashMap<>();
     for (LogEntry entry : owner.entriesIn(directory)) {
-      ask(
-          entry,
-          log -> {
-            if (log.compactable().compactedBelow() > 0) {
-              compacted.put(entry.hosted.partition(), log.compactable().compactedBelow());
-            }
-          });
+      entry.guarded(log -> {
+        if (log.compactable().compactedBelow() > 0) {
+          compacted.put(entry.hosted.partition(), log.compactable().compactedBelow());
+        }
+      });
     }
     synchronized (guard) {
       // One lowered meanwhile stands in the file; the next round writes the others.
       if (of(directory).lowered == loweredBefore) {
         replace(directory, OffsetCheckpoint.COMPACTED, compacted);
       }
-    }
-  }
-
-  private static void ask(LogEntry entry, LogOwner.LogStep step) throws IOException {
-    LogOwner guardian = entry.owner;
-    if (guardian == null) {
-      // Nobody uses it yet, so its state is that of load.
-      step.run(entry.hosted.log());
-    } else {
-      guardian.guarded(step);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.millrace.log.directory;
 
 import io.millrace.log.FlushTicket;
-import io.millrace.log.hosted.LogOwner;
 import io.millrace.runtime.Volume;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,7 @@ final class LogClose {
   /// Writes the last index entries and the producer snapshot. The log takes no more records.
   void begin() throws IOException {
     entry.maintain(() ->
-        guarded(log -> {
+        entry.guarded(log -> {
           last = log.beginClose(false);
           entry.closing = true;
         }));
@@ -53,15 +52,6 @@ final class LogClose {
       }
       last.run();
     }
-    guarded(log -> log.endClose(last));
-  }
-
-  private void guarded(LogOwner.LogStep step) throws IOException {
-    LogOwner guardian = entry.owner;
-    if (guardian == null) {
-      step.run(entry.hosted.log());
-    } else {
-      guardian.guarded(step);
-    }
+    entry.guarded(log -> log.endClose(last));
   }
 }

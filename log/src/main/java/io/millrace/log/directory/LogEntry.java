@@ -28,6 +28,16 @@ final class LogEntry {
     this.hosted = hosted;
   }
 
+  /// Runs a step under the log's guard. A log without an owner needs none: nobody uses it yet.
+  void guarded(LogOwner.LogStep step) throws IOException {
+    LogOwner guardian = owner;
+    if (guardian == null) {
+      step.run(hosted.log());
+    } else {
+      guardian.guarded(step);
+    }
+  }
+
   /// Runs a step while nobody else syncs or renames the files, unless the log is gone. Blocks.
   ///
   /// @return whether the log is still there
