@@ -1,12 +1,14 @@
 package io.millrace.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.millrace.server.Addition;
 import io.millrace.server.FormatOptions;
 import io.millrace.server.Node;
 import io.millrace.server.config.NodeConfig;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +16,8 @@ import org.apache.kafka.common.Uuid;
 
 /// Starts whole nodes in this process, each a cluster of its own.
 public final class TestNodes {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private TestNodes() {}
 
@@ -33,7 +37,9 @@ public final class TestNodes {
     FormatOptions format =
         new FormatOptions(new Uuid(17, 1).toString(), null, false, Map.of(), null);
     Node node = Node.start(NodeConfig.parse(all), format, additions);
-    assertThat(node.awaitReady()).isTrue();
+    boolean serves =
+        assertTimeoutPreemptively(PATIENCE, () -> node.awaitReady(), "the node does not start");
+    assertThat(serves).isTrue();
     return node;
   }
 }

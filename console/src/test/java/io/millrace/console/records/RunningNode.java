@@ -1,9 +1,12 @@
 package io.millrace.console.records;
 
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
 import io.millrace.console.TestNodes;
 import io.millrace.console.access.ClusterClients;
 import io.millrace.server.Node;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +85,7 @@ final class RunningNode implements ClusterClients, AutoCloseable {
   @Override
   public void close() {
     admin.close();
-    node.close();
+    assertTimeoutPreemptively(
+        Duration.ofSeconds(PATIENCE_S), node::close, "the node does not stop");
   }
 }
