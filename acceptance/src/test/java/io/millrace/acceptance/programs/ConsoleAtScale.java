@@ -40,6 +40,7 @@ public final class ConsoleAtScale {
   private static final int TOPICS = 10_000;
   private static final int GROUPS = 1_000;
   private static final int BATCH = 500;
+  private static final int WARMING_ROUNDS = 10;
   private static final long PHASE_NANOS = TimeUnit.SECONDS.toNanos(6);
   private static final long RECORD_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -125,21 +126,34 @@ public final class ConsoleAtScale {
     }
   }
 
-  /// Phases with and without calls take turns, so that both feel the same machine. The first round
-  /// warms up.
+  /// The first rounds are shown apart: the node loads and compiles the console's code in them.
   private void measure(Producer<String, String> producer, String console, int rounds)
       throws Exception {
+    produce(producer, UNUSED);
+    for (int stretch : List.of(WARMING_ROUNDS, rounds)) {
+      times.clear();
+      runRounds(producer, console, stretch);
+      print(stretch);
+    }
+  }
+
+  /// Phases with and without calls take turns, so that both feel the same machine. Their order
+  /// changes, since a node's duties of each minute would always meet the same phase.
+  private void runRounds(Producer<String, String> producer, String console, int rounds)
+      throws Exception {
     try (var thread = Executors.newSingleThreadExecutor()) {
-      for (int round = 0; round <= rounds; round++) {
-        var browsing = thread.submit(() -> browse(console));
-        produce(producer, IN_USE);
-        browsing.get();
-        produce(producer, UNUSED);
-        if (round == 0) {
-          times.clear();
+      for (int round = 0; round < rounds; round++) {
+        for (String phase : round % 2 == 0 ? List.of(IN_USE, UNUSED) : List.of(UNUSED, IN_USE)) {
+          var browsing = thread.submit(phase.equals(IN_USE) ? () -> browse(console) : () -> {});
+          produce(producer, phase);
+          browsing.get();
         }
       }
     }
+  }
+
+  private void print(int rounds) {
+    System.out.printf("%d rounds%n", rounds);
     times.forEach((what, nanos) ->
         System.out.printf(
             Locale.ROOT,
