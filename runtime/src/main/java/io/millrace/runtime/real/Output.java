@@ -6,6 +6,7 @@ import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.real.file.ColdReads;
 import io.millrace.runtime.real.file.NioFile;
+import io.millrace.runtime.real.file.ReadAhead;
 import io.millrace.runtime.real.file.SliceRegion;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -64,7 +65,7 @@ final class Output implements ChannelFutureListener {
   private static final int COPIED_BYTES = 16 * 1024;
 
   private final Channel channel;
-  private final ColdReads coldReads;
+  private final ReadAhead pages;
   private final BulkTurns turns;
   private final DirectSends sends;
   private final boolean encrypts;
@@ -119,7 +120,7 @@ final class Output implements ChannelFutureListener {
       @Nullable LoopMemory encryptedMemory,
       Runnable onWritable) {
     this.channel = channel;
-    this.coldReads = coldReads;
+    this.pages = new ReadAhead(coldReads);
     this.turns = turns;
     this.sends = sends;
     this.encryptedMemory = encryptedMemory;
@@ -381,7 +382,7 @@ final class Output implements ChannelFutureListener {
       }
       if (head instanceof Part part) {
         if (!part.maySend()) {
-          readAhead();
+          warmNextParts();
           return;
         }
         if (!part.recent && !hasTurn(part.length)) {
@@ -447,7 +448,7 @@ final class Output implements ChannelFutureListener {
   }
 
   /// While the first part is read from the device, the next ones may be too.
-  private void readAhead() {
+  private void warmNextParts() {
     int ahead = 0;
     for (Object message : held) {
       if (message instanceof Part part && !part.maySend() && ++ahead == PARTS_AHEAD) {
@@ -458,6 +459,9 @@ final class Output implements ChannelFutureListener {
 
   private void handOver(Part part) {
     hasUnflushedPart = true;
+    if (!part.recent) {
+      pages.onSending(part.file, part.position, part.length, part.warming);
+    }
     if (part.file instanceof NioFile file && !encrypts) {
       try {
         handOver(new SliceRegion(file, part.position, part.length), -part.length);
@@ -558,11 +562,11 @@ final class Output implements ChannelFutureListener {
     /// Whether it can be sent without waiting for the device; if not, sees to it that it can.
     boolean maySend() {
       if (!warm && !warming) {
-        if (file.isResident(position, length)) {
+        if (pages.isWarm(file, position, length)) {
           warm = true;
         } else {
           warming = true;
-          coldReads.warm(file, position, length, () -> channel.eventLoop().execute(this::warmed));
+          pages.warm(file, position, length, () -> channel.eventLoop().execute(this::warmed));
         }
       }
       return warm;

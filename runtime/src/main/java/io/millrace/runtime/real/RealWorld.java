@@ -68,8 +68,9 @@ public final class RealWorld implements World, AutoCloseable {
       made.add(new NettyLoop((FairLoop) executor, name, faults, ofLoop));
     }
     loops = List.copyOf(made);
-    workers = new ThreadWorkers("worker", options.workers, faults);
-    coldReaders = new ThreadWorkers("cold-reader", options.coldReaders, faults);
+    workers = new ThreadWorkers("worker", options.workers, TimeSlice::usual, faults);
+    coldReaders =
+        new ThreadWorkers("cold-reader", options.coldReaders, TimeSlice::yielding, faults);
     network = new NettyNetwork(transport, group, loops, workers, new ColdReads(coldReaders));
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A fixed number of threads over one queue. They start when first needed and are never
@@ -16,6 +17,7 @@ final class ThreadWorkers implements Workers {
 
   private final String name;
   private final int limit;
+  private final Supplier<TimeSlice> slices;
   private final FaultHandler faults;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -25,9 +27,10 @@ final class ThreadWorkers implements Workers {
   private int idle;
   private boolean stopped;
 
-  ThreadWorkers(String name, int limit, FaultHandler faults) {
+  ThreadWorkers(String name, int limit, Supplier<TimeSlice> slices, FaultHandler faults) {
     this.name = name;
     this.limit = limit;
+    this.slices = slices;
     this.faults = faults;
   }
 
@@ -49,7 +52,7 @@ final class ThreadWorkers implements Workers {
   }
 
   private void run() {
-    TimeSlice slice = TimeSlice.usual();
+    TimeSlice slice = slices.get();
     @Nullable Runnable job;
     while ((job = next()) != null) {
       slice.maybeAsk();

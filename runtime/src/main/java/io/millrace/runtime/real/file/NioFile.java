@@ -168,6 +168,18 @@ public final class NioFile implements DiskFile {
     return done;
   }
 
+  /// Sends a range, or as much of it as the file has, without a copy in this process.
+  void sendTo(FileChannel target, long position, int length) throws IOException {
+    Descriptor open = enter();
+    try {
+      for (long done = 0, n = 1; done < length && n > 0; done += n) {
+        n = open.channel().transferTo(position + done, length - done, target);
+      }
+    } finally {
+      open.leave();
+    }
+  }
+
   @Override
   public void write(ByteBuffer src, long position) throws IOException {
     long at = position;

@@ -7,7 +7,8 @@
 /// connections. A slice that its owner marks as recent is sent at once, and so is one that was
 /// appended through the same handle a moment ago. Any other is probed ([RawFile]). A slice that is
 /// not resident is read by a small pool ([ColdReads]) and sent when that is done; the answers
-/// behind it wait, so the order stays.
+/// behind it wait, so the order stays. A consumer that reads on finds its next slices loaded
+/// ([ReadAhead]).
 @NullMarked
 package io.millrace.runtime.real.file;
 

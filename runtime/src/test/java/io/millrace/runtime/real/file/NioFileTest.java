@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,19 @@ class NioFileTest {
   private static ByteBuffer direct(String text) {
     byte[] bytes = text.getBytes(UTF_8);
     return ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
+  }
+
+  @Test
+  void aRangeThatIsLoadedBeyondTheEndLeavesTheFileAsItWas() throws IOException {
+    DiskFile file = disk.open(directory.resolve("f"));
+    file.write(direct("abc"), 0);
+    AtomicBoolean loaded = new AtomicBoolean();
+
+    new ColdReads(Runnable::run).warm(file, 1, 1 << 20, () -> loaded.set(true));
+
+    assertThat(loaded).isTrue();
+    assertThat(directory.resolve("f")).hasContent("abc");
+    file.release();
   }
 
   @Test
