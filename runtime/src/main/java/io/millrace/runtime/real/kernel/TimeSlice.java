@@ -49,6 +49,12 @@ public final class TimeSlice {
     return new TimeSlice(5_000_000);
   }
 
+  /// For threads that move bulk, and call [Thread#yield] between short steps. Linux may charge a
+  /// thread that yields the rest of its slice, so a long one would starve it beside busy threads.
+  public static TimeSlice stepwise() {
+    return new TimeSlice(200_000);
+  }
+
   /// Asks once, when the node has had enough to do for system calls to be linked.
   public void maybeAsk() {
     if (!asked && LibC.isLinked()) {

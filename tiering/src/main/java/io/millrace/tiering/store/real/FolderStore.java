@@ -24,8 +24,8 @@ public final class FolderStore implements ObjectStore {
 
   private final Path root;
   private final Disk disk;
-  private final StoreThreads writers = new StoreThreads("tier-write");
-  private final StoreThreads readers = new StoreThreads("tier-read");
+  private final StoreThreads writers = StoreThreads.writers();
+  private final StoreThreads readers = StoreThreads.readers();
 
   public FolderStore(Path root, Disk disk) {
     this.root = root;
@@ -59,7 +59,8 @@ public final class FolderStore implements ObjectStore {
         then,
         () -> {
           try (FileChannel file = FileChannel.open(path(key))) {
-            return reader.read(Channels.newInputStream(file.position(position)));
+            return reader.read(
+                new YieldingStream(Channels.newInputStream(file.position(position))));
           }
         });
   }

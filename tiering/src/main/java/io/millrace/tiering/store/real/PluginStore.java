@@ -43,8 +43,8 @@ public final class PluginStore implements SegmentStore {
   private final Path scratch;
   private final Lanes lanes;
   private final boolean provesAll;
-  private final StoreThreads writers = new StoreThreads("tier-write");
-  private final StoreThreads readers = new StoreThreads("tier-read");
+  private final StoreThreads writers = StoreThreads.writers();
+  private final StoreThreads readers = StoreThreads.readers();
 
   public PluginStore(Map<String, String> nodeSettings, World world, Path scratchDirectory) {
     PluginLoader loader = new PluginLoader(nodeSettings);
@@ -193,7 +193,8 @@ public final class PluginStore implements SegmentStore {
       return;
     }
     byte[] buffer = FETCHED.take().array();
-    try (InputStream stream = plugin.get().fetchLogSegment(segment, from, to - 1)) {
+    try (InputStream stream =
+        new YieldingStream(plugin.get().fetchLogSegment(segment, from, to - 1))) {
       for (int at = from; at < to; ) {
         int length = stream.readNBytes(buffer, 0, Math.min(BUFFER_BYTES, to - at));
         if (length == 0) {

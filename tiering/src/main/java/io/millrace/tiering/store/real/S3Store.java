@@ -22,8 +22,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 public final class S3Store implements ObjectStore {
   private final StoreAddress.Bucket bucket;
   private final OnDemand<S3Client> client;
-  private final StoreThreads writers = new StoreThreads("tier-write");
-  private final StoreThreads readers = new StoreThreads("tier-read");
+  private final StoreThreads writers = StoreThreads.writers();
+  private final StoreThreads readers = StoreThreads.readers();
 
   public S3Store(StoreAddress.Bucket bucket, StoreSettings settings) {
     this.bucket = bucket;
@@ -61,7 +61,7 @@ public final class S3Store implements ObjectStore {
                       .get()
                       .getObject(get ->
                           get.bucket(bucket.name()).key(bucket.prefix() + key).range(range))) {
-                return reader.read(body);
+                return reader.read(new YieldingStream(body));
               }
             }));
   }

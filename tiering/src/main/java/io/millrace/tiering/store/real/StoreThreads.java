@@ -8,6 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Threads that wait for a store. Lanes do the queueing, so all are busy only if the store hangs.
 ///
@@ -15,11 +16,20 @@ import java.util.concurrent.TimeUnit;
 final class StoreThreads {
   static final int MOST = 96;
 
-  private static final ThreadLocal<TimeSlice> SLICE = ThreadLocal.withInitial(TimeSlice::yielding);
-
+  private final ThreadLocal<TimeSlice> slice;
   private final ThreadPoolExecutor pool;
 
-  StoreThreads(String name) {
+  static StoreThreads writers() {
+    return new StoreThreads("tier-write", TimeSlice::yielding);
+  }
+
+  /// For those that read through a [YieldingStream].
+  static StoreThreads readers() {
+    return new StoreThreads("tier-read", TimeSlice::stepwise);
+  }
+
+  private StoreThreads(String name, Supplier<TimeSlice> slices) {
+    slice = ThreadLocal.withInitial(slices);
     pool =
         new ThreadPoolExecutor(
             0,
@@ -47,8 +57,8 @@ final class StoreThreads {
     pool.shutdown();
   }
 
-  private static <T> void answer(ObjectStore.Answer<T> then, Callable<T> work) {
-    SLICE.get().maybeAsk();
+  private <T> void answer(ObjectStore.Answer<T> then, Callable<T> work) {
+    slice.get().maybeAsk();
     T result;
     try {
       result = work.call();
