@@ -134,6 +134,12 @@ public final class Rows {
             "mixed-small", "6 connections that fetch from page cache", 1, BulkReaders::hot),
         new NeighboursRow(
             "mixed-cold", "3 connections that fetch from the disk", 1, BulkReaders::cold),
+        new NeighboursRow(
+            "mixed-paced",
+            "3 connections that fetch %d MB/s from the disk"
+                .formatted(BulkReaders.PACED_MEGABYTES_PER_SECOND),
+            1,
+            BulkReaders::coldAndPaced),
         new BesideRow(
             new ProduceRow(
                 "neighbours",
@@ -199,7 +205,8 @@ public final class Rows {
         new UploadRow(true),
         new UploadRow(false),
         new BacklogRow(),
-        new ColdScanRow(),
+        new ColdScanRow(false),
+        new ColdScanRow(true),
         new NewReplicaRow(),
         new CatalogRow(),
         new ControllerRow(),

@@ -21,14 +21,23 @@ public final class ColdScanRow extends TierRow {
   private static final int PARTITIONS = 6;
   private static final double RECORDS_PER_SECOND = 2_000;
 
+  private final boolean paced;
+
+  /// @param paced whether the scan keeps to a rate; else it takes all that the machine gives
+  public ColdScanRow(boolean paced) {
+    this.paced = paced;
+  }
+
   @Override
   public String name() {
-    return "tier-scan";
+    return paced ? "tier-paced" : "tier-scan";
   }
 
   @Override
   public String title() {
-    return "2,000 records/s of 100 B beside a scan of remote segments: from due to its arrival at the consumer";
+    return "2,000 records/s of 100 B beside a scan of remote segments"
+        + (paced ? " at %d MB/s".formatted(BulkReaders.PACED_MEGABYTES_PER_SECOND) : "")
+        + ": from due to its arrival at the consumer";
   }
 
   @Override
@@ -46,7 +55,7 @@ public final class ColdScanRow extends TierRow {
         load.run(RECORDS_PER_SECOND, seconds);
         Meter meter = trial.meter();
         values.put(Metric.CALM_P99_MS, load.run(RECORDS_PER_SECOND, seconds).endToEnd().millis(99));
-        try (Neighbours scan = BulkReaders.scanning(trial, backlog.filled())) {
+        try (Neighbours scan = BulkReaders.scanning(trial, backlog.filled(), paced)) {
           values.put(Metric.P99_MS, load.run(RECORDS_PER_SECOND, seconds).endToEnd().millis(99));
           scan.count(values, seconds);
           acknowledged.mustEqual(read);
