@@ -105,8 +105,10 @@ public final class ReadAhead {
     }
     trail.orderedFrom = Math.max(trail.sent, trail.orderedTo);
     trail.orderedTo = trail.sent + ahead;
-    trail.loading = true;
     int length = (int) (trail.orderedTo - trail.orderedFrom);
-    reads.warm(file, trail.orderedFrom, length, () -> trail.loading = false);
+    if (!file.isResident(trail.orderedFrom, length)) {
+      trail.loading = true;
+      reads.warm(file, trail.orderedFrom, length, () -> trail.loading = false);
+    }
   }
 }

@@ -149,6 +149,16 @@ class ReadAheadTest {
   }
 
   @Test
+  void nothingIsLoadedOnceAConsumerHasReachedCachedPages() {
+    file.cache(FETCH, 30L * FETCH);
+
+    for (long position = 0; position < 20L * FETCH; position += FETCH) {
+      fetch(file, position, FETCH);
+      assertThat(loads).isEmpty();
+    }
+  }
+
+  @Test
   void noMoreIsLoadedAheadThanWasRead() {
     fetch(file, 0, PAGE);
     fetch(file, PAGE, PAGE);
