@@ -21,6 +21,7 @@ import io.millrace.runtime.World;
 import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.audit.AuditLog;
 import io.millrace.server.changes.ChangeLines;
+import io.millrace.server.changes.Lags;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.ModuleSettings;
 import io.millrace.server.config.NodeConfig;
@@ -315,7 +316,7 @@ public final class NodeAssembly {
         users,
         rights.follower(),
         nodeApis.envelopes(),
-        new ChangeLines(config.nodeId()),
+        new ChangeLines(config.nodeId(), broker == null ? Lags.NONE : Lags.of(broker.partitions())),
         additions,
         broker,
         clients,

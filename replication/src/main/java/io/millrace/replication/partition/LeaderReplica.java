@@ -263,6 +263,7 @@ final class LeaderReplica implements ReplicaRole {
     }
     if (!lagging.isEmpty()) {
       LOG.debug("{}: {} lag behind and are to leave", replica, lagging);
+      replica.laggedInEpoch = replica.state.partitionEpoch();
       propose(isrMembers(NOBODY, lagging));
     }
   }

@@ -356,6 +356,13 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     }
   }
 
+  /// Whether this leader has found a follower too slow for the ISR, in that epoch or later.
+  public boolean foundLagSince(int partitionEpoch) {
+    synchronized (replica) {
+      return replica.laggedInEpoch >= partitionEpoch;
+    }
+  }
+
   /// The controller did not apply this proposal and never will.
   public void onRejected(IsrProposal proposal) {
     synchronized (replica) {

@@ -48,6 +48,9 @@ final class Replica {
   /// Counts whatever a parked reader may wait for. [Effects] wakes readers when it has grown.
   long progress;
 
+  /// The last partition epoch in which this broker led, and proposed to go on without a follower.
+  int laggedInEpoch = -1;
+
   /// The log directory is lost.
   boolean offline;
 

@@ -17,10 +17,12 @@ public final class ChangeLines implements ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeLines.class);
 
   private final int nodeId;
+  private final Lags lags;
   private boolean leads;
 
-  public ChangeLines(int nodeId) {
+  public ChangeLines(int nodeId, Lags lags) {
     this.nodeId = nodeId;
+    this.lags = lags;
   }
 
   @Override
@@ -35,7 +37,7 @@ public final class ChangeLines implements ImageListener {
     }
     List<String> lines = new ArrayList<>();
     if (delta.topicsDelta() != null) {
-      lines.addAll(IsrChanges.lines(delta.topicsDelta(), image, nodeId));
+      lines.addAll(IsrChanges.lines(delta.topicsDelta(), image, nodeId, lags));
     }
     if (delta.configsDelta() != null) {
       lines.addAll(SettingChanges.lines(delta, image, nodeId, leads));

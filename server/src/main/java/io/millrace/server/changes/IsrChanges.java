@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicDelta;
 import org.apache.kafka.image.TopicsDelta;
@@ -36,7 +37,7 @@ final class IsrChanges {
   }
 
   /// @param leader whose partitions are told of
-  static List<String> lines(TopicsDelta topics, MetadataImage image, int leader) {
+  static List<String> lines(TopicsDelta topics, MetadataImage image, int leader, Lags lags) {
     Map<String, List<Change>> byReason = new LinkedHashMap<>();
     for (TopicDelta topic : topics.changedTopics().values()) {
       topic
@@ -45,9 +46,10 @@ final class IsrChanges {
             PartitionRegistration before =
                 now.leader == leader ? topic.image().partitions().get(index) : null;
             if (before != null) {
+              Change change = new Change(topic.name(), index, before, now);
               byReason
-                  .computeIfAbsent(reason(before.isr, now, image), _ -> new ArrayList<>())
-                  .add(new Change(topic.name(), index, before, now));
+                  .computeIfAbsent(reason(change, image, lags), _ -> new ArrayList<>())
+                  .add(change);
             }
           });
     }
@@ -69,10 +71,12 @@ final class IsrChanges {
   }
 
   /// [#UNCHANGED] where the same brokers are in sync.
-  private static String reason(int[] from, PartitionRegistration now, MetadataImage image) {
+  private static String reason(Change change, MetadataImage image, Lags lags) {
+    int[] from = change.before.isr;
+    PartitionRegistration now = change.now;
     StringJoiner reasons = new StringJoiner(", ");
     for (int broker : sortedWithout(from, now.isr)) {
-      reasons.add("broker " + broker + leaving(broker, now, image));
+      reasons.add("broker " + broker + leaving(broker, change, image, lags));
     }
     for (int broker : sortedWithout(now.isr, from)) {
       reasons.add("broker " + broker + (broker == now.leader ? " leads" : " has caught up"));
@@ -88,7 +92,7 @@ final class IsrChanges {
     return left;
   }
 
-  private static String leaving(int broker, PartitionRegistration now, MetadataImage image) {
+  private static String leaving(int broker, Change change, MetadataImage image, Lags lags) {
     BrokerRegistration registration = image.cluster().broker(broker);
     if (registration == null) {
       return " is gone";
@@ -96,8 +100,16 @@ final class IsrChanges {
       return " stops";
     } else if (registration.fenced()) {
       return " is fenced";
+    } else if (!Replicas.contains(change.now.replicas, broker)) {
+      return " is no replica any more";
+    } else if (!registration.hasOnlineDir(change.now.directory(broker))) {
+      return " has lost its log directory";
     }
-    return Replicas.contains(now.replicas, broker) ? " lags behind" : " is no replica any more";
+    // Where thousands of partitions change, the broker's own record can come in a later image.
+    return lags.foundSince(
+            new TopicPartition(change.topic, change.index), change.before.partitionEpoch)
+        ? " lags behind"
+        : " is taken out by the controller";
   }
 
   private static List<Integer> sorted(int[] brokers) {

@@ -9,6 +9,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -23,6 +24,7 @@ class ChangeLinesTest {
 
   private MetadataImage image = MetadataImage.EMPTY;
   private long offset = 40;
+  private Lags lags = Lags.NONE;
 
   /// What node 1 logs, which leads the quorum.
   private List<String> commit(ApiMessage... records) {
@@ -31,7 +33,7 @@ class ChangeLinesTest {
     image = delta.apply(new MetadataProvenance(++offset, 1, 1, true));
     List<String> lines = new ArrayList<>();
     if (delta.topicsDelta() != null) {
-      lines.addAll(IsrChanges.lines(delta.topicsDelta(), image, 1));
+      lines.addAll(IsrChanges.lines(delta.topicsDelta(), image, 1, lags));
     }
     if (delta.configsDelta() != null) {
       lines.addAll(SettingChanges.lines(delta, image, 1, true));
@@ -49,6 +51,7 @@ class ChangeLinesTest {
               .setReplicas(List.of(1, 2))
               .setIsr(List.of(1, 2))
               .setDirectories(List.of(new Uuid(3, 1), new Uuid(3, 2)))
+              .setPartitionEpoch(0)
               .setLeader(1));
     }
   }
@@ -76,6 +79,40 @@ class ChangeLinesTest {
         .containsExactly("orders-0: ISR from [1, 2] to [1], broker 2 is gone");
     assertThat(commit(isr(0, 1, 2)))
         .containsExactly("orders-0: ISR from [1] to [1, 2], broker 2 has caught up");
+  }
+
+  private void registerBroker2(Uuid directory) {
+    commit(
+        new RegisterBrokerRecord().setBrokerId(2).setFenced(false).setLogDirs(List.of(directory)));
+  }
+
+  @Test
+  void aBrokerLagsBehindWhereTheLeaderHasFoundThat() {
+    createTopic(1);
+    registerBroker2(new Uuid(3, 2));
+    lags = (partition, epoch) -> partition.toString().equals("orders-0") && epoch == 0;
+
+    assertThat(commit(isr(0, 1)))
+        .containsExactly("orders-0: ISR from [1, 2] to [1], broker 2 lags behind");
+  }
+
+  @Test
+  void aBrokerWhoseFencingComesInALaterImageDoesNotLag() {
+    createTopic(1);
+    registerBroker2(new Uuid(3, 2));
+
+    assertThat(commit(isr(0, 1)))
+        .containsExactly(
+            "orders-0: ISR from [1, 2] to [1], broker 2 is taken out by the controller");
+  }
+
+  @Test
+  void aFailedDiskIsNamed() {
+    createTopic(1);
+    registerBroker2(new Uuid(3, 9));
+
+    assertThat(commit(isr(0, 1)))
+        .containsExactly("orders-0: ISR from [1, 2] to [1], broker 2 has lost its log directory");
   }
 
   @Test

@@ -1,0 +1,49 @@
+package io.millrace.replication.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.config.LogConfig;
+import io.millrace.replication.limits.ReplicationSettings;
+import io.millrace.replication.state.LeaderState;
+import io.millrace.replication.state.TopicSettings;
+import io.millrace.runtime.virtual.VirtualWorld;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/// Whether a leader knows why a follower has left the ISR.
+class LaggingFollowerTest {
+
+  private static final int[] REPLICAS = {1, 2};
+
+  private final VirtualWorld world = VirtualWorld.builder(1).build();
+  private final Partition partition;
+
+  LaggingFollowerTest() throws IOException {
+    partition = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST).partition();
+    state(1, 1, 2);
+  }
+
+  private void state(int partitionEpoch, int... isr) {
+    partition.apply(
+        new LeaderState(1, 1, partitionEpoch, REPLICAS, isr, false),
+        new TopicSettings(LogConfig.DEFAULTS, 1));
+  }
+
+  @Test
+  void aSilentFollowerLagsInThatEpochOnly() {
+    world.runFor(2 * ReplicationSettings.DEFAULTS.lagTimeMaxNanos());
+    partition.onTick();
+    state(2, 1);
+
+    assertThat(partition.foundLagSince(1)).isTrue();
+    assertThat(partition.foundLagSince(2)).isFalse();
+  }
+
+  @Test
+  void aFollowerThatTheControllerTakesOutDoesNotLag() {
+    partition.onTick();
+    state(2, 1);
+
+    assertThat(partition.foundLagSince(1)).isFalse();
+  }
+}
