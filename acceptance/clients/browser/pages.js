@@ -17,7 +17,7 @@ export const PAGES = [
   '/changes',
 ];
 
-async function shown(user, path) {
+export async function shown(user, path) {
   await user.opens(path);
   await user.page.locator('h1').waitFor();
   await user.page.locator('.loading').waitFor({ state: 'detached' });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 
 /** Goes to what a word finds, by keys alone. */
-async function finds(user, word, hit) {
+export async function finds(user, word, hit) {
   await user.presses('/');
   await user.types(word);
   const hits = user.page.getByRole('option');

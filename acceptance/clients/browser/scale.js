@@ -1,21 +1,7 @@
 // Times the pages of a cluster that ConsoleAtScale has filled, from the address bar until all is drawn.
 // No build runs it; docs/console.md has the commands.
+import { PAGES } from './large-pages.js';
 import { User } from './user.js';
-
-const PAGES = [
-  '/',
-  '/topics',
-  '/topics/topic-00001/messages',
-  '/topics/topic-00001/messages?q=key-1',
-  '/topics/topic-00001/keys',
-  '/topics/topic-00001/groups',
-  '/topics/topic-00001/settings',
-  '/groups',
-  '/groups?g=group-0001',
-  '/brokers',
-  '/access',
-  '/changes',
-];
 
 /** Runs in the page: resolves with the first frame that has a heading and nothing that still loads. */
 function watchFrames() {

@@ -28,8 +28,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Measures the console of a running cluster with 10,000 topics and 1,000 groups. No build runs it;
-/// `docs/console.md` has the commands.
+/// Measures the console of a running cluster with 10,000 topics and 1,000 groups. A build only
+/// fills a node with it; `docs/console.md` has the commands.
 ///
 /// | arguments | does |
 /// |---|---|
@@ -94,7 +94,7 @@ public final class ConsoleAtScale {
   }
 
   /// Each group has a topic of its own, and is one record behind.
-  private static void fill(Admin admin, Producer<String, String> producer) throws Exception {
+  public static void fill(Admin admin, Producer<String, String> producer) throws Exception {
     for (int from = 0; from < TOPICS; from += BATCH) {
       admin
           .createTopics(
