@@ -9,10 +9,12 @@ import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentContent;
 import io.millrace.tiering.store.SegmentStore;
 import io.millrace.tiering.store.StoreSettings;
+import io.millrace.tiering.store.transfer.AlignedWrites;
 import io.millrace.tiering.store.transfer.Call;
 import io.millrace.tiering.store.transfer.CallGroup;
 import io.millrace.tiering.store.transfer.Lanes;
 import io.millrace.tiering.store.transfer.LentFile;
+import io.millrace.tiering.store.transfer.Transfer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -81,13 +83,14 @@ public final class ObjectSegmentStore implements SegmentStore {
       int part = next / ObjectNames.PART_BYTES;
       int base = part * ObjectNames.PART_BYTES;
       int to = Math.min(end - base, ObjectNames.PART_BYTES);
+      Transfer writes = new AlignedWrites(file::write, next - position, base + to - position);
       reads.add(
           objects.read(
               lanes.downloads(),
               ObjectNames.part(segment, part),
               next - base,
               to,
-              (bytes, at) -> file.write(bytes, base + at - position)));
+              (bytes, at) -> writes.at(bytes, base + at - position)));
       next = base + to;
     }
     CallGroup.run(reads, file.returnedBefore(then));

@@ -2,8 +2,11 @@ package io.millrace.tiering.store.real;
 
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.ObjectStore;
+import io.millrace.tiering.store.transfer.AlignedWrites;
+import io.millrace.tiering.store.transfer.ThreadBuffer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
@@ -21,6 +24,7 @@ import java.util.function.Supplier;
 public final class FolderStore implements ObjectStore {
   private static final String UNFINISHED = ".tmp";
   private static final int CREATE_ATTEMPTS = 5;
+  private static final ThreadBuffer CHUNK = ThreadBuffer.onHeap(AlignedWrites.BYTES);
 
   private final Path root;
   private final Disk disk;
@@ -40,7 +44,7 @@ public final class FolderStore implements ObjectStore {
           Path unfinished = path(key + UNFINISHED);
           try (FileChannel file = create(unfinished);
               InputStream source = content.get()) {
-            source.transferTo(Channels.newOutputStream(file));
+            copy(source, Channels.newOutputStream(file));
             file.force(false);
           } catch (IOException e) {
             disk.delete(unfinished);
@@ -101,6 +105,14 @@ public final class FolderStore implements ObjectStore {
   public void close() {
     writers.close();
     readers.close();
+  }
+
+  /// In writes of equal length, for the reason of [AlignedWrites].
+  private static void copy(InputStream source, OutputStream file) throws IOException {
+    byte[] chunk = CHUNK.take().array();
+    for (int length; (length = source.readNBytes(chunk, 0, chunk.length)) > 0; ) {
+      file.write(chunk, 0, length);
+    }
   }
 
   /// Tries again where a deletion, perhaps another broker's, takes the empty folder away.
