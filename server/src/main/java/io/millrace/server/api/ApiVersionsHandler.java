@@ -82,7 +82,7 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestDa
     FinalizedFeatures features = cluster.features();
     out.respond(
         new ApiVersionsResponse.Builder()
-            .setApiVersions(served().duplicate())
+            .setApiVersions(served())
             .setSupportedFeatures(supported)
             .setFinalizedFeatures(features.finalizedFeatures())
             .setFinalizedFeaturesEpoch(features.finalizedFeaturesEpoch())
@@ -97,6 +97,7 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestDa
         && (body.nodeId() != brokerId || !body.clusterId().equals(cluster.clusterId()));
   }
 
+  /// All responses share it, and none changes it.
   private ApiVersionCollection served() {
     ApiVersionCollection known = served;
     if (known.isEmpty()) {
