@@ -86,6 +86,14 @@ final class BrokerAssembly {
     ControllerReports reports =
         new ControllerReports(
             nodeId, quorum.lifecycle()::brokerEpoch, quorum.controllerChannel(), dutyLoop);
+    hot =
+        new HotPartitions(
+            world,
+            nodeId,
+            peers.brokers(),
+            this::hosted,
+            clients::image,
+            new SlowLane(world.workers()));
     partitions =
         new Partitions(
             nodeId,
@@ -109,7 +117,7 @@ final class BrokerAssembly {
             dutyLoop,
             failure -> dutyLoop.execute(() -> onLoaded(failure)),
             ImageRoute.behindPartitions(
-                coordinator, new TierFollower(), clients, new ServingGate(nodeId, onServing)));
+                coordinator, new TierFollower(), clients, new ServingGate(nodeId, onServing), hot));
     coordinators =
         Coordinators.of(
             world,
@@ -127,14 +135,6 @@ final class BrokerAssembly {
                 .getBoolean(RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP)
             ? new TierAssembly(configs, quorum, dutyLoop).open(world, peers.brokers(), partitions)
             : null;
-    hot =
-        new HotPartitions(
-            world,
-            nodeId,
-            peers.brokers(),
-            partitions::table,
-            clients::image,
-            new SlowLane(world.workers()));
     directories.cordon(cordoned(configs.current()));
     configs.addListener((_, now) -> {
       List<LogDirectory> cordoned = cordoned(now);

@@ -91,7 +91,8 @@ final class ImageRoute {
       ImageListener coordinators,
       ImageListener tiering,
       ClientClusterView clients,
-      ImageListener serving) {
+      ImageListener serving,
+      ImageListener hot) {
     return List.of(
         // Coordinators load from the partitions that this image gives to the broker.
         coordinators,
@@ -100,7 +101,9 @@ final class ImageRoute {
         // Clients are sent only to partitions and coordinators that serve.
         clients,
         // The first clients find this broker in the metadata that they are shown.
-        serving);
+        serving,
+        // Counts the traffic of topics with new leaders anew. Nobody waits for it.
+        hot);
   }
 
   /// A node that is only a controller serves from its start on; it is ready when it has read the

@@ -1,5 +1,6 @@
 package io.millrace.server.hot;
 
+import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
@@ -15,13 +16,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.image.loader.LoaderManifest;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /// Knows which partitions of this broker are hot, and tells the figures of any topic.
@@ -38,7 +43,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 /// one leads, so that no question makes others.
 ///
 /// Any thread. What takes long runs in the lane, one job after the other.
-public final class HotPartitions {
+public final class HotPartitions implements ImageListener {
 
   private static final long LOOK_NANOS = 60_000_000_000L;
   private static final long SAMPLE_NANOS = 1_000_000_000L;
@@ -82,12 +87,44 @@ public final class HotPartitions {
     this.lane = lane;
     this.loop = world.loops().getLast();
     this.survey = new LeaderSurvey(peers, loop);
-    this.windows = new TrafficWindows(world.clock().nanos());
+    this.windows = new TrafficWindows(world.clock().nanos(), world.clock().wallMs());
   }
 
   /// Begins to look.
   public void start() {
+    scheduleLook();
+    scheduleTurn();
+  }
+
+  private void scheduleLook() {
     loop.schedule(LOOK_NANOS, () -> lane.execute(this::lookAgain));
+  }
+
+  private void scheduleTurn() {
+    long ms = TrafficWindows.msUntilTurn(world.clock().wallMs());
+    loop.schedule(TimeUnit.MILLISECONDS.toNanos(ms), () -> lane.execute(this::turn));
+  }
+
+  private void turn() {
+    if (!closed) {
+      windows.update(hosted.get(), world.clock().wallMs());
+      scheduleTurn();
+    }
+  }
+
+  @Override
+  public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+    List<Uuid> topics = LeaderChanges.topics(delta);
+    if (!topics.isEmpty()) {
+      lane.execute(() -> topics.forEach(this::restart));
+    }
+  }
+
+  private void restart(Uuid topic) {
+    HostedTopic here = hosted.get().topic(topic);
+    if (here != null) {
+      windows.restart(here);
+    }
   }
 
   public void close() {
@@ -102,7 +139,7 @@ public final class HotPartitions {
 
   private void lookAgain() {
     if (!closed) {
-      look(this::start);
+      look(this::scheduleLook);
     }
   }
 
@@ -115,7 +152,7 @@ public final class HotPartitions {
         return;
       }
     }
-    windows.update(hosted.get(), world.clock().nanos());
+    windows.update(hosted.get(), world.clock().wallMs());
     MetadataImage now = image.get();
     Set<String> suspects = new LinkedHashSet<>();
     for (String topic : windows.suspects(topic -> partitions(now, topic))) {

@@ -6,8 +6,8 @@ import io.millrace.replication.traffic.TrafficTotals;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The last 5 to 10 minutes of a partition that this broker leads. Used under the lock of
-/// [TrafficWindows].
+/// The last 5 to 10 minutes of a partition that this broker leads or has led. Used under the lock
+/// of [TrafficWindows].
 ///
 /// Its counters begin at 0 when this broker begins to host it, and a window begins before they have
 /// moved, or at the next look after that.
@@ -44,6 +44,14 @@ final class PartitionWindow {
       counted.turn();
       keys = counted.bytes() == 0 ? null : counted;
     }
+  }
+
+  /// Forgets all that has come so far.
+  void restart() {
+    bytes.restart();
+    records.restart();
+    keys = null;
+    sampledTo = 0;
   }
 
   long bytesIn() {

@@ -18,6 +18,12 @@ final class RecentSum {
     atHalf = now;
   }
 
+  /// Drops both halves.
+  void restart() {
+    atStart = now;
+    atHalf = now;
+  }
+
   long sum() {
     return now - atStart;
   }

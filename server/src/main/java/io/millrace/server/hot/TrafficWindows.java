@@ -9,48 +9,78 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicIdPartition;
 
-/// The last minutes of all partitions that this broker leads and that got records. A monitor that
+/// The last minutes of all partitions that got records from this broker's clients. A monitor that
 /// only workers enter: it is held while batches are read from the disk.
+///
+/// Figures of different leaders are compared, so all of a topic must cover the same time:
+///
+/// - Halves end by the wall clock, on all brokers together.
+/// - A new leader knows nothing of the time before. So all windows of its topic begin anew.
 final class TrafficWindows {
 
-  private static final long HALF_NANOS = 300_000_000_000L;
+  private static final long HALF_MS = 300_000;
 
   /// Batches that all partitions together are sampled by in a second.
   static final int BATCHES_A_SECOND = 20;
 
   private final KeySampler sampler = new KeySampler();
   private Map<TopicIdPartition, PartitionWindow> windows = new LinkedHashMap<>();
-  private long halfSinceNanos;
+
+  /// The number of the newer half, counted from 1970.
+  private long half;
+
   private long budgetAtNanos;
   private double budget = BATCHES_A_SECOND;
 
-  TrafficWindows(long nowNanos) {
-    halfSinceNanos = nowNanos;
+  TrafficWindows(long nowNanos, long wallMs) {
+    half = wallMs / HALF_MS;
     budgetAtNanos = nowNanos;
   }
 
-  /// Reads the counters of all partitions.
-  synchronized void update(TopicTable hosted, long nowNanos) {
-    Map<TopicIdPartition, PartitionWindow> led = new LinkedHashMap<>();
+  /// How long the newer half goes on.
+  static long msUntilTurn(long wallMs) {
+    return HALF_MS - wallMs % HALF_MS;
+  }
+
+  /// Reads the counters of all partitions, and drops the older half where the newer one has ended.
+  synchronized void update(TopicTable hosted, long wallMs) {
+    Map<TopicIdPartition, PartitionWindow> counted = new LinkedHashMap<>();
     for (HostedTopic topic : hosted.topics()) {
       for (int i = 0; i < topic.bound(); i++) {
         Partition partition = topic.partition(i);
-        if (partition != null && partition.isLeader()) {
-          PartitionWindow window = window(partition);
-          window.update();
-          if (window.hasCounted()) {
-            led.put(partition.id(), window);
-          }
+        if (partition != null && (partition.isLeader() || windows.containsKey(partition.id()))) {
+          update(partition, counted);
         }
       }
     }
-    windows = led;
-    if (nowNanos - halfSinceNanos >= HALF_NANOS) {
-      halfSinceNanos = nowNanos;
+    windows = counted;
+    if (wallMs / HALF_MS != half) {
+      half = wallMs / HALF_MS;
       windows.values().forEach(PartitionWindow::turn);
     }
+  }
+
+  /// Lets the windows of a topic begin now.
+  synchronized void restart(HostedTopic topic) {
+    for (int i = 0; i < topic.bound(); i++) {
+      Partition partition = topic.partition(i);
+      if (partition != null) {
+        update(partition, windows).restart();
+      }
+    }
+  }
+
+  /// @param kept gets the window unless it has never counted
+  private PartitionWindow update(Partition partition, Map<TopicIdPartition, PartitionWindow> kept) {
+    PartitionWindow window = window(partition);
+    window.update();
+    if (window.hasCounted()) {
+      kept.put(partition.id(), window);
+    }
+    return window;
   }
 
   private PartitionWindow window(Partition partition) {
@@ -67,12 +97,7 @@ final class TrafficWindows {
     for (int i = 0; i < topic.bound(); i++) {
       Partition partition = topic.partition(i);
       if (partition != null && partition.isLeader()) {
-        PartitionWindow window = window(partition);
-        window.update();
-        if (window.hasCounted()) {
-          windows.put(partition.id(), window);
-        }
-        led.add(window);
+        led.add(update(partition, windows));
       }
     }
     if (evenBytes > 0) {
@@ -108,7 +133,7 @@ final class TrafficWindows {
   /// only raise the even share.
   ///
   /// @param partitions of a topic in the whole cluster
-  synchronized Set<String> suspects(java.util.function.ToIntFunction<String> partitions) {
+  synchronized Set<String> suspects(ToIntFunction<String> partitions) {
     Map<String, long[]> sums = new LinkedHashMap<>();
     windows.forEach((id, window) -> {
       long[] sum = sums.computeIfAbsent(id.topic(), _ -> new long[2]);

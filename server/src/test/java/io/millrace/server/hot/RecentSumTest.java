@@ -23,4 +23,19 @@ class RecentSumTest {
     assertThat(sum.sum()).isZero();
     assertThat(sum.hasCounted()).as("it is kept while it rests").isTrue();
   }
+
+  @Test
+  void aRestartForgetsBothHalves() {
+    RecentSum sum = new RecentSum();
+    sum.update(100);
+    sum.turn();
+    sum.update(130);
+
+    sum.restart();
+    sum.update(135);
+    assertThat(sum.sum()).isEqualTo(5);
+
+    sum.turn();
+    assertThat(sum.sum()).isEqualTo(5);
+  }
 }

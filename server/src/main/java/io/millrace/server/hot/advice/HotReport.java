@@ -112,9 +112,7 @@ public record HotReport(TopicTraffic traffic) {
       return "because its "
           + NUMBERS.get(names.size())
           + " busiest keys, "
-          + String.join(", ", names.subList(0, names.size() - 1))
-          + " and "
-          + names.getLast()
+          + listed(names)
           + (names.size() == 2 ? ", both land there" : ", all land there");
     }
     return keyless(partition) > 0
@@ -191,9 +189,7 @@ public record HotReport(TopicTraffic traffic) {
               .toList();
       cures.add(
           new Cure(
-              "salt "
-                  + String.join(" and ", names.stream().map(HotReport::name).toList())
-                  + " over 2 partitions",
+              "salt " + listed(names.stream().map(HotReport::name).toList()) + " over 2 partitions",
               loads.afterSalting(salted).fullest(),
               "order within these keys is lost",
               ""));
@@ -232,6 +228,12 @@ public record HotReport(TopicTraffic traffic) {
   /// Whole per cents, as people say them.
   public static String percent(double share) {
     return String.format(Locale.ROOT, "%.0f %%", 100 * share);
+  }
+
+  /// `A`, `A and B`, `A, B and C`.
+  private static String listed(List<String> names) {
+    String others = String.join(", ", names.subList(0, names.size() - 1));
+    return names.size() == 1 ? names.getFirst() : others + " and " + names.getLast();
   }
 
   /// A key in a sentence.
