@@ -44,6 +44,7 @@ class BoardsTest {
   static final LocalCluster CLUSTER =
       new LocalCluster(Suite.scratchDirectory("boards").resolve("nodes"));
 
+  private static final long HOUR_MS = 3_600_000;
   private static final Pattern SAMPLE = Pattern.compile("(?m)^(\\w+)(?:\\{(.*)})? \\S+$");
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*\"");
 
@@ -167,10 +168,11 @@ class BoardsTest {
     CLUSTER.millrace("topic", "create", topic, "-p", "3", "-r", "1");
     Clients asking = Objects.requireNonNull(clients);
     Map<TopicPartition, OffsetAndMetadata> commits = new HashMap<>();
+    long dayAgoMs = System.currentTimeMillis() - 24 * HOUR_MS;
     try (Producer<String, String> producer = asking.producer()) {
       for (int partition = 0; partition < 3; partition++) {
         for (int i = 0; i < 10; i++) {
-          get(producer.send(new ProducerRecord<>(topic, partition, null, "value")));
+          get(producer.send(new ProducerRecord<>(topic, partition, dayAgoMs, null, "value")));
         }
         commits.put(new TopicPartition(topic, partition), new OffsetAndMetadata(partition));
       }
@@ -180,7 +182,7 @@ class BoardsTest {
     String group = "{job=\"kafka\",consumergroup=\"" + topic + "\"}";
     sum("sum(kafka_consumergroup_lag" + group + ")", 27);
     sum("sum(kafka_consumergroup_current_offset" + group + ")", 3);
-    sum("count(kafka_consumer_lag_millis" + group + " > 0)", 3);
+    sum("count(kafka_consumer_lag_millis" + group + " > " + 12 * HOUR_MS + ")", 3);
     sum("sum(kafka_topic_partition_current_offset{job=\"kafka\",topic=\"" + topic + "\"})", 30);
     sum("sum(kafka_topic_partitions{job=\"kafka\",topic=\"" + topic + "\"})", 3);
   }

@@ -8,11 +8,9 @@ import io.millrace.server.metrics.Labels;
 import io.millrace.server.metrics.MetricSource;
 import io.millrace.server.metrics.Names;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -30,13 +28,13 @@ public final class GroupFigures implements MetricSource {
 
   private static final String COUNTS = "kafka_coordinator_group_groupmetadatamanager_numgroups";
 
-  private record Lag(Labels labels, long committed, long records, long millis) {}
+  private record Lag(Labels labels, TopicPartition partition, long committed, long records) {}
 
   private final Supplier<CompletableFuture<List<GroupView>>> groups;
   private final PartitionEnds ends;
+  private final RecordAges ages;
   private final Clock clock;
 
-  private final Map<TopicPartition, EndHistory> histories = new HashMap<>();
   private List<GroupView> lastGroups = List.of();
   private List<Lag> lags = List.of();
   private boolean looked;
@@ -47,6 +45,7 @@ public final class GroupFigures implements MetricSource {
       Supplier<CompletableFuture<List<GroupView>>> groups, PartitionEnds ends, Clock clock) {
     this.groups = groups;
     this.ends = ends;
+    this.ages = new RecordAges(ends::findSince);
     this.clock = clock;
   }
 
@@ -63,15 +62,22 @@ public final class GroupFigures implements MetricSource {
             then.run();
             return;
           }
-          Set<TopicPartition> partitions = new LinkedHashSet<>();
-          found.forEach(group -> partitions.addAll(group.offsets().keySet()));
+          Map<TopicPartition, Long> lowest = lowestCommits(found);
           ends.find(
-              partitions,
+              lowest.keySet(),
               known -> {
                 take(found, known);
-                then.run();
+                ages.look(lowest, known, clock.wallMs(), then);
               });
         });
+  }
+
+  private static Map<TopicPartition, Long> lowestCommits(List<GroupView> found) {
+    Map<TopicPartition, Long> lowest = new LinkedHashMap<>();
+    for (GroupView group : found) {
+      group.offsets().forEach((partition, offset) -> lowest.merge(partition, offset, Math::min));
+    }
+    return lowest;
   }
 
   private synchronized boolean isFresh() {
@@ -81,10 +87,6 @@ public final class GroupFigures implements MetricSource {
   private synchronized void take(List<GroupView> found, Map<TopicPartition, Long> known) {
     looked = true;
     lookedNanos = clock.nanos();
-    long nowMs = clock.wallMs();
-    histories.keySet().retainAll(known.keySet());
-    known.forEach((partition, end) ->
-        histories.computeIfAbsent(partition, _ -> new EndHistory()).note(end, nowMs));
     List<Lag> next = new ArrayList<>();
     for (GroupView group : found) {
       group
@@ -92,7 +94,7 @@ public final class GroupFigures implements MetricSource {
           .forEach((partition, committed) -> {
             Long end = known.get(partition);
             if (end != null && next.size() < MOST_LAGS) {
-              next.add(lag(group.id(), partition, committed, end, nowMs));
+              next.add(lag(group.id(), partition, committed, end));
             }
           });
     }
@@ -100,8 +102,7 @@ public final class GroupFigures implements MetricSource {
     lags = next;
   }
 
-  private Lag lag(String group, TopicPartition partition, long committed, long end, long nowMs) {
-    EndHistory history = histories.get(partition);
+  private static Lag lag(String group, TopicPartition partition, long committed, long end) {
     return new Lag(
         Labels.of(
             "consumergroup",
@@ -110,9 +111,9 @@ public final class GroupFigures implements MetricSource {
             partition.topic(),
             "partition",
             Integer.toString(partition.partition())),
+        partition,
         committed,
-        Math.max(0, end - committed),
-        history == null ? 0 : history.ageMs(committed, nowMs));
+        Math.max(0, end - committed));
   }
 
   @Override
@@ -147,7 +148,7 @@ public final class GroupFigures implements MetricSource {
         out,
         "kafka_consumer_lag_millis",
         "How long ago the first record was written that the group has not committed.",
-        Lag::millis);
+        lag -> ages.ageMs(lag.partition, lag.committed));
   }
 
   /// @param states none for all

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/// Asks other brokers where partitions that they lead end: one request a broker. Any thread.
+/// Asks leaders where partitions end, or ended at some time: one request a broker. Any thread.
 final class LeaderEnds {
 
   private static final short OLDEST_VERSION = 1;
@@ -35,10 +36,14 @@ final class LeaderEnds {
   }
 
   /// @param byLeader partitions by the broker that leads them
+  /// @param time what ListOffsets asks of each
   /// @param then gets the ends that were told, on the links' loop
-  void ask(Map<Integer, List<TopicPartition>> byLeader, Consumer<Map<TopicPartition, Long>> then) {
+  void ask(
+      Map<Integer, List<TopicPartition>> byLeader,
+      ToLongFunction<TopicPartition> time,
+      Consumer<Map<TopicPartition, Place>> then) {
     loop.execute(() -> {
-      Map<TopicPartition, Long> ends = new LinkedHashMap<>();
+      Map<TopicPartition, Place> ends = new LinkedHashMap<>();
       if (byLeader.isEmpty()) {
         then.accept(ends);
         return;
@@ -47,7 +52,7 @@ final class LeaderEnds {
       byLeader.forEach((leader, partitions) ->
           ask(
               leader,
-              partitions,
+              request(partitions, time),
               ends,
               () -> {
                 missing.remove(leader);
@@ -59,9 +64,8 @@ final class LeaderEnds {
   }
 
   private void ask(
-      int leader, List<TopicPartition> partitions, Map<TopicPartition, Long> ends, Runnable then) {
+      int leader, ListOffsetsRequestData request, Map<TopicPartition, Place> ends, Runnable then) {
     ApiKeys api = ApiKeys.LIST_OFFSETS;
-    ListOffsetsRequestData request = request(partitions);
     links.send(
         leader,
         new PeerRequest(api, OLDEST_VERSION, api.latestVersion(false), _ -> request),
@@ -75,7 +79,8 @@ final class LeaderEnds {
             _ -> then.run()));
   }
 
-  private static ListOffsetsRequestData request(List<TopicPartition> partitions) {
+  private static ListOffsetsRequestData request(
+      List<TopicPartition> partitions, ToLongFunction<TopicPartition> time) {
     Map<String, ListOffsetsTopic> topics = new TreeMap<>();
     for (TopicPartition partition : partitions) {
       topics
@@ -84,14 +89,14 @@ final class LeaderEnds {
           .add(
               new ListOffsetsPartition()
                   .setPartitionIndex(partition.partition())
-                  .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
+                  .setTimestamp(time.applyAsLong(partition)));
     }
     return new ListOffsetsRequestData()
         .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
         .setTopics(List.copyOf(topics.values()));
   }
 
-  private static void read(ListOffsetsResponseData answer, Map<TopicPartition, Long> ends) {
+  private static void read(ListOffsetsResponseData answer, Map<TopicPartition, Place> ends) {
     answer
         .topics()
         .forEach(topic ->
@@ -101,7 +106,7 @@ final class LeaderEnds {
                   if (partition.errorCode() == Errors.NONE.code()) {
                     ends.put(
                         new TopicPartition(topic.name(), partition.partitionIndex()),
-                        partition.offset());
+                        new Place(partition.offset(), partition.timestamp()));
                   }
                 }));
   }

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -46,10 +47,7 @@ public final class PartitionEnds {
       if (here != null && (here.isLeader() || here.isInSync())) {
         ends.put(partition, here.highWatermark());
       } else {
-        int leader = leader(partition);
-        if (leader >= 0) {
-          elsewhere.computeIfAbsent(leader, _ -> new ArrayList<>()).add(partition);
-        }
+        addToItsLeader(partition, elsewhere);
       }
     }
     if (elsewhere.isEmpty()) {
@@ -57,17 +55,31 @@ public final class PartitionEnds {
     } else {
       leaders.ask(
           elsewhere,
+          _ -> ListOffsetsRequest.LATEST_TIMESTAMP,
           more -> {
-            ends.putAll(more);
+            more.forEach((partition, end) -> ends.put(partition, end.offset()));
             then.accept(ends);
           });
     }
   }
 
-  private int leader(TopicPartition partition) {
+  /// Finds each partition's first record of a time or later. This broker asks itself like any other
+  /// leader, since the answer may need the disk or the remote store.
+  ///
+  /// @param then gets those that were told, on the links' loop
+  void findSince(Map<TopicPartition, Long> timesMs, Consumer<Map<TopicPartition, Place>> then) {
+    Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
+    timesMs.keySet().forEach(partition -> addToItsLeader(partition, byLeader));
+    leaders.ask(byLeader, partition -> timesMs.getOrDefault(partition, 0L), then);
+  }
+
+  private void addToItsLeader(
+      TopicPartition partition, Map<Integer, List<TopicPartition>> byLeader) {
     TopicImage topic = image.get().topics().getTopic(partition.topic());
     PartitionRegistration registration =
         topic == null ? null : topic.partitions().get(partition.partition());
-    return registration == null ? -1 : registration.leader;
+    if (registration != null && registration.leader >= 0) {
+      byLeader.computeIfAbsent(registration.leader, _ -> new ArrayList<>()).add(partition);
+    }
   }
 }

@@ -3,7 +3,7 @@
 /// Only a group's coordinator tells of it, so that sums over nodes count it once. It knows the ends
 /// of partitions that this broker has; of others it asks the leaders. What an end was at earlier
 /// scrapes says when a record was written, without reading it
-/// ([io.millrace.server.metrics.group.EndHistory]).
+/// ([io.millrace.server.metrics.group.EndHistory]). The time index tells of older records.
 @NullMarked
 package io.millrace.server.metrics.group;
 
