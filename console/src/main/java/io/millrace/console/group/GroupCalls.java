@@ -96,6 +96,7 @@ public final class GroupCalls {
             null,
             null,
             row.members()),
+        false,
         new History(),
         view.members().stream().map(member -> member.within(places)).toList(),
         places);
@@ -146,7 +147,7 @@ public final class GroupCalls {
             row.id(),
             row.state(),
             row.kind(),
-            headline(row),
+            headline(row, view.catchesUp()),
             row.reason(),
             row.since(),
             view.history().flow(System.currentTimeMillis(), "records"),
@@ -154,15 +155,16 @@ public final class GroupCalls {
             view.partitions()));
   }
 
-  private static String headline(GroupRow row) {
+  private static String headline(GroupRow row, boolean catchesUp) {
     if (row.reason() != null) {
       return row.id() + " does not keep up";
     }
     if (row.members() == 0) {
       return row.id() + " has no members";
     }
-    return row.behind().equals("0") || !isBehind(row)
-        ? row.id() + " keeps up"
-        : row.id() + " catches up";
+    if (row.behind().equals("0") || !isBehind(row)) {
+      return row.id() + " keeps up";
+    }
+    return row.id() + (catchesUp ? " catches up" : " is behind");
   }
 }

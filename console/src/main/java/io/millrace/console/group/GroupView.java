@@ -7,7 +7,12 @@ import org.jspecify.annotations.Nullable;
 /// All that is known of a group.
 ///
 /// @param history records committed a second, and records behind
-record GroupView(GroupRow row, History history, List<Member> members, List<Place> partitions) {
+record GroupView(
+    GroupRow row,
+    boolean catchesUp,
+    History history,
+    List<Member> members,
+    List<Place> partitions) {
 
   record Member(int n, String id, String client, String host, int partitions) {
 

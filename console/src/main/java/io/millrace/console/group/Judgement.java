@@ -44,6 +44,7 @@ record Judgement(
             group.members().size());
     return new GroupView(
         row,
+        seen.isCatchingUp(),
         history,
         group.members().stream()
             .map(member ->

@@ -27,7 +27,9 @@ final class Progress {
   private long changesSinceMs;
   private long behindBefore = -1;
   private long behindBeforeMs;
+  private boolean grew;
   private boolean falling;
+  private boolean catchingUp;
   private long quietSinceMs = -1;
 
   void look(long nowMs, GroupFacts group, long behind) {
@@ -52,7 +54,11 @@ final class Progress {
       members = hash;
     }
     if (nowMs - behindBeforeMs > WINDOW_MS) {
-      falling = behindBefore >= 0 && behind > behindBefore + behindBefore / 10;
+      boolean grows = behindBefore >= 0 && behind > behindBefore;
+      // A large lag never grows by a tenth in a minute.
+      falling = grows && (grew || behind > behindBefore + behindBefore / 10);
+      grew = grows;
+      catchingUp = behind < behindBefore;
       behindBefore = behind;
       behindBeforeMs = nowMs;
     }
@@ -86,8 +92,13 @@ final class Progress {
     return quietSinceMs;
   }
 
-  /// Whether it lags more than a minute ago.
+  /// Whether its lag has grown much in the last minute, or in each of the last two.
   boolean isFalling() {
     return falling;
+  }
+
+  /// Whether it lags less than a minute ago. Nobody knows that in the first minute.
+  boolean isCatchingUp() {
+    return catchingUp;
   }
 }
