@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.Terminal;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// `produce` and `consume` as a person meets them: in a terminal.
+/// Commands as a person meets them: in a terminal.
 class TerminalTest {
   /// A progress line comes after one second.
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(3);
@@ -40,6 +46,24 @@ class TerminalTest {
     assertThat(broker.clients().readAll(topic))
         .extracting(ConsumerRecord::value)
         .containsExactly("one", "two", "three");
+  }
+
+  @Test
+  void aGroupsNameForgesNoLineAndCommandsNoTerminalBehindAPipe() {
+    var start =
+        Map.of(new TopicPartition(broker.clients().topic("read", 1), 0), new OffsetAndMetadata(0));
+    String group = "one\ntwo\033[2J";
+    Clients.get(broker.clients().admin().alterConsumerGroupOffsets(group, start).all());
+
+    for (String command : List.of("list", "lag")) {
+      assertThat(
+              Millrace.command("group", command, "-b", broker.bootstrap())
+                  .run()
+                  .expectSuccess()
+                  .out())
+          .contains("one\\ntwo\\x1b[2J")
+          .doesNotContain("\033");
+    }
   }
 
   @Test

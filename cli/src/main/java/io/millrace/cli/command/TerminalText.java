@@ -36,6 +36,12 @@ public final class TerminalText {
     return escaped(text, false);
   }
 
+  /// A name that any client may choose, such as a group's. It stays on one line, and is safe in a
+  /// pipe, too: `grep` or `sort` pass it on to a terminal.
+  public static String oneLine(String name) {
+    return visible(name.replace("\n", "\\n").replace("\t", "\\t"));
+  }
+
   /// A line of JSON that means the same.
   public static String visibleJson(String json) {
     return escaped(json, true);

@@ -4,6 +4,7 @@ import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Json;
+import io.millrace.cli.command.TerminalText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -75,7 +76,7 @@ public final class GroupDescribe extends AdminCommand {
       List<Map<String, Object>> members,
       List<Map<String, Object>> offsets) {
     console.line(
-        group.groupId()
+        TerminalText.oneLine(group.groupId())
             + "  "
             + group.type()
             + "  "
@@ -83,8 +84,8 @@ public final class GroupDescribe extends AdminCommand {
             + "  members "
             + members.size());
     for (Map<String, Object> member : members) {
-      console.line(
-          "  " + member.get("client") + " " + member.get("host") + " " + member.get("partitions"));
+      String client = TerminalText.oneLine(String.valueOf(member.get("client")));
+      console.line("  " + client + " " + member.get("host") + " " + member.get("partitions"));
     }
     for (Map<String, Object> offset : offsets) {
       console.line(

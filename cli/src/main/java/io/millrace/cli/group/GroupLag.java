@@ -4,6 +4,7 @@ import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.TerminalText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,7 +60,7 @@ public final class GroupLag extends AdminCommand {
         String.format(
             Locale.ROOT,
             "%s  lag %d%s  %s  members %d",
-            progress.group().groupId(),
+            TerminalText.oneLine(progress.group().groupId()),
             progress.lag(),
             progress.isWhole() ? "" : " or more",
             progress.group().groupState(),

@@ -5,6 +5,7 @@ import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
+import io.millrace.cli.command.TerminalText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +41,9 @@ public final class GroupList extends AdminCommand {
                 "state",
                 state));
       } else {
-        console.line(String.format(Locale.ROOT, "%-40s %-9s %s", group.groupId(), type, state));
+        console.line(
+            String.format(
+                Locale.ROOT, "%-40s %-9s %s", TerminalText.oneLine(group.groupId()), type, state));
       }
     }
     return ExitCode.OK;

@@ -1,6 +1,5 @@
 package io.millrace.cli.top;
 
-import io.millrace.cli.command.TerminalText;
 import io.millrace.metadata.balance.ByteCount;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +12,6 @@ final class Cells {
   private static final String UNKNOWN = "-";
 
   private Cells() {}
-
-  /// On one line, without anything that a terminal would obey.
-  static String plain(String text) {
-    return TerminalText.visible(text.replace("\n", "\\n").replace("\t", "\\t"));
-  }
 
   /// How many cells the text takes.
   static int width(String text) {

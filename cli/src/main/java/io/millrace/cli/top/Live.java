@@ -3,6 +3,7 @@ package io.millrace.cli.top;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.TerminalText;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -73,7 +74,8 @@ final class Live {
     Screen.Size size = screen.size();
     Figures now = figures;
     if (now == null) {
-      screen.draw(java.util.List.of(Cells.cut("asking " + Cells.plain(cluster), size.width())));
+      screen.draw(
+          java.util.List.of(Cells.cut("asking " + TerminalText.oneLine(cluster), size.width())));
     } else {
       CommandFailure last = failure;
       screen.draw(

@@ -1,5 +1,6 @@
 package io.millrace.cli.top;
 
+import io.millrace.cli.command.TerminalText;
 import io.millrace.console.health.Diagnosis;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -79,7 +80,8 @@ record Page(int width, int height, Look look) {
     List<String> health =
         trouble.isEmpty()
             ? health(figures)
-            : List.of(look.alarm(Cells.cut("NOT healthy: " + Cells.plain(trouble), width)));
+            : List.of(
+                look.alarm(Cells.cut("NOT healthy: " + TerminalText.oneLine(trouble), width)));
     lines.addAll(health.subList(0, Math.min(health.size(), Math.max(1, height / 4))));
     int room = height - lines.size() - 1;
     boolean all = height >= ROOM_FOR_ALL;
@@ -124,7 +126,7 @@ record Page(int width, int height, Look look) {
     double records = figures.topics().stream().mapToDouble(Figures.Topic::recordsIn).sum();
     double bytes = figures.topics().stream().mapToDouble(Figures.Topic::bytesIn).sum();
     String head =
-        Cells.plain(cluster)
+        TerminalText.oneLine(cluster)
             + "  "
             + TIME.format(figures.at().atZone(ZoneId.systemDefault()))
             + "  ";
@@ -140,7 +142,7 @@ record Page(int width, int height, Look look) {
     }
     List<String> lines = new ArrayList<>();
     for (String line : diagnosis.lines()) {
-      for (String piece : Cells.wrap(Cells.plain(line), width)) {
+      for (String piece : Cells.wrap(TerminalText.oneLine(line), width)) {
         boolean verdict = lines.isEmpty();
         lines.add(
             diagnosis.healthy()
@@ -197,13 +199,13 @@ record Page(int width, int height, Look look) {
   private static <R> int widest(Part<R> part, View view, Figures figures) {
     var name = part.columns().getFirst().text();
     return view.rows(part, figures).stream()
-        .mapToInt(row -> Cells.width(Cells.plain(name.apply(row))))
+        .mapToInt(row -> Cells.width(TerminalText.oneLine(name.apply(row))))
         .max()
         .orElse(0);
   }
 
   private static String cell(String text, Part.Column<?> column, int first) {
-    String plain = Cells.plain(text);
+    String plain = TerminalText.oneLine(text);
     return column.width() == 0
         ? Cells.fit(plain, first, false)
         : " " + Cells.fit(plain, column.width() - 1, true);
@@ -225,10 +227,10 @@ record Page(int width, int height, Look look) {
 
   private String foot(View view) {
     if (view.typing()) {
-      return "/" + Cells.plain(view.filter()) + "_   Enter keeps it, Esc clears it";
+      return "/" + TerminalText.oneLine(view.filter()) + "_   Enter keeps it, Esc clears it";
     }
     return view.filter().isEmpty()
         ? KEYS
-        : "/" + Cells.plain(view.filter()) + "   Esc clears it   " + KEYS;
+        : "/" + TerminalText.oneLine(view.filter()) + "   Esc clears it   " + KEYS;
   }
 }

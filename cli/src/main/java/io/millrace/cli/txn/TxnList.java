@@ -4,6 +4,7 @@ import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.TerminalText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -83,7 +84,7 @@ final class TxnList extends AdminCommand {
                 Locale.ROOT,
                 "%-14s %s  producer %d  coordinator %d%s",
                 transaction.state(),
-                each.getKey(),
+                TerminalText.oneLine(each.getKey()),
                 transaction.producerId(),
                 transaction.coordinatorId(),
                 openMs < 0
