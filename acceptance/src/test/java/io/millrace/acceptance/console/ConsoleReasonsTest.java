@@ -66,6 +66,22 @@ class ConsoleReasonsTest {
     }
   }
 
+  @Test
+  void aGroupThatNeverCommitsIsNotSaidToKeepUp() {
+    try (Consumer<String, String> consumer =
+        broker.clients().consumer("group.id", "new", "enable.auto.commit", false)) {
+      consumer.subscribe(List.of(broker.clients().topic("orders", 1)));
+
+      Await.untilAsserted(
+          "the console says that it has no commit",
+          () -> {
+            consumer.poll(Duration.ofMillis(200));
+            assertThat(group("new").path("headline").asText())
+                .isEqualTo("new has committed nothing");
+          });
+    }
+  }
+
   private JsonNode group(String id) throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORT + "/api/group?id=" + id))

@@ -147,7 +147,7 @@ public final class GroupCalls {
             row.id(),
             row.state(),
             row.kind(),
-            headline(row, view.catchesUp()),
+            headline(view),
             row.reason(),
             row.since(),
             view.history().flow(System.currentTimeMillis(), "records"),
@@ -155,16 +155,21 @@ public final class GroupCalls {
             view.partitions()));
   }
 
-  private static String headline(GroupRow row, boolean catchesUp) {
+  private static String headline(GroupView view) {
+    GroupRow row = view.row();
     if (row.reason() != null) {
       return row.id() + " does not keep up";
     }
     if (row.members() == 0) {
       return row.id() + " has no members";
     }
+    if (!view.partitions().isEmpty()
+        && view.partitions().stream().allMatch(place -> place.committed() == null)) {
+      return row.id() + " has committed nothing";
+    }
     if (row.behind().equals("0") || !isBehind(row)) {
       return row.id() + " keeps up";
     }
-    return row.id() + (catchesUp ? " catches up" : " is behind");
+    return row.id() + (view.catchesUp() ? " catches up" : " is behind");
   }
 }

@@ -140,6 +140,11 @@ public final class GroupWatch {
     return extent == null ? 0 : Math.max(0, extent.end() - Math.max(committed, extent.start()));
   }
 
+  /// The record that a group would get next: the log's first, where its commit is deleted.
+  static Waiting next(TopicPartition partition, long committed, @Nullable Extent extent) {
+    return new Waiting(partition, extent == null ? committed : Math.max(committed, extent.start()));
+  }
+
   /// Those of the largest lags first.
   private static List<Waiting> waiting(
       List<GroupFacts> groups, Map<TopicPartition, Extent> extents) {
@@ -151,7 +156,7 @@ public final class GroupWatch {
           .forEach((partition, offset) -> {
             long records = lag(offset, extents.get(partition));
             if (records > 0) {
-              lags.add(new Lag(new Waiting(partition, offset), records));
+              lags.add(new Lag(next(partition, offset, extents.get(partition)), records));
             }
           });
     }

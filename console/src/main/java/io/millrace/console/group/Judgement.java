@@ -77,7 +77,8 @@ record Judgement(
   }
 
   private @Nullable Long behindMs(TopicPartition partition) {
-    Long arrived = times.get(new Waiting(partition, committed(partition)));
+    Long arrived =
+        times.get(GroupWatch.next(partition, committed(partition), extents.get(partition)));
     return lag(partition) == 0 ? Long.valueOf(0) : arrived == null ? null : nowMs - arrived;
   }
 

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +56,25 @@ class GroupWatchTest {
           .containsExactlyInAnyOrder(
               tuple(RESTING, "classic", 0, "2"), tuple("working", "consumer", 1, "1"));
       assertThat(reports.groups().getOrDefault(1, List.of())).hasSize(reporting ? 2 : 0);
+    }
+  }
+
+  @Test
+  void aGroupWhoseNextRecordIsDeletedIsAsLateAsTheOldestThatIsLeft(@TempDir Path dir)
+      throws Exception {
+    try (Node node = start(dir, true);
+        NodeClients clients = new NodeClients(node.view())) {
+      writeThreeRecords(clients);
+      clients.admin().alterConsumerGroupOffsets(RESTING, at(0)).all().get();
+      clients.admin().deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(2))).all().get();
+
+      assertThat(new GroupWatch(node.view(), clients, new Reports(clients)).views().values())
+          .extracting(GroupView::row)
+          .singleElement()
+          .satisfies(row -> {
+            assertThat(row.reason()).contains("deleted before they were read");
+            assertThat(row.behindMs()).isLessThan(Duration.ofDays(1).toMillis());
+          });
     }
   }
 
