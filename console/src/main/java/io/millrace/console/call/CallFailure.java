@@ -25,6 +25,11 @@ public final class CallFailure extends Exception {
     return new CallFailure(403, "You need the right " + missingRight);
   }
 
+  /// Where the result would look whole without that partition.
+  public static CallFailure unanswered(String topic, int partition) {
+    return new CallFailure(503, "No leader answers for partition " + partition + " of " + topic);
+  }
+
   public int status() {
     return status;
   }

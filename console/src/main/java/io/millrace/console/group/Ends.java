@@ -51,7 +51,12 @@ final class Ends {
     Map<TopicPartition, Long> ends = ask(elsewhere, IsolationLevel.READ_UNCOMMITTED);
     elsewhere.replaceAll((_, _) -> OffsetSpec.earliest());
     Map<TopicPartition, Long> starts = ask(elsewhere, IsolationLevel.READ_UNCOMMITTED);
-    ends.forEach((each, end) -> found.put(each, new Extent(starts.getOrDefault(each, 0L), end)));
+    ends.forEach((each, end) -> {
+      Long start = starts.get(each);
+      if (start != null) {
+        found.put(each, new Extent(start, end));
+      }
+    });
     return found;
   }
 

@@ -116,9 +116,12 @@ public final class ResetPlanner implements Planner {
     String to = wish.path("to").asText();
     Map<TopicPartition, Long> atTime = new HashMap<>();
     if (to.equals("time")) {
+      long timeMs = wish.path("time").asLong(-1);
+      if (timeMs < 0) {
+        throw CallFailure.badRequest("The time must be in milliseconds since 1970");
+      }
       Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-      now.keySet()
-          .forEach(it -> asked.put(it, OffsetSpec.forTimestamp(wish.path("time").asLong())));
+      now.keySet().forEach(it -> asked.put(it, OffsetSpec.forTimestamp(timeMs)));
       atTime = ends.ask(asked, IsolationLevel.READ_UNCOMMITTED);
     }
     long offset = wish.path("offset").asLong(-1);
@@ -134,8 +137,8 @@ public final class ResetPlanner implements Planner {
                 .thenComparingInt(TopicPartition::partition));
     for (Map.Entry<TopicPartition, Long> each : now.entrySet()) {
       Extent extent = extents.get(each.getKey());
-      if (extent == null) {
-        continue;
+      if (extent == null || (to.equals("time") && !atTime.containsKey(each.getKey()))) {
+        throw CallFailure.unanswered(each.getKey().topic(), each.getKey().partition());
       }
       long first = atTime.getOrDefault(each.getKey(), -1L);
       long target =

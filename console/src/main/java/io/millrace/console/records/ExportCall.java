@@ -38,13 +38,14 @@ final class ExportCall implements CallHandler {
     boolean csv = "csv".equals(call.parameter("form"));
     try (SearchSlots.Slot _ = exports.take(call.visitor().principal());
         TopicReader reader = reading.open(topic)) {
-      Places places = Places.of(reader, query, Parameters.bounds(call, reader), null);
+      List<TopicReader.Range> ranges =
+          Places.of(reader, query, Parameters.bounds(call, reader), null).ranges(topic);
       try (OutputStream out =
           call.download(
               topic + (csv ? ".csv" : ".jsonl"),
               csv ? "text/csv; charset=utf-8" : "application/x-ndjson")) {
         RecordFile file = csv ? new CsvTable(view, out) : new JsonLines(view, out);
-        for (TopicReader.Range range : places.ranges()) {
+        for (TopicReader.Range range : ranges) {
           write(reader, range, query, view, file, out);
         }
         file.finish();

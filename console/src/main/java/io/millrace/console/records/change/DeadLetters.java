@@ -62,13 +62,17 @@ public record DeadLetters(
     Map<Integer, Long> ends = reader.offsets(partitions, OffsetSpec.latest());
     Map<Integer, Long> sent = sent(admin);
     Map<Integer, TopicReader.Range> open = new HashMap<>();
-    ends.forEach((partition, end) -> {
+    for (int partition : partitions) {
+      Long end = ends.get(partition);
+      if (end == null) {
+        throw CallFailure.unanswered(from, partition);
+      }
       long start = starts.getOrDefault(partition, 0L);
       long next = Math.max(start, sent.getOrDefault(partition, 0L));
       if (next < end) {
         open.put(partition, new TopicReader.Range(partition, next, end));
       }
-    });
+    }
     return open;
   }
 

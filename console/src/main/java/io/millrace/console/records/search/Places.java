@@ -69,12 +69,15 @@ public record Places(
     List<PartitionScan> later = new ArrayList<>();
     for (int partition : asked) {
       Long known = ends.get(partition);
-      if (known == null) {
-        // Without a leader. Its place in the cursor stays.
+      List<PartitionScan> stage = home < 0 || home == partition ? first : later;
+      if (known == null
+          || (bounds.fromMs() != null && !from.containsKey(partition))
+          || (bounds.toMs() != null && !to.containsKey(partition))) {
+        // No leader answers. Its place in the cursor stays.
         var scan =
             new PartitionScan(partition, 0, cursor == null ? LATER : cursor.until(partition));
         scan.onUnavailable();
-        first.add(scan);
+        stage.add(scan);
         continue;
       }
       long end = known;
@@ -92,11 +95,11 @@ public record Places(
         high = before < 0 ? high : Math.min(high, before);
       }
       high = cursor == null ? high : Math.min(high, cursor.until(partition));
-      var scan = new PartitionScan(partition, low, high);
-      (home < 0 || home == partition ? first : later).add(scan);
+      stage.add(new PartitionScan(partition, low, high));
     }
     if (first.stream().allMatch(PartitionScan::isDone)) {
-      return new Places(count, later, List.of());
+      first.addAll(later);
+      later.clear();
     }
     return new Places(count, first, later);
   }
@@ -115,8 +118,16 @@ public record Places(
   }
 
   /// The same, to be read forwards.
-  public List<TopicReader.Range> ranges() {
-    return Stream.concat(first.stream(), later.stream())
+  ///
+  /// @throws CallFailure where a partition would be missing
+  public List<TopicReader.Range> ranges(String topic) throws CallFailure {
+    List<PartitionScan> all = Stream.concat(first.stream(), later.stream()).toList();
+    for (PartitionScan scan : all) {
+      if (scan.isDone() && scan.remaining() > 0) {
+        throw CallFailure.unanswered(topic, scan.partition);
+      }
+    }
+    return all.stream()
         .filter(scan -> !scan.isDone())
         .map(PartitionScan::rest)
         .sorted(Comparator.comparingInt(TopicReader.Range::partition))

@@ -1,0 +1,122 @@
+package io.millrace.acceptance.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.FreePorts;
+import io.millrace.acceptance.harness.LocalCluster;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Suite;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// One of a topic's two partitions has no leader. Nothing may look whole without it.
+@OnlyMillrace
+class LeaderlessConsoleTest {
+  private static final int PORT = FreePorts.chooseOne();
+  private static final String TOPIC = "orders";
+  private static final String REFUSAL =
+      "503 {\"error\":\"No leader answers for partition 1 of orders\"}";
+  private static final int KEYS = 20;
+
+  @RegisterExtension
+  static final LocalCluster CLUSTER = new LocalCluster(Suite.scratchDirectory("leaderless"));
+
+  private static String lostKey = "";
+  private static String keptKey = "";
+
+  private final HttpClient browser = HttpClient.newHttpClient();
+
+  @BeforeAll
+  static void loseALeader() throws IOException {
+    Files.writeString(
+        CLUSTER.directory().resolve("node-1.properties"),
+        "console.listener=127.0.0.1:" + PORT + "\n",
+        StandardOpenOption.APPEND);
+    CLUSTER.restart(1);
+    try (Clients clients = new Clients(CLUSTER.bootstrap());
+        Producer<String, String> producer = clients.producer()) {
+      var topic = new NewTopic(TOPIC, Map.of(0, List.of(2), 1, List.of(3)));
+      Clients.get(clients.admin().createTopics(List.of(topic)).all());
+      for (int i = 0; i < KEYS; i++) {
+        String key = "key-" + i;
+        if (Clients.get(producer.send(new ProducerRecord<>(TOPIC, key, "value"))).partition()
+            == 1) {
+          lostKey = key;
+        } else {
+          keptKey = key;
+        }
+      }
+      var start = new OffsetAndMetadata(0);
+      var commits =
+          Map.of(new TopicPartition(TOPIC, 0), start, new TopicPartition(TOPIC, 1), start);
+      Clients.get(clients.admin().alterConsumerGroupOffsets("billing", commits).all());
+    }
+    CLUSTER.kill(3);
+    Await.untilTrue("the partition has no leader", () -> CLUSTER.run("health").exitCode() != 0);
+  }
+
+  @Test
+  void aSearchForAKeyOfThatPartitionSaysThatItIsNotWhole() {
+    assertAnswer(get("messages?topic=orders&q=key:" + lostKey), "\"reason\":\"unavailable\"");
+  }
+
+  @Test
+  void aKeyOfTheOtherPartitionIsFound() {
+    assertAnswer(get("messages?topic=orders&q=key:" + keptKey), "\"text\":\"" + keptKey + "\"");
+  }
+
+  @Test
+  void anExportIsRefusedUnlessItLeavesThatPartitionOut() {
+    assertAnswer(get("messages/export?topic=orders"), REFUSAL);
+    assertAnswer(get("messages/export?topic=orders&q=p:0"), keptKey);
+  }
+
+  @Test
+  void aGroupIsNotMovedByHalf() {
+    assertAnswer(plan("\"kind\":\"reset-group\",\"group\":\"billing\",\"to\":\"end\""), REFUSAL);
+  }
+
+  @Test
+  void deadLettersAreNotSentBackByHalf() {
+    assertAnswer(plan("\"kind\":\"send-back\",\"from\":\"orders\""), REFUSAL);
+  }
+
+  private static HttpRequest.Builder get(String call) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORT + "/api/" + call))
+        .header("X-Millrace", "1");
+  }
+
+  private static HttpRequest.Builder plan(String wish) {
+    return get("plan")
+        .header("Content-Type", "application/json")
+        .POST(BodyPublishers.ofString("{" + wish + "}"));
+  }
+
+  private void assertAnswer(HttpRequest.Builder request, String part) {
+    Await.untilAsserted("the console answers so", () -> assertThat(answer(request)).contains(part));
+  }
+
+  private String answer(HttpRequest.Builder request) throws IOException, InterruptedException {
+    HttpResponse<String> response = browser.send(request.build(), BodyHandlers.ofString());
+    return response.statusCode() + " " + response.body();
+  }
+}
