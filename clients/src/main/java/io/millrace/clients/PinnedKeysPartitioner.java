@@ -1,9 +1,8 @@
 package io.millrace.clients;
 
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -33,6 +32,7 @@ public final class PinnedKeysPartitioner extends LoadAwarePartitioner {
   public static final String FILE = "millrace.placement.file";
 
   private static final String KEY = "key.";
+  private static final String BYTE_ORDER_MARK = "\ufeff";
 
   private final Set<String> topics = new HashSet<>();
   private final Map<ByteBuffer, Integer> places = new HashMap<>();
@@ -45,8 +45,9 @@ public final class PinnedKeysPartitioner extends LoadAwarePartitioner {
           FILE + " is missing: the file that millrace topic hot --plan prints");
     }
     Properties lines = new Properties();
-    try (Reader text = Files.newBufferedReader(Path.of(file.toString()), StandardCharsets.UTF_8)) {
-      lines.load(text);
+    try {
+      String text = Files.readString(Path.of(file.toString()));
+      lines.load(new StringReader(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text));
     } catch (IOException | IllegalArgumentException e) {
       throw new ConfigException(FILE, file, "cannot be read: " + e);
     }

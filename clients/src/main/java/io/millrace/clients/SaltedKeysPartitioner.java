@@ -1,12 +1,12 @@
 package io.millrace.clients;
 
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/// Spreads the keys that `millrace.salted.keys` names over several partitions each, in turn. For a
-/// key that is too much for one partition; where several busy keys lie together,
+/// Spreads the keys that `millrace.salted.keys` names over several partitions each, at random. For
+/// a key that is too much for one partition; where several busy keys lie together,
 /// [PinnedKeysPartitioner] keeps their order.
 ///
 /// Other keys go where the Java client puts them. Records without a key go as
@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// last record of a salted key in each of its partitions.
 public final class SaltedKeysPartitioner extends LoadAwarePartitioner {
 
-  private final AtomicInteger turn = new AtomicInteger();
   private @Nullable SaltedKeys salted;
 
   @Override
@@ -34,6 +33,7 @@ public final class SaltedKeysPartitioner extends LoadAwarePartitioner {
       return super.place(topic, key, partitions);
     }
     int[] own = known.partitions(key, partitions);
-    return own[(turn.getAndIncrement() & 0x7fffffff) % own.length];
+    // Turns would fall in step with keys that alternate, and with clients that ask twice a batch.
+    return own[ThreadLocalRandom.current().nextInt(own.length)];
   }
 }

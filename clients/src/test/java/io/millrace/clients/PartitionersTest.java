@@ -91,6 +91,14 @@ class PartitionersTest {
   }
 
   @Test
+  void aFileThatWindowsHasSavedIsRead() throws IOException {
+    PinnedKeysPartitioner partitioner =
+        pinned("\ufeff# comment\r", "topics=flights\r", "key.DFW=0\r");
+
+    assertThat(send(partitioner, cluster("flights", 6, Set.of()), "DFW", 10)).isZero();
+  }
+
+  @Test
   void aWrongFileIsToldWhenTheProducerIsMade() {
     assertThatThrownBy(() -> new PinnedKeysPartitioner().configure(Map.of()))
         .isInstanceOf(ConfigException.class)
@@ -106,15 +114,16 @@ class PartitionersTest {
   }
 
   @Test
-  void aSaltedKeyIsSpreadAndTheOthersStay() {
+  void aSaltedKeyIsSpreadThoughItAlternatesWithAnotherAndTheOthersStay() {
     SaltedKeysPartitioner partitioner = new SaltedKeysPartitioner();
     partitioner.configure(Map.of(SaltedKeys.KEYS, "DFW,a%2Cb"));
     Cluster flights = cluster("flights", 6, Set.of());
     int own = KeyHash.partition(bytes("DFW"), 6);
     Set<Integer> seen = new TreeSet<>();
     Set<Integer> others = new TreeSet<>();
-    for (int i = 0; i < 10; i++) {
+    for (int i = 0; i < 100; i++) {
       seen.add(send(partitioner, flights, "DFW", 10));
+      send(partitioner, flights, "a,b", 10);
       others.add(send(partitioner, flights, "LAS", 10));
     }
 
