@@ -188,7 +188,7 @@ public final class WebConsole implements AutoCloseable {
         .get("access", new AccessCall(node))
         .get("topic/keys", new HotKeysCall(clients, records.masks()));
     Plans.addTo(routes);
-    TopicPlanners.addTo(routes, node);
+    TopicPlanners.addTo(routes, node, reports);
     routes.plan("reset-group", new ResetPlanner(node, clients, watch));
     ChangeLog changes = new ChangeLog(node, clients, reports);
     routes.get("changes", changes::answer);

@@ -42,6 +42,7 @@ class LeaderlessConsoleTest {
 
   private static String lostKey = "";
   private static String keptKey = "";
+  private static int kept;
 
   private final HttpClient browser = HttpClient.newHttpClient();
 
@@ -63,6 +64,7 @@ class LeaderlessConsoleTest {
           lostKey = key;
         } else {
           keptKey = key;
+          kept++;
         }
       }
       var start = new OffsetAndMetadata(0);
@@ -98,6 +100,12 @@ class LeaderlessConsoleTest {
   @Test
   void deadLettersAreNotSentBackByHalf() {
     assertAnswer(plan("\"kind\":\"send-back\",\"from\":\"orders\""), REFUSAL);
+  }
+
+  @Test
+  void aPlanToDeleteCountsTheRecordsOfOtherBrokers() {
+    assertAnswer(
+        plan("\"kind\":\"delete-topic\",\"name\":\"orders\""), "at least " + kept + " records");
   }
 
   private static HttpRequest.Builder get(String call) {

@@ -8,18 +8,24 @@ import io.millrace.console.call.Plan.Row;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.ShellWords;
 import io.millrace.console.call.Visitor;
+import io.millrace.console.report.LedPartition;
+import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /// Plans to create and delete topics, and to change their settings. The node's own APIs try each
@@ -29,15 +35,17 @@ public final class TopicPlanners {
   private static final int TIMEOUT_MS = 20_000;
 
   private final NodeView node;
+  private final Reports reports;
   private final UserRequests requests;
 
-  private TopicPlanners(NodeView node) {
+  private TopicPlanners(NodeView node, Reports reports) {
     this.node = node;
+    this.reports = reports;
     this.requests = new UserRequests(node);
   }
 
-  public static void addTo(Routes routes, NodeView node) {
-    TopicPlanners planners = new TopicPlanners(node);
+  public static void addTo(Routes routes, NodeView node, Reports reports) {
+    TopicPlanners planners = new TopicPlanners(node, reports);
     routes
         .plan("create-topic", planners::create)
         .plan("delete-topic", planners::delete)
@@ -126,28 +134,18 @@ public final class TopicPlanners {
     }
   }
 
-  private Plan delete(Visitor visitor, JsonNode wish) throws CallFailure {
+  private Plan delete(Visitor visitor, JsonNode wish) throws CallFailure, InterruptedException {
     String name = wish.path("name").asText();
     requireTopic(visitor, name);
     visitor.require(AclOperation.DELETE, ResourceType.TOPIC, name);
-    long records = 0;
-    var hosted = node.hosted().topic(name);
-    for (int i = 0; hosted != null && i < hosted.bound(); i++) {
-      var partition = hosted.partition(i);
-      if (partition != null) {
-        records += partition.status().logEndOffset() - partition.status().logStartOffset();
-      }
-    }
-    String all = String.format(Locale.ROOT, "%,d records", records);
+    String all = records(name);
     var request =
         new DeleteTopicsRequestData()
             .setTimeoutMs(TIMEOUT_MS)
             .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(name)));
     return new Plan(
         "Delete topic " + name,
-        List.of(
-            new Row(
-                name, hosted == null ? null : all, "gone", "Its records cannot be had back", all)),
+        List.of(new Row(name, all, "gone", "Its records cannot be had back", all)),
         ShellWords.of(List.of("millrace", "topic", "delete", name)),
         name,
         null,
@@ -155,6 +153,20 @@ public final class TopicPlanners {
           requests.delete(visitor, request);
           return new Plan.Done("Deleted topic " + name, null);
         });
+  }
+
+  /// As the leaders tell.
+  private String records(String topic) throws InterruptedException {
+    Map<TopicPartition, Long> told = new HashMap<>();
+    for (List<LedPartition> led : reports.partitions(List.of(topic)).values()) {
+      led.forEach(partition -> told.put(partition.id(), partition.end() - partition.start()));
+    }
+    TopicImage known = node.image().topics().getTopic(topic);
+    return String.format(
+        Locale.ROOT,
+        "%s%,d records",
+        known != null && known.partitions().size() == told.size() ? "" : "at least ",
+        told.values().stream().mapToLong(Long::longValue).sum());
   }
 
   private Plan set(Visitor visitor, JsonNode wish) throws CallFailure, InterruptedException {
