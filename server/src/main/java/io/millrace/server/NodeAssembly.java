@@ -23,6 +23,7 @@ import io.millrace.server.audit.AuditLog;
 import io.millrace.server.changes.ChangeLines;
 import io.millrace.server.changes.Lags;
 import io.millrace.server.config.ConfigView;
+import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleSettings;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.metrics.BorrowedMetrics;
@@ -358,6 +359,11 @@ public final class NodeAssembly {
   public @Nullable MetadataImage image() {
     QuorumNode quorumNode = quorum;
     return quorumNode == null ? null : quorumNode.image();
+  }
+
+  /// Any thread.
+  EffectiveConfig settings() {
+    return configs.current();
   }
 
   /// What this broker hosts; empty before it was opened. Any thread.

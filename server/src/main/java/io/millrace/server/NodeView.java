@@ -6,6 +6,7 @@ import io.millrace.replication.session.FetchSessions;
 import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.server.audit.AuditLog;
+import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.metrics.Figures;
 import io.millrace.server.security.Authorization;
@@ -35,6 +36,11 @@ public final class NodeView {
 
   public NodeConfig config() {
     return config;
+  }
+
+  /// The same with what was set in the running cluster.
+  public EffectiveConfig settings() {
+    return assembly.settings();
   }
 
   public String clusterId() {

@@ -1,7 +1,5 @@
 package io.millrace.acceptance.console;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.FreePorts;
@@ -9,12 +7,6 @@ import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -44,7 +36,7 @@ class LeaderlessConsoleTest {
   private static String keptKey = "";
   private static int kept;
 
-  private final HttpClient browser = HttpClient.newHttpClient();
+  private final ConsoleCalls console = new ConsoleCalls(PORT);
 
   @BeforeAll
   static void loseALeader() throws IOException {
@@ -77,54 +69,38 @@ class LeaderlessConsoleTest {
   }
 
   @Test
+  void theTopicIsInTrouble() {
+    console.answers("topics?only=trouble&q=orders", "\"matching\":1");
+  }
+
+  @Test
   void aSearchForAKeyOfThatPartitionSaysThatItIsNotWhole() {
-    assertAnswer(get("messages?topic=orders&q=key:" + lostKey), "\"reason\":\"unavailable\"");
+    console.answers("messages?topic=orders&q=key:" + lostKey, "\"reason\":\"unavailable\"");
   }
 
   @Test
   void aKeyOfTheOtherPartitionIsFound() {
-    assertAnswer(get("messages?topic=orders&q=key:" + keptKey), "\"text\":\"" + keptKey + "\"");
+    console.answers("messages?topic=orders&q=key:" + keptKey, "\"text\":\"" + keptKey + "\"");
   }
 
   @Test
   void anExportIsRefusedUnlessItLeavesThatPartitionOut() {
-    assertAnswer(get("messages/export?topic=orders"), REFUSAL);
-    assertAnswer(get("messages/export?topic=orders&q=p:0"), keptKey);
+    console.answers("messages/export?topic=orders", REFUSAL);
+    console.answers("messages/export?topic=orders&q=p:0", keptKey);
   }
 
   @Test
   void aGroupIsNotMovedByHalf() {
-    assertAnswer(plan("\"kind\":\"reset-group\",\"group\":\"billing\",\"to\":\"end\""), REFUSAL);
+    console.plans("'kind':'reset-group','group':'billing','to':'end'", REFUSAL);
   }
 
   @Test
   void deadLettersAreNotSentBackByHalf() {
-    assertAnswer(plan("\"kind\":\"send-back\",\"from\":\"orders\""), REFUSAL);
+    console.plans("'kind':'send-back','from':'orders'", REFUSAL);
   }
 
   @Test
   void aPlanToDeleteCountsTheRecordsOfOtherBrokers() {
-    assertAnswer(
-        plan("\"kind\":\"delete-topic\",\"name\":\"orders\""), "at least " + kept + " records");
-  }
-
-  private static HttpRequest.Builder get(String call) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORT + "/api/" + call))
-        .header("X-Millrace", "1");
-  }
-
-  private static HttpRequest.Builder plan(String wish) {
-    return get("plan")
-        .header("Content-Type", "application/json")
-        .POST(BodyPublishers.ofString("{" + wish + "}"));
-  }
-
-  private void assertAnswer(HttpRequest.Builder request, String part) {
-    Await.untilAsserted("the console answers so", () -> assertThat(answer(request)).contains(part));
-  }
-
-  private String answer(HttpRequest.Builder request) throws IOException, InterruptedException {
-    HttpResponse<String> response = browser.send(request.build(), BodyHandlers.ofString());
-    return response.statusCode() + " " + response.body();
+    console.plans("'kind':'delete-topic','name':'orders'", "at least " + kept + " records");
   }
 }

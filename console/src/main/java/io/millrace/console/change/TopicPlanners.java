@@ -205,7 +205,7 @@ public final class TopicPlanners {
   }
 
   private String byDefault(String key) {
-    Object value = node.config().values().topicDefaults().get(key);
+    Object value = node.settings().values().topicDefaults().get(key);
     return value instanceof List<?> several
         ? several.stream().map(String::valueOf).collect(Collectors.joining(","))
         : String.valueOf(value);

@@ -68,7 +68,7 @@ final class FindCall implements CallHandler {
             new Hit(
                 "key",
                 words + " in " + topic,
-                "/topics/" + encoded(topic) + "/messages?q=" + encoded("key:" + words)));
+                "/topics/" + encoded(topic) + "/messages?q=" + encoded(keyQuery(words))));
       }
     }
     call.answer(Map.of("hits", hits));
@@ -82,6 +82,13 @@ final class FindCall implements CallHandler {
         .filter(sight::topic)
         .limit(OF_EACH)
         .toList();
+  }
+
+  /// A blank would end the key, and begin another word of the search.
+  private static String keyQuery(String key) {
+    return key.chars().anyMatch(each -> Character.isWhitespace(each) || each == '"')
+        ? "key:\"" + key.replace("\\", "\\\\").replace("\"", "\\\"") + "\""
+        : "key:" + key;
   }
 
   private static String encoded(String text) {

@@ -112,7 +112,7 @@ final class TopicCalls {
   }
 
   private static boolean isInTrouble(TopicShapes.Shape topic, @Nullable GroupRow slowest) {
-    return topic.notInSync() > 0 || (slowest != null && slowest.reason() != null);
+    return !topic.isWhole() || (slowest != null && slowest.reason() != null);
   }
 
   private static int after(@Nullable String text) throws CallFailure {

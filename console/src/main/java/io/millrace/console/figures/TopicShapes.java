@@ -38,7 +38,7 @@ public record TopicShapes(
       return new Shape(topic.name(), topic.partitions().size(), replicas, notInSync, leaderless);
     }
 
-    boolean isWhole() {
+    public boolean isWhole() {
       return notInSync == 0 && leaderless == 0;
     }
   }
