@@ -3,7 +3,6 @@ package io.millrace.tiering.store.objects;
 import io.millrace.tiering.store.transfer.Transfer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /// The bytes of an object, made block by block while the store reads them.
@@ -35,17 +34,6 @@ final class SealingStream extends InputStream {
     int length = Math.min(most, block.remaining());
     block.get(into, at, length);
     return length;
-  }
-
-  @Override
-  public long transferTo(OutputStream out) throws IOException {
-    long bytes = 0;
-    while (fill()) {
-      out.write(block.array(), block.position(), block.remaining());
-      bytes += block.remaining();
-      block.position(block.limit());
-    }
-    return bytes;
   }
 
   private boolean fill() throws IOException {
