@@ -1,5 +1,8 @@
 package io.millrace.acceptance.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Program;
@@ -10,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DynamicTest;
 
 /// Chromium, led by a program in `clients/browser`.
 final class Browser {
@@ -20,7 +24,12 @@ final class Browser {
   /// What one check found out.
   ///
   /// @param failure null where all held
-  record Check(String name, @Nullable String failure) {}
+  record Check(String name, @Nullable String failure) {
+
+    DynamicTest asTest() {
+      return dynamicTest(name, () -> assertThat(failure).isNull());
+    }
+  }
 
   /// Goes through all checks of a program, in their order.
   ///

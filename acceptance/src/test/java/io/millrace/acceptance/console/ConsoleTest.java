@@ -96,7 +96,7 @@ class ConsoleTest {
   List<DynamicTest> answersWhatPeopleComeFor() {
     List<DynamicTest> tests = new ArrayList<>();
     for (Browser.Check check : Browser.check("console.js", "http://127.0.0.1:" + PORT, HOSTILE)) {
-      tests.add(dynamicTest(check.name(), () -> assertThat(check.failure()).isNull()));
+      tests.add(check.asTest());
     }
     assertThat(tests).hasSizeGreaterThan(10);
     tests.add(dynamicTest("a record sent again is there twice", ConsoleTest::isThereTwice));

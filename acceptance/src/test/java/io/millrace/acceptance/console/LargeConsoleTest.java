@@ -1,7 +1,6 @@
 package io.millrace.acceptance.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.millrace.acceptance.harness.Broker;
 import io.millrace.acceptance.harness.FreePorts;
@@ -41,7 +40,6 @@ class LargeConsoleTest {
   Stream<DynamicTest> noPageGrowsWithTheCluster() {
     List<Browser.Check> checks = Browser.check("large.js", "http://127.0.0.1:" + PORT);
     assertThat(checks).hasSizeGreaterThan(10);
-    return checks.stream()
-        .map(check -> dynamicTest(check.name(), () -> assertThat(check.failure()).isNull()));
+    return checks.stream().map(Browser.Check::asTest);
   }
 }

@@ -2,7 +2,6 @@ package io.millrace.acceptance.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
@@ -204,9 +203,7 @@ class SecuredConsoleTest {
 
       assertThat(browsing.join()).hasSize(7);
       assertThat(NODES.getFirst().err()).doesNotContain(SECRET, "eyJ");
-      return browsing.join().stream()
-          .map(check -> dynamicTest(check.name(), () -> assertThat(check.failure()).isNull()))
-          .toList();
+      return browsing.join().stream().map(Browser.Check::asTest).toList();
     }
   }
 
