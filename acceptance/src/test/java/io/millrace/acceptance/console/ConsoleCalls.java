@@ -2,6 +2,8 @@ package io.millrace.acceptance.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import java.io.IOException;
 import java.net.URI;
@@ -10,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.stream.Stream;
 
 /// Calls a console that needs no sign-in, as its pages do. An answer is its status, a blank and its
 /// body.
@@ -31,6 +34,17 @@ record ConsoleCalls(int port) {
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString("{" + wish.replace('\'', '"') + "}")),
         part);
+  }
+
+  /// The body of one answer.
+  JsonNode json(String call) throws IOException, InterruptedException {
+    return new ObjectMapper()
+        .readTree(BROWSER.send(request(call).build(), BodyHandlers.ofString()).body());
+  }
+
+  /// The lines of an answer that goes on. The node has begun it when this returns.
+  Stream<String> lines(String call) throws IOException, InterruptedException {
+    return BROWSER.send(request(call).build(), BodyHandlers.ofLines()).body();
   }
 
   private HttpRequest.Builder request(String call) {

@@ -3,17 +3,12 @@ package io.millrace.acceptance.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +28,7 @@ class ConsoleReasonsTest {
   @RegisterExtension
   static final Broker broker = Broker.judged().with("console.listener", "127.0.0.1:" + PORT);
 
-  private final HttpClient browser = HttpClient.newHttpClient();
+  private final ConsoleCalls console = new ConsoleCalls(PORT);
 
   @Test
   void anOpenTransactionIsToldFromAGroupWithoutMembers() throws Exception {
@@ -83,10 +78,6 @@ class ConsoleReasonsTest {
   }
 
   private JsonNode group(String id) throws IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORT + "/api/group?id=" + id))
-            .header("X-Millrace", "1")
-            .build();
-    return new ObjectMapper().readTree(browser.send(request, BodyHandlers.ofString()).body());
+    return console.json("group?id=" + id);
   }
 }

@@ -1,5 +1,7 @@
 package io.millrace.acceptance.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.FreePorts;
@@ -11,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
@@ -64,6 +67,10 @@ class LeaderlessConsoleTest {
           Map.of(new TopicPartition(TOPIC, 0), start, new TopicPartition(TOPIC, 1), start);
       Clients.get(clients.admin().alterConsumerGroupOffsets("billing", commits).all());
     }
+    loseTheLeader();
+  }
+
+  private static void loseTheLeader() {
     CLUSTER.kill(3);
     Await.untilTrue("the partition has no leader", () -> CLUSTER.run("health").exitCode() != 0);
   }
@@ -87,6 +94,21 @@ class LeaderlessConsoleTest {
   void anExportIsRefusedUnlessItLeavesThatPartitionOut() {
     console.answers("messages/export?topic=orders", REFUSAL);
     console.answers("messages/export?topic=orders&q=p:0", keptKey);
+  }
+
+  @Test
+  void aLiveTailTakesThatPartitionInWhenItIsLedAgain() throws Exception {
+    try (Stream<String> tail = console.lines("messages?topic=orders&follow=1");
+        Clients clients = new Clients(CLUSTER.bootstrap());
+        Producer<String, String> producer = clients.producer()) {
+      CLUSTER.restart(3);
+      Clients.get(producer.send(new ProducerRecord<>(TOPIC, lostKey, "newer")));
+
+      assertThat(tail.filter(line -> line.contains(lostKey)).findFirst())
+          .hasValueSatisfying(line -> assertThat(line).contains("newer"));
+    } finally {
+      loseTheLeader();
+    }
   }
 
   @Test

@@ -16,12 +16,16 @@ import io.millrace.console.records.view.TopicView;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// `GET messages/export`: all records that a search finds, whole, in order of partition and offset.
 final class ExportCall implements CallHandler {
 
   /// Between two looks whether the browser is still there.
   private static final long STEP = 20_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ExportCall.class);
 
   private final Reading reading;
   private final SearchSlots exports = new SearchSlots(2, 4);
@@ -49,6 +53,10 @@ final class ExportCall implements CallHandler {
           write(reader, range, query, view, file, out);
         }
         file.finish();
+      } catch (CallFailure e) {
+        // A browser learns only that its download has failed.
+        LOG.warn("An export of {} is broken off: {}", topic, e.getMessage());
+        throw e;
       }
     }
   }
@@ -64,21 +72,14 @@ final class ExportCall implements CallHandler {
     for (long from = range.from(); from < range.until(); from += STEP) {
       var step =
           new TopicReader.Range(range.partition(), from, Math.min(range.until(), from + STEP));
-      boolean whole =
-          reader
-              .read(
-                  List.of(step),
-                  Reach.WHOLE,
-                  record -> {
-                    if (!record.aborted() && query.matches(record, view)) {
-                      file.accept(record);
-                    }
-                  })
-              .isEmpty();
-      if (!whole) {
-        // A file that ends early must not look like a whole one.
-        throw new IOException("partition " + range.partition() + " cannot be read to its end");
-      }
+      reader.readWhole(
+          step,
+          Reach.WHOLE,
+          record -> {
+            if (!record.aborted() && query.matches(record, view)) {
+              file.accept(record);
+            }
+          });
       out.flush();
     }
   }

@@ -55,8 +55,8 @@ record RecordLookup(StoredRecord record, @Nullable String transaction) {
 
   private static String why(Place place, Chunk chunk, Chunk.Result result) {
     String where = "partition " + place.partition() + ", offset " + place.offset();
-    if (result.unreadable() > 0) {
-      return "The batch at " + where + " is damaged, or holds more than a broker opens";
+    if (!result.unreadable().isEmpty()) {
+      return result.unreadable().getFirst().describe();
     }
     if (chunk.logStartOffset() > place.offset()) {
       return "The record at "

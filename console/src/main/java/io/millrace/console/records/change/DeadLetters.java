@@ -8,11 +8,10 @@ import io.millrace.console.records.search.Query;
 import io.millrace.console.records.search.QueryParser;
 import io.millrace.console.records.view.TopicView;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -21,28 +20,35 @@ import org.jspecify.annotations.Nullable;
 
 /// Which records of a topic go back, and where to.
 ///
-/// @param from the dead-letter topic
+/// @param view how the dead-letter topic is seen by whom it is for
 /// @param to a topic for all of them; null for where each came from
 /// @param group whose offsets tell how far they went back already
-/// @param chosen which of them go at all
-/// @param reach as much of a record as that choice looks at
-public record DeadLetters(
-    String from, @Nullable String to, String group, Predicate<StoredRecord> chosen, Reach reach) {
+/// @param query which of them go at all
+public record DeadLetters(TopicView view, @Nullable String to, String group, Query query) {
 
   /// Records that match another search are remembered apart, since offsets cannot tell them.
   ///
-  /// @param from how the dead-letter topic is seen by whom it is for
   /// @param search chooses some of the records; empty for all
   public static DeadLetters of(TopicView from, @Nullable String to, String search)
       throws CallFailure {
     Query query = QueryParser.parse(search);
     String apart = search.isEmpty() ? "" : "." + Integer.toHexString(search.hashCode());
-    return new DeadLetters(
-        from.topic(),
-        to,
-        "millrace-send-back." + from.topic() + apart,
-        record -> query.asksFor(record) && query.matches(record, from),
-        search.isEmpty() ? Reach.HEADERS : Reach.SEARCH);
+    return new DeadLetters(from, to, "millrace-send-back." + from.topic() + apart, query);
+  }
+
+  /// The dead-letter topic.
+  public String from() {
+    return view.topic();
+  }
+
+  /// Whether a record of the [#open] ranges goes back.
+  boolean include(StoredRecord record) {
+    return !record.aborted() && query.matches(record, view);
+  }
+
+  /// As much of a record as [#include] and [#destination] look at.
+  Reach reach() {
+    return query.conditions().isEmpty() ? Reach.HEADERS : Reach.SEARCH;
   }
 
   /// Where a record goes; null where it does not say, or came from here.
@@ -51,13 +57,13 @@ public record DeadLetters(
       return new Origin(to, -1);
     }
     Origin origin = Origin.of(record);
-    return origin == null || origin.topic().equals(from) ? null : origin;
+    return origin == null || origin.topic().equals(from()) ? null : origin;
   }
 
   /// The ranges that did not go back yet.
   Map<Integer, TopicReader.Range> open(Admin admin, TopicReader reader)
       throws CallFailure, InterruptedException {
-    var partitions = IntStream.range(0, reader.layout().partitions()).boxed().toList();
+    List<Integer> partitions = query.partitionsOf(reader.layout().partitions());
     Map<Integer, Long> starts = reader.offsets(partitions, OffsetSpec.earliest());
     Map<Integer, Long> ends = reader.offsets(partitions, OffsetSpec.latest());
     Map<Integer, Long> sent = sent(admin);
@@ -65,12 +71,12 @@ public record DeadLetters(
     for (int partition : partitions) {
       Long end = ends.get(partition);
       if (end == null) {
-        throw CallFailure.unanswered(from, partition);
+        throw CallFailure.unanswered(from(), partition);
       }
-      long start = starts.getOrDefault(partition, 0L);
+      long start = Math.max(starts.getOrDefault(partition, 0L), query.firstOffset());
       long next = Math.max(start, sent.getOrDefault(partition, 0L));
-      if (next < end) {
-        open.put(partition, new TopicReader.Range(partition, next, end));
+      if (next < query.until(end)) {
+        open.put(partition, new TopicReader.Range(partition, next, query.until(end)));
       }
     }
     return open;
@@ -82,7 +88,7 @@ public record DeadLetters(
       Map<TopicPartition, OffsetAndMetadata> offsets =
           admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
       return offsets.entrySet().stream()
-          .filter(entry -> entry.getKey().topic().equals(from) && entry.getValue() != null)
+          .filter(entry -> entry.getKey().topic().equals(from()) && entry.getValue() != null)
           .collect(
               Collectors.toMap(
                   entry -> entry.getKey().partition(), entry -> entry.getValue().offset()));

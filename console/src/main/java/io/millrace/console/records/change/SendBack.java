@@ -9,7 +9,6 @@ import io.millrace.console.records.read.TopicLayout;
 import io.millrace.console.records.read.TopicReader;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -113,34 +112,17 @@ public final class SendBack {
     producer.beginTransaction();
     boolean committed = false;
     long[] count = {0};
-    CallFailure[] refused = {null};
     try {
-      boolean whole =
-          reader
-              .read(
-                  List.of(step),
-                  Reach.WHOLE,
-                  record -> {
-                    Origin to = letters.destination(record);
-                    if (refused[0] == null
-                        && to != null
-                        && !record.aborted()
-                        && letters.chosen().test(record)) {
-                      try {
-                        producer.send(copy(record, to));
-                        count[0]++;
-                      } catch (CallFailure e) {
-                        refused[0] = e;
-                      }
-                    }
-                  })
-              .isEmpty();
-      if (refused[0] != null) {
-        throw refused[0];
-      }
-      if (!whole) {
-        throw new CallFailure(503, "Partition " + step.partition() + " cannot be read now");
-      }
+      reader.readWhole(
+          step,
+          Reach.WHOLE,
+          record -> {
+            Origin to = letters.destination(record);
+            if (to != null && letters.include(record)) {
+              producer.send(copy(record, to));
+              count[0]++;
+            }
+          });
       producer.sendOffsetsToTransaction(
           Map.of(
               new TopicPartition(letters.from(), step.partition()),

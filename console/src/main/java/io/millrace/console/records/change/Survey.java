@@ -3,7 +3,6 @@ package io.millrace.console.records.change;
 import io.millrace.console.call.CallFailure;
 import io.millrace.console.records.read.TopicReader;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
@@ -31,7 +30,6 @@ public record Survey(
     Map<Integer, TopicReader.Range> open = letters.open(admin, reader);
     Map<String, Long> counts = new TreeMap<>();
     long[] homeless = {0};
-    boolean complete = true;
     long untilNanos = System.nanoTime() + PATIENCE_NANOS;
     for (TopicReader.Range range : open.values()) {
       for (long from = range.from(); from < range.until(); from += STEP) {
@@ -40,25 +38,22 @@ public record Survey(
         }
         long until = Math.min(range.until(), from + STEP);
         var step = new TopicReader.Range(range.partition(), from, until);
-        complete &=
-            reader
-                .read(
-                    List.of(step),
-                    letters.reach(),
-                    record -> {
-                      if (!record.aborted() && letters.chosen().test(record)) {
-                        Origin to = letters.destination(record);
-                        if (to == null) {
-                          homeless[0]++;
-                        } else {
-                          counts.merge(to.topic(), 1L, Long::sum);
-                        }
-                      }
-                    })
-                .isEmpty();
+        reader.readWhole(
+            step,
+            letters.reach(),
+            record -> {
+              if (letters.include(record)) {
+                Origin to = letters.destination(record);
+                if (to == null) {
+                  homeless[0]++;
+                } else {
+                  counts.merge(to.topic(), 1L, Long::sum);
+                }
+              }
+            });
       }
     }
-    return new Survey(open, counts, homeless[0], complete);
+    return new Survey(open, counts, homeless[0], true);
   }
 
   public long total() {

@@ -1,5 +1,6 @@
 package io.millrace.console.records.read;
 
+import io.millrace.console.call.CallFailure;
 import io.millrace.log.codec.OldBatch;
 import io.millrace.log.codec.RecordStream;
 import io.millrace.log.codec.UnreadableBatchException;
@@ -30,15 +31,15 @@ public record Chunk(
   /// What [#read] came to.
   ///
   /// @param nextOffset behind the last batch that was read
-  /// @param unreadable batches that are damaged, or hold more than a broker opens
-  public record Result(long nextOffset, int unreadable) {}
+  public record Result(long nextOffset, List<UnreadableBatch> unreadable) {}
 
   /// Gives each record from one offset to before another, in order. Marks of transactions are none.
-  public Result read(long from, long until, Reach reach, RecordSink to) throws IOException {
+  public Result read(long from, long until, Reach reach, RecordSink to)
+      throws CallFailure, IOException {
     var transactions = new AbortedTransactions(aborted);
     var crc = new CRC32C();
     long next = from;
-    int unreadable = 0;
+    List<UnreadableBatch> unreadable = new ArrayList<>();
     ByteBuffer rest = batches.duplicate();
     while (next < until && rest.remaining() > BatchHeader.MAGIC_END) {
       int size = BatchHeader.sizeInBytes(rest, rest.position());
@@ -47,10 +48,11 @@ public record Chunk(
       }
       ByteBuffer batch = rest.slice(rest.position(), size);
       rest.position(rest.position() + size);
+      long first = next;
       next = Math.max(next, BatchHeader.lastOffset(batch, 0) + 1);
       try {
         if (!BatchHeader.holds(batch, 0, size, crc)) {
-          unreadable++;
+          unreadable.add(new UnreadableBatch(partition, first, next - 1));
         } else if (BatchHeader.magic(batch, 0) < 2) {
           readOld(batch, from, until, to);
         } else if (BatchHeader.isControl(batch, 0)) {
@@ -63,7 +65,7 @@ public record Chunk(
           read(batch, isAborted, from, until, reach, to);
         }
       } catch (UnreadableBatchException _) {
-        unreadable++;
+        unreadable.add(new UnreadableBatch(partition, first, next - 1));
       }
     }
     return new Result(next, unreadable);
@@ -71,7 +73,7 @@ public record Chunk(
 
   private void read(
       ByteBuffer batch, boolean isAborted, long from, long until, Reach reach, RecordSink to)
-      throws IOException, UnreadableBatchException {
+      throws CallFailure, IOException, UnreadableBatchException {
     boolean brokerTime = BatchHeader.isLogAppendTime(batch, 0);
     try (RecordStream records = RecordStream.open(batch)) {
       while (records.next() && records.offset() < until) {
@@ -115,7 +117,7 @@ public record Chunk(
 
   /// Of clients before Kafka 0.11: no headers, no transactions.
   private void readOld(ByteBuffer batch, long from, long until, RecordSink to)
-      throws IOException, UnreadableBatchException {
+      throws CallFailure, IOException, UnreadableBatchException {
     for (Record record : OldBatch.records(batch)) {
       if (record.offset() >= from && record.offset() < until) {
         to.accept(

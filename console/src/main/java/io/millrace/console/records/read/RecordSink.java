@@ -1,5 +1,6 @@
 package io.millrace.console.records.read;
 
+import io.millrace.console.call.CallFailure;
 import java.io.IOException;
 
 /// Takes records as they are read.
@@ -7,5 +8,6 @@ import java.io.IOException;
 public interface RecordSink {
 
   /// @throws IOException where nobody wants more: the reading ends
-  void accept(StoredRecord record) throws IOException;
+  /// @throws CallFailure where the record cannot be used: the reading ends, too
+  void accept(StoredRecord record) throws CallFailure, IOException;
 }

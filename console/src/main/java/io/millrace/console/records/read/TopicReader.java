@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
@@ -73,10 +74,31 @@ public final class TopicReader implements AutoCloseable {
     return layout.offsets(clients.admin(), partitions, spec);
   }
 
-  /// Reads all ranges, each in order, by turns.
+  /// Reads all ranges, each in order, by turns. Unreadable batches are only counted.
   ///
   /// @return partitions whose range could not be read to its end
   public Set<Integer> read(Collection<Range> ranges, Reach reach, RecordSink to)
+      throws CallFailure, IOException, InterruptedException {
+    return read(ranges, reach, to, _ -> unreadable++);
+  }
+
+  /// Reads a range for a result that must not lack a record.
+  ///
+  /// @throws CallFailure where one is missing; `to` may have got the others
+  public void readWhole(Range range, Reach reach, RecordSink to)
+      throws CallFailure, IOException, InterruptedException {
+    List<UnreadableBatch> lacking = new ArrayList<>();
+    if (!read(List.of(range), reach, to, lacking::add).isEmpty()) {
+      throw CallFailure.unanswered(layout.topic(), range.partition());
+    }
+    if (!lacking.isEmpty()) {
+      throw new CallFailure(
+          409, lacking.getFirst().describe() + ". A search with p: and o: can leave it out");
+    }
+  }
+
+  private Set<Integer> read(
+      Collection<Range> ranges, Reach reach, RecordSink to, Consumer<UnreadableBatch> skipped)
       throws CallFailure, IOException, InterruptedException {
     // Those that got nothing stay in front: a broker gives at least one batch to the first.
     Map<Integer, Range> open = new LinkedHashMap<>();
@@ -92,7 +114,7 @@ public final class TopicReader implements AutoCloseable {
           continue;
         }
         Chunk.Result result = chunk.read(range.from(), range.until(), reach, to);
-        unreadable += result.unreadable();
+        result.unreadable().forEach(skipped);
         long next = Math.max(result.nextOffset(), chunk.logStartOffset());
         if (next > range.from()) {
           further = true;

@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 
@@ -31,6 +30,7 @@ public final class LiveTail {
   private final TopicView view;
   private final Query query;
   private final Search.Listener listener;
+  private final long beganMs = System.currentTimeMillis();
 
   public LiveTail(TopicReader reader, TopicView view, Query query, Search.Listener listener) {
     this.reader = reader;
@@ -41,11 +41,7 @@ public final class LiveTail {
 
   /// Tells until nobody listens.
   public void run(BooleanSupplier goesOn) throws CallFailure, IOException, InterruptedException {
-    List<Integer> partitions =
-        IntStream.range(0, reader.layout().partitions())
-            .filter(p -> query.partitions().isEmpty() || query.partitions().contains(p))
-            .boxed()
-            .toList();
+    List<Integer> partitions = query.partitionsOf(reader.layout().partitions());
     Map<Integer, Long> offsets = new HashMap<>(reader.offsets(partitions, OffsetSpec.latest()));
     long searched = 0;
     long found = 0;
@@ -53,9 +49,10 @@ public final class LiveTail {
       Deque<StoredRecord> newest = new ArrayDeque<>();
       long before = searched;
       List<Chunk> chunks = reader.fetch(offsets, WAIT_MS, IsolationLevel.READ_COMMITTED);
-      if (chunks.size() < offsets.size()) {
+      if (chunks.size() < partitions.size()) {
         // A leader has moved, or is gone.
         reader.refresh();
+        joinLate(partitions, offsets);
       }
       for (Chunk chunk : chunks) {
         long from = offsets.getOrDefault(chunk.partition(), 0L);
@@ -89,5 +86,15 @@ public final class LiveTail {
         listener.progress(searched, searched, found);
       }
     }
+  }
+
+  /// A partition that had no leader at the start begins with what was written since then.
+  private void joinLate(List<Integer> partitions, Map<Integer, Long> offsets)
+      throws CallFailure, InterruptedException {
+    List<Integer> missing = partitions.stream().filter(it -> !offsets.containsKey(it)).toList();
+    Map<Integer, Long> ends = reader.offsets(missing, OffsetSpec.latest());
+    Map<Integer, Long> newer = reader.offsets(ends.keySet(), OffsetSpec.forTimestamp(beganMs));
+    newer.forEach((partition, offset) ->
+        offsets.put(partition, offset < 0 ? ends.getOrDefault(partition, 0L) : offset));
   }
 }

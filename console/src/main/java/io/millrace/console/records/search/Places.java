@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.utils.Utils;
@@ -48,17 +47,7 @@ public record Places(
   public static Places of(TopicReader reader, Query query, Bounds bounds, @Nullable Cursor cursor)
       throws CallFailure, InterruptedException {
     int count = reader.layout().partitions();
-    for (int partition : query.partitions()) {
-      if (partition >= count) {
-        throw CallFailure.badRequest(
-            "The topic has the partitions 0 to " + (count - 1) + ", and no " + partition);
-      }
-    }
-    List<Integer> asked =
-        IntStream.range(0, count)
-            .filter(p -> query.partitions().isEmpty() || query.partitions().contains(p))
-            .boxed()
-            .toList();
+    List<Integer> asked = query.partitionsOf(count);
     Map<Integer, Long> starts = reader.offsets(asked, OffsetSpec.earliest());
     Map<Integer, Long> ends = reader.offsets(asked, OffsetSpec.latest());
     Map<Integer, Long> from = times(reader, asked, bounds.fromMs());
@@ -86,8 +75,7 @@ public record Places(
         long found = from.getOrDefault(partition, -1L);
         low = Math.max(low, found < 0 ? end : found);
       }
-      long high =
-          Math.min(end, query.lastOffset() == Long.MAX_VALUE ? end : query.lastOffset() + 1);
+      long high = query.until(end);
       if (bounds.atPartition() != null && bounds.atPartition() == partition) {
         high = Math.min(high, bounds.atOffset() + 1);
       } else {

@@ -1,9 +1,11 @@
 package io.millrace.console.records.search;
 
+import io.millrace.console.call.CallFailure;
 import io.millrace.console.records.read.StoredRecord;
 import io.millrace.console.records.view.TopicView;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// What a search asks for.
@@ -20,11 +22,26 @@ public record Query(
     @Nullable String key,
     List<Condition> conditions) {
 
-  /// Whether its partitions and offsets include a record.
-  public boolean asksFor(StoredRecord record) {
-    return (partitions.isEmpty() || partitions.contains(record.partition()))
-        && record.offset() >= firstOffset
-        && record.offset() <= lastOffset;
+  /// The partitions that it asks for, in order.
+  ///
+  /// @param count how many the topic has
+  /// @throws CallFailure where it asks for another
+  public List<Integer> partitionsOf(int count) throws CallFailure {
+    for (int partition : partitions) {
+      if (partition >= count) {
+        throw CallFailure.badRequest(
+            "The topic has the partitions 0 to " + (count - 1) + ", and no " + partition);
+      }
+    }
+    return IntStream.range(0, count)
+        .filter(partition -> partitions.isEmpty() || partitions.contains(partition))
+        .boxed()
+        .toList();
+  }
+
+  /// The first offset behind those that it asks for, in a partition with this end.
+  public long until(long end) {
+    return lastOffset < end ? lastOffset + 1 : end;
   }
 
   /// Whether a record in its partitions and offsets holds what it asks for.
