@@ -84,7 +84,7 @@ groups:
           summary: 'Group {{ $labels.consumergroup }} is {{ $value | humanize }} ms behind in {{ $labels.topic }}.'
 
       - alert: KafkaRecordsRotten
-        expr: increase(millrace_scrub_rotten_total[1h]) > increase(millrace_scrub_repaired_total[1h])
+        expr: millrace_scrub_unrepaired_ranges > 0
         labels: {severity: warning}
         annotations:
           summary: 'Node {{ $labels.instance }} found stored records that are corrupt, and not repaired yet.'

@@ -123,6 +123,8 @@ export interface Topic {
   rate?: number;
   bytes?: number;
   bytesPerDay?: number;
+  /** Only of tiered topics. */
+  remoteBytes?: number;
   flow?: Flow;
   partitions: TopicPartition[];
   groups: GroupRow[];

@@ -79,7 +79,8 @@ function Sentence({ of }: { of: Figures | undefined }) {
       {leaderless > 0 && <Say level="bad">{many(leaderless, 'partition')} without a leader. </Say>}
       {behind > 0 && <Say level="warn">{many(behind, 'partition')} not in sync. </Say>}
       {of.rate ? `${count(of.rate)} records/s. ` : of.rate === 0 ? 'Nothing is written now. ' : ''}
-      {of.bytes !== undefined && size(of.bytes)}
+      {of.remoteBytes !== undefined && `${size(of.remoteBytes)} in remote storage. `}
+      {of.bytes !== undefined && size(of.bytes) + (of.remoteBytes === undefined ? '' : ' on disk')}
       {of.bytesPerDay ? `, grows by ${size(of.bytesPerDay)} a day.` : of.bytes !== undefined && '.'}
     </p>
   );

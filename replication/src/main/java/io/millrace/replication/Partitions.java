@@ -17,6 +17,7 @@ import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.move.DirectoryMoves;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.remote.RemoteLog;
+import io.millrace.replication.repair.CorruptionRepairs;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.replication.report.PlacementReports;
 import io.millrace.replication.state.LeaderState;
@@ -169,6 +170,11 @@ public final class Partitions implements ImageListener {
   /// How many fetches of this broker's followers another broker has answered. Any thread.
   public long fetchesAnsweredBy(int broker) {
     return fetchers.answered(broker);
+  }
+
+  /// Repairs corrupt batches of the replicas here. Any thread.
+  public CorruptionRepairs repairs() {
+    return services.repairs();
   }
 
   /// What went through all partitions that this broker has hosted. Any thread.

@@ -56,7 +56,7 @@ final class BrokerMetrics {
         new PartitionFigures(broker.partitions()),
         TierFigures.of(broker.tiering()),
         new HotPartitionFigures(broker.hotPartitions()),
-        new CorruptionFigures(logs.scrubber().figures()),
+        new CorruptionFigures(logs.scrubber().figures(), broker.partitions().repairs()),
         new JournalMetrics(logs),
         new CompactionFigures(logs.compactor().figures()),
         new GroupFigures(coordinators.groups()::groups, ends, world.clock()),

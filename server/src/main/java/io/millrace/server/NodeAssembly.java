@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.coordination.group.GroupView;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.config.NodeIdentity;
@@ -13,7 +12,6 @@ import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.peer.ClusterPeers;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.session.FetchSessions;
-import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.TlsSettings;
@@ -45,10 +43,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.image.MetadataImage;
@@ -372,16 +368,8 @@ public final class NodeAssembly {
     return brokerSide == null ? TopicTable.EMPTY : brokerSide.hosted();
   }
 
-  TrafficBook traffic() {
-    BrokerAssembly brokerSide = broker;
-    return brokerSide == null ? new TrafficBook() : brokerSide.partitions().traffic();
-  }
-
-  CompletableFuture<List<GroupView>> groups(TopicPartition shard) {
-    BrokerAssembly brokerSide = broker;
-    return brokerSide == null
-        ? CompletableFuture.completedFuture(List.of())
-        : brokerSide.coordinators().groups().groups(shard);
+  @Nullable BrokerAssembly brokerSide() {
+    return broker;
   }
 
   List<FetchSessions.Place> readers() {

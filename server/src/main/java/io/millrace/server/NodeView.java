@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.coordination.group.GroupView;
 import io.millrace.replication.hosted.TopicTable;
+import io.millrace.replication.repair.Unrepaired;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.runtime.TlsSettings;
@@ -11,6 +12,8 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.metrics.Figures;
 import io.millrace.server.security.Authorization;
 import io.millrace.server.security.Caller;
+import io.millrace.tiering.TierStatus;
+import io.millrace.tiering.Tiering;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +63,31 @@ public final class NodeView {
 
   /// The groups that this broker coordinates in one partition of the offsets topic.
   public CompletableFuture<List<GroupView>> groups(TopicPartition shard) {
-    return assembly.groups(shard);
+    BrokerAssembly broker = assembly.brokerSide();
+    return broker == null
+        ? CompletableFuture.completedFuture(List.of())
+        : broker.coordinators().groups().groups(shard);
+  }
+
+  /// The tiered partitions that this broker leads.
+  public CompletableFuture<List<TierStatus>> tiered() {
+    BrokerAssembly broker = assembly.brokerSide();
+    Tiering tiering = broker == null ? null : broker.tiering();
+    return tiering == null ? CompletableFuture.completedFuture(List.of()) : later(tiering::status);
+  }
+
+  /// Corrupt batches of this broker's replicas that could not be repaired.
+  public CompletableFuture<List<Unrepaired>> unrepaired() {
+    BrokerAssembly broker = assembly.brokerSide();
+    return broker == null
+        ? CompletableFuture.completedFuture(List.of())
+        : later(broker.partitions().repairs()::unrepaired);
+  }
+
+  private static <T> CompletableFuture<T> later(Consumer<Consumer<T>> question) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    question.accept(answer::complete);
+    return answer;
   }
 
   /// Where consumers are that read from this broker.
@@ -70,7 +97,8 @@ public final class NodeView {
 
   /// What went in and out of this broker's partitions.
   public TrafficBook traffic() {
-    return assembly.traffic();
+    BrokerAssembly broker = assembly.brokerSide();
+    return broker == null ? new TrafficBook() : broker.partitions().traffic();
   }
 
   public Authorization rights() {

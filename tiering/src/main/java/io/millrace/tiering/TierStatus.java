@@ -6,13 +6,16 @@ import io.millrace.tiering.read.TierView;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /// How far tiering has come in a partition that this broker leads.
 ///
 /// @param remoteBytes of the segments that serve it
 /// @param copyLagSegments sealed ones without a copy
 /// @param deleteLagSegments discarded ones whose objects are still there
-/// @param failing whether the last attempt to copy, delete or compact has failed
+/// @param dutyFailure why the last attempt to copy, delete or compact has failed; null where none
+///   has
+/// @param readFailure why a recent download has failed; null where none has
 public record TierStatus(
     TopicPartition partition,
     long remoteSegments,
@@ -21,9 +24,10 @@ public record TierStatus(
     long copyLagBytes,
     long deleteLagSegments,
     long deleteLagBytes,
-    boolean failing) {
+    @Nullable String dutyFailure,
+    @Nullable String readFailure) {
 
-  static TierStatus of(TierView view, boolean failing) {
+  static TierStatus of(TierView view, @Nullable String dutyFailure, @Nullable String readFailure) {
     List<SealedSegment> uncopied = view.config().tier().copies() ? view.uncopied() : List.of();
     LongSummaryStatistics discarded =
         view.segments().all().stream()
@@ -38,6 +42,12 @@ public record TierStatus(
         uncopied.stream().mapToLong(SealedSegment::size).sum(),
         discarded.getCount(),
         discarded.getSum(),
-        failing);
+        dutyFailure,
+        readFailure);
+  }
+
+  /// Whether the last attempt to copy, delete or compact has failed.
+  public boolean failing() {
+    return dutyFailure != null;
   }
 }

@@ -95,7 +95,9 @@ final class TieredReplica implements RemoteLog {
   /// Null where this broker does not lead.
   @Nullable TierStatus status() {
     TierView view = partition.isLeader() ? keeper.refresh() : null;
-    return view == null || leadership == null ? null : TierStatus.of(view, leadership.isFailing());
+    return view == null || leadership == null
+        ? null
+        : TierStatus.of(view, leadership.failure(), cache.failure(partition.id()));
   }
 
   /// A topic that is no longer tiered begins with its local segments.

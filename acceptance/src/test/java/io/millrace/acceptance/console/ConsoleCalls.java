@@ -47,6 +47,11 @@ record ConsoleCalls(int port) {
     return BROWSER.send(request(call).build(), BodyHandlers.ofLines()).body();
   }
 
+  /// Of a node that serves them at the console's address.
+  String metrics() throws IOException, InterruptedException {
+    return answer(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics")));
+  }
+
   private HttpRequest.Builder request(String call) {
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/" + call))
         .header("X-Millrace", "1");

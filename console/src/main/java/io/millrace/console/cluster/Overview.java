@@ -64,7 +64,7 @@ final class Overview implements CallHandler {
     Diagnosis diagnosis = cluster.diagnosis(sight::topic);
     List<Trouble> troubles = new ArrayList<>();
     for (Problem problem : diagnosis.problems()) {
-      if (sight.cluster() || !problem.isOfMachines()) {
+      if (sight.problem(problem)) {
         troubles.add(trouble(problem));
       }
     }

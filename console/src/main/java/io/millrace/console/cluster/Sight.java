@@ -1,6 +1,7 @@
 package io.millrace.console.cluster;
 
 import io.millrace.console.call.Visitor;
+import io.millrace.console.health.Problem;
 import io.millrace.server.NodeView;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;
@@ -17,6 +18,11 @@ record Sight(Visitor visitor, boolean everything) {
 
   boolean topic(String name) {
     return everything || visitor.may(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
+  }
+
+  /// Of a diagnosis of the visitor's topics.
+  boolean problem(Problem problem) {
+    return !problem.isOfMachines() || cluster();
   }
 
   /// Whether disks, controllers and changes are told of.

@@ -21,7 +21,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.ResourceType;
@@ -72,6 +75,7 @@ final class TopicCalls {
       @Nullable Double rate,
       @Nullable Long bytes,
       @Nullable Long bytesPerDay,
+      @Nullable Long remoteBytes,
       @Nullable Flow flow,
       List<Partition> partitions,
       List<GroupRow> groups) {}
@@ -84,6 +88,7 @@ final class TopicCalls {
     String only = String.valueOf(call.parameter("only"));
     Map<String, GroupRow> slowest = slowest(groups.visible(call.visitor()));
     Traffic traffic = cluster.traffic();
+    Set<String> named = only.equals("trouble") ? namedByProblems(sight) : Set.of();
     int total = 0;
     List<TopicShapes.Shape> matching = new ArrayList<>();
     for (TopicShapes.Shape topic : cluster.topics().byName()) {
@@ -94,7 +99,9 @@ final class TopicCalls {
       if (!words.isEmpty() && !topic.name().toLowerCase(Locale.ROOT).contains(words)) {
         continue;
       }
-      if ((!only.equals("trouble") || isInTrouble(topic, slowest.get(topic.name())))
+      if ((!only.equals("trouble")
+              || named.contains(topic.name())
+              || isInTrouble(topic, slowest.get(topic.name())))
           && (!only.equals("internal") || Topic.isInternal(topic.name()))) {
         matching.add(topic);
       }
@@ -109,6 +116,15 @@ final class TopicCalls {
             .map(topic -> row(topic, slowest.get(topic.name()), traffic))
             .toList();
     call.answer(new Topics(total, sorted.size(), rows, to < sorted.size() ? to : null));
+  }
+
+  /// The overview's troubles lead here.
+  private Set<String> namedByProblems(Sight sight) throws InterruptedException {
+    return cluster.diagnosis(sight::topic).problems().stream()
+        .filter(sight::problem)
+        .flatMap(problem -> problem.partitions().stream())
+        .map(TopicPartition::topic)
+        .collect(Collectors.toSet());
   }
 
   private static boolean isInTrouble(TopicShapes.Shape topic, @Nullable GroupRow slowest) {
@@ -182,6 +198,7 @@ final class TopicCalls {
             row.records(),
             row.bytes(),
             row.bytesPerDay(),
+            cluster.stored().remoteBytes(name),
             traffic.flow(name),
             partitions,
             groups.visible(call.visitor()).stream()

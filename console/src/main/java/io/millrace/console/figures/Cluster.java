@@ -5,9 +5,11 @@ import io.millrace.console.health.Diagnosis;
 import io.millrace.console.health.HotHealth;
 import io.millrace.console.health.Problem;
 import io.millrace.console.health.QuorumView;
+import io.millrace.console.health.StoredRecords;
 import io.millrace.console.report.Reports;
 import io.millrace.console.report.TrafficReport;
 import io.millrace.server.NodeView;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,7 @@ public final class Cluster {
   private final Kept<Map<Integer, Map<String, LogDirDescription>>> disks;
   private final Kept<List<Problem>> hot =
       new Kept<>(20_000, () -> HotHealth.problemsWithoutKeys(admin()));
+  private final Kept<StoredRecords> stored;
   private final Kept<Diagnosis> whole;
 
   private final Kept<Traffic> traffic;
@@ -47,6 +50,8 @@ public final class Cluster {
     this.node = node;
     this.clients = clients;
     this.disks = new Kept<>(5_000, new Disks(clients)::ask);
+    this.stored =
+        new Kept<>(10_000, () -> new StoredRecords(reports.tiered(), reports.unrepaired()));
     this.whole = Kept.ofAllTopics(node, 2_000, () -> diagnose(_ -> true));
     Traffic all = new Traffic();
     this.traffic =
@@ -95,10 +100,15 @@ public final class Cluster {
     return disks.get();
   }
 
+  public StoredRecords stored() throws InterruptedException {
+    return stored.get();
+  }
+
   /// What is wrong, by the topics that somebody may see.
   public Diagnosis diagnosis(Predicate<String> seen) throws InterruptedException {
     quorum.prefetch();
     hot.prefetch();
+    stored.prefetch();
     Diagnosis found = whole.get();
     note(found);
     return topics().byName().stream().allMatch(it -> seen.test(it.name())) ? found : diagnose(seen);
@@ -110,7 +120,9 @@ public final class Cluster {
     ImageFacts facts = ImageFacts.of(image.cluster(), topics(), listener, disks.get(), seen);
     Diagnosis found =
         Diagnosis.of(facts, quorum.get().orElse(null), minInSync(image, facts.topics().keySet()));
-    return found.problems().isEmpty() ? found.with(hot(seen)) : found;
+    List<Problem> problems = new ArrayList<>(found.problems());
+    problems.addAll(stored.get().problems(seen));
+    return found.with(problems.isEmpty() ? hot(seen) : problems);
   }
 
   private List<Problem> hot(Predicate<String> seen) throws InterruptedException {

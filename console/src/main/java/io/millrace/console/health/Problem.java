@@ -40,9 +40,12 @@ public record Problem(
     return new Problem(blocking, kind, text, remedy, partitions, List.copyOf(concerned));
   }
 
-  /// Whether it is about disks, clocks or controllers rather than what clients see.
+  /// Whether it is about disks, stores, clocks or controllers rather than what clients see.
   public boolean isOfMachines() {
-    return kind.startsWith("disk_") || kind.equals("clock") || kind.equals("voter_silent");
+    return kind.startsWith("disk_")
+        || kind.equals(StoredRecords.STORE_FAILS)
+        || kind.equals("clock")
+        || kind.equals("voter_silent");
   }
 
   /// An object of these names and values, in this order.

@@ -23,6 +23,10 @@ enum Report {
   READERS,
   /// [CoordinatedGroup]s.
   GROUPS,
+  /// [TieredPartition]s.
+  TIERED,
+  /// [CorruptBatches].
+  CORRUPT,
   /// An [AuditTail] from the position that the argument names.
   CHANGES;
 

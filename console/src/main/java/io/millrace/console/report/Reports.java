@@ -1,6 +1,7 @@
 package io.millrace.console.report;
 
 import io.millrace.console.access.NodeClients;
+import io.millrace.replication.repair.Unrepaired;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,16 @@ public final class Reports {
   public Map<Integer, List<CoordinatedGroup>> groups() throws InterruptedException {
     return ask(
         Report.GROUPS, _ -> List.of(), text -> text.lines().map(CoordinatedGroup::parse).toList());
+  }
+
+  public Map<Integer, List<TieredPartition>> tiered() throws InterruptedException {
+    return ask(
+        Report.TIERED, _ -> List.of(), text -> text.lines().map(TieredPartition::parse).toList());
+  }
+
+  public Map<Integer, List<Unrepaired>> unrepaired() throws InterruptedException {
+    return ask(
+        Report.CORRUPT, _ -> List.of(), text -> text.lines().map(CorruptBatches::parse).toList());
   }
 
   /// @param positions up to which each broker's file is known

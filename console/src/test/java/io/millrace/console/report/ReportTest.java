@@ -38,6 +38,17 @@ class ReportTest {
   }
 
   @Test
+  void aStoresFailureIsOneWordOfItsLine() {
+    for (String failure : List.of("", "<Error>\n 503 slow down, 100%")) {
+      var partition = new TieredPartition(new TopicPartition("orders", 3), 4_711, failure);
+
+      assertThat(partition.line()).hasLineCount(1);
+      assertThat(TieredPartition.parse(partition.line())).isEqualTo(partition);
+      assertThat(TieredPartition.parse(partition.line() + " more")).isEqualTo(partition);
+    }
+  }
+
+  @Test
   void trafficCrossesTheWire() {
     List<Sample> samples = List.of(new Sample(60_000, new Counts(1, 2, 3)));
     TopicReport orders = new TopicReport("orders", new Counts(4, 5, Long.MAX_VALUE), 7, 8);

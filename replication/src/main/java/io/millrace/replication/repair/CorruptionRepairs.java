@@ -18,10 +18,12 @@ import io.millrace.runtime.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -133,6 +135,17 @@ public final class CorruptionRepairs implements ScrubListener {
       return copy == null ? Math.min(range.length(), PIECE_BYTES) : PIECE_BYTES;
     }
 
+    /// Not where its records are deleted meanwhile.
+    boolean isNeeded() {
+      return partition.corruption().contains(range)
+          && range.nextOffset() > partition.logStartOffset();
+    }
+
+    Unrepaired unrepaired() {
+      return new Unrepaired(
+          partition.topicPartition(), range.firstOffset(), range.nextOffset() - 1, range.lost());
+    }
+
     boolean isFor(Partition of, CorruptRange found) {
       return partition == of
           && range.segmentOffset() == found.segmentOffset()
@@ -154,6 +167,19 @@ public final class CorruptionRepairs implements ScrubListener {
   /// A start has found it, in the log of what leads now. Any thread.
   public void onDamage(Partition partition, CorruptRange range) {
     loop.execute(() -> request(partition, range));
+  }
+
+  /// Any thread.
+  ///
+  /// @param then gets the ranges whose repair has failed at least once, on the loop
+  public void unrepaired(Consumer<List<Unrepaired>> then) {
+    loop.execute(() ->
+        then.accept(
+            Stream.of(resting, waiting, Stream.ofNullable(underWay).toList())
+                .flatMap(Collection::stream)
+                .filter(repair -> repair.failures > 0 && repair.isNeeded())
+                .map(Repair::unrepaired)
+                .toList()));
   }
 
   private void request(Partition partition, CorruptRange range) {

@@ -5,6 +5,7 @@ import io.millrace.tiering.read.RemoteCache;
 import io.millrace.tiering.read.TierView;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,7 @@ public final class Leadership {
     final String name;
     final Duty duty;
     int failures;
+    String lastFailure = "";
     boolean pausing;
 
     Slot(String name, Duty duty) {
@@ -62,9 +64,13 @@ public final class Leadership {
     return busy;
   }
 
-  /// Whether the last attempt of a duty has failed.
-  public boolean isFailing() {
-    return slots.stream().anyMatch(slot -> slot.failures > 0);
+  /// What has failed in its last attempt, and why. Null where no duty has.
+  public @Nullable String failure() {
+    return slots.stream()
+        .filter(slot -> slot.failures > 0)
+        .max(Comparator.comparingInt(slot -> slot.failures))
+        .map(slot -> "cannot " + slot.name + ": " + slot.lastFailure)
+        .orElse(null);
   }
 
   /// Applies retention. It needs no store, so it does not wait for one that hangs.
@@ -139,6 +145,7 @@ public final class Leadership {
           slot.failures,
           failure.getMessage());
     }
+    slot.lastFailure = String.valueOf(failure.getMessage());
     slot.pausing = true;
     reign
         .host()

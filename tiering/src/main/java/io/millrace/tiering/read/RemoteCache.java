@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+import org.jspecify.annotations.Nullable;
 
 /// What a broker has fetched of remote segments: pieces on disk, indexes in memory. Any thread.
 public final class RemoteCache {
@@ -30,10 +32,12 @@ public final class RemoteCache {
   private final Shelf<Layout> layouts;
   private final Shelf<byte[]> indexes;
   private final Shelf<Piece> pieces;
+  private final ReadFailures failures;
   private final long leastPieceBytes;
 
   public RemoteCache(TierHost host) {
     this.host = host;
+    this.failures = new ReadFailures(host::nanos);
     this.leastPieceBytes = host.settings().cacheBytes() / MOST_PIECES;
     this.layouts = new Shelf<>(host, LAYOUT_BYTES, layout -> ENTRY_BYTES + 12L * layout.pieces());
     this.indexes = new Shelf<>(host, INDEX_BYTES, index -> ENTRY_BYTES + index.length);
@@ -62,8 +66,14 @@ public final class RemoteCache {
     return pieces.bytes();
   }
 
+  /// Why a recent download of the partition has failed; null where none has.
+  public @Nullable String failure(TopicIdPartition partition) {
+    return failures.of(partition);
+  }
+
   /// Drops what nobody has read for long.
   public void dropIdle() {
+    failures.dropOld();
     long idleMs = host.settings().cacheIdleMs();
     if (idleMs >= 0) {
       List.of(layouts, indexes, pieces)
@@ -162,6 +172,11 @@ public final class RemoteCache {
   }
 
   private <T> Completion<T> counted(RemoteSegment segment, int bytes, Completion<T> then) {
-    return host.traffic().counted(TierTraffic.Call.FETCH, segment.partition().topic(), bytes, then);
+    return host.traffic()
+        .counted(
+            TierTraffic.Call.FETCH,
+            segment.partition().topic(),
+            bytes,
+            failures.noted(segment.partition(), then));
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.server.metrics.source;
 
 import io.millrace.log.scrub.ScrubFigures;
+import io.millrace.replication.repair.CorruptionRepairs;
 import io.millrace.server.metrics.Exposition;
 import io.millrace.server.metrics.Exposition.Kind;
 import io.millrace.server.metrics.MetricSource;
@@ -9,9 +10,20 @@ import io.millrace.server.metrics.MetricSource;
 public final class CorruptionFigures implements MetricSource {
 
   private final ScrubFigures figures;
+  private final CorruptionRepairs repairs;
+  private volatile int unrepaired;
 
-  public CorruptionFigures(ScrubFigures figures) {
+  public CorruptionFigures(ScrubFigures figures, CorruptionRepairs repairs) {
     this.figures = figures;
+    this.repairs = repairs;
+  }
+
+  @Override
+  public void refresh(Runnable then) {
+    repairs.unrepaired(ranges -> {
+      unrepaired = ranges.size();
+      then.run();
+    });
   }
 
   @Override
@@ -27,6 +39,11 @@ public final class CorruptionFigures implements MetricSource {
         "Corrupt ranges that were written again from another replica.",
         figures.repaired());
     counter(out, "indexes", "Segments whose indexes were made anew.", figures.indexes());
+    out.single(
+        "millrace_scrub_unrepaired_ranges",
+        Kind.GAUGE,
+        "Corrupt ranges that no other replica could give so far.",
+        unrepaired);
   }
 
   private static void counter(Exposition out, String name, String help, long value) {

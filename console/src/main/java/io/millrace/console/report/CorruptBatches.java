@@ -1,0 +1,45 @@
+package io.millrace.console.report;
+
+import io.millrace.replication.repair.Unrepaired;
+import io.millrace.server.NodeView;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/// The lines of a broker's [Unrepaired] ranges.
+///
+/// ```
+/// TOPIC PARTITION FIRST_OFFSET LAST_OFFSET LOST
+/// ```
+final class CorruptBatches {
+
+  private static final int PATIENCE_MS = 2_000;
+
+  private CorruptBatches() {}
+
+  /// Blocks.
+  static String linesOf(NodeView node) {
+    return node.unrepaired().orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS).join().stream()
+        .map(CorruptBatches::line)
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static String line(Unrepaired range) {
+    return String.join(
+        " ",
+        range.partition().topic(),
+        String.valueOf(range.partition().partition()),
+        String.valueOf(range.firstOffset()),
+        String.valueOf(range.lastOffset()),
+        String.valueOf(range.lost()));
+  }
+
+  static Unrepaired parse(String line) {
+    Words words = new Words(line);
+    return new Unrepaired(
+        new TopicPartition(words.text(), words.smallNumber()),
+        words.number(),
+        words.number(),
+        Boolean.parseBoolean(words.text()));
+  }
+}
