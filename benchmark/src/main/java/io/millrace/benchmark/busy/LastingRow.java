@@ -26,6 +26,10 @@ public final class LastingRow implements Row {
   /// More requests a second than one connection can send.
   private static final double FLOOD = 1_000_000;
 
+  /// Half an hour would fill a small disk.
+  private static final Map<String, String> RETENTION =
+      Map.of("retention.bytes", String.valueOf(1 << 30));
+
   @Override
   public String name() {
     return "steady";
@@ -54,7 +58,7 @@ public final class LastingRow implements Row {
 
   @Override
   public Measurement run(Trial trial) throws IOException {
-    Topic topic = Topic.create(trial, name(), ProduceRow.PARTITIONS);
+    Topic topic = Topic.create(trial, name(), ProduceRow.PARTITIONS, RETENTION);
     Ledger acknowledged = new Ledger(topic.partitions());
     Ledger read = new Ledger(topic.partitions());
     List<Outcome> parts = new ArrayList<>();

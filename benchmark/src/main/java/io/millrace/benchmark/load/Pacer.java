@@ -11,13 +11,18 @@ import org.jspecify.annotations.Nullable;
 /// Sends requests when they are due, on a thread of its own, however late the answers are. Each
 /// batch is stamped with the time when it was due, not when it left: what a slow broker delays
 /// counts against the broker.
+///
+/// Small requests of one connection that are due together leave in one write. With a write for
+/// each, this thread falls behind before the broker does.
 final class Pacer implements Runnable {
   private static final long RETRY_NANOS = 20_000;
+  private static final int GATHERED_BYTES = 16 << 10;
 
   private final List<SocketChannel> channels;
   private final ProduceFrame frame;
   private final int partitions;
   private final Schedule schedule;
+  private final ByteBuffer gathered = ByteBuffer.allocateDirect(GATHERED_BYTES);
   private volatile @Nullable IOException failure;
 
   /// Request `k` is due at `startNanos + k * intervalNanos`.
@@ -44,22 +49,41 @@ final class Pacer implements Runnable {
   public void run() {
     TimerSlack.none();
     try {
-      for (long k = 0; k < schedule.requests() && !Thread.interrupted(); k++) {
+      for (long k = 0; k < schedule.requests() && !Thread.interrupted(); ) {
         long due = schedule.due(k);
         for (long wait = due - System.nanoTime(); wait > 0; wait = due - System.nanoTime()) {
           LockSupport.parkNanos(wait);
         }
-        frame.stamp(due);
-        ByteBuffer bytes = frame.next((int) k, (int) (k % partitions));
         SocketChannel channel = channels.get((int) (k % channels.size()));
-        while (bytes.hasRemaining()) {
-          if (channel.write(bytes) == 0) {
-            LockSupport.parkNanos(RETRY_NANOS);
+        ByteBuffer bytes = request(k++);
+        int size = bytes.remaining();
+        if (channels.size() == 1 && 2 * size <= gathered.capacity()) {
+          gathered.clear().put(bytes);
+          long now = System.nanoTime();
+          while (k < schedule.requests()
+              && schedule.due(k) - now <= 0
+              && size <= gathered.remaining()) {
+            gathered.put(request(k++));
           }
+          bytes = gathered.flip();
         }
+        write(channel, bytes);
       }
     } catch (IOException e) {
       failure = e;
+    }
+  }
+
+  private ByteBuffer request(long k) {
+    frame.stamp(schedule.due(k));
+    return frame.next((int) k, (int) (k % partitions));
+  }
+
+  private static void write(SocketChannel channel, ByteBuffer bytes) throws IOException {
+    while (bytes.hasRemaining()) {
+      if (channel.write(bytes) == 0) {
+        LockSupport.parkNanos(RETRY_NANOS);
+      }
     }
   }
 }

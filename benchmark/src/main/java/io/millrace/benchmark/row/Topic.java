@@ -85,7 +85,7 @@ public record Topic(InetSocketAddress address, String name, Uuid id, int partiti
     return create(trial, name, partitions, Map.of());
   }
 
-  static Topic create(Trial trial, String name, int partitions, Map<String, String> settings)
+  public static Topic create(Trial trial, String name, int partitions, Map<String, String> settings)
       throws IOException {
     Topic topic =
         request(trial.broker().address(), name + "-" + trial.number(), partitions, settings);
