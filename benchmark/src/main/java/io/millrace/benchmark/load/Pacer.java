@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// batch is stamped with the time when it was due, not when it left: what a slow broker delays
 /// counts against the broker.
 ///
-/// Small requests of one connection that are due together leave in one write. With a write for
-/// each, this thread falls behind before the broker does.
+/// Small requests of one connection that are due together leave in one write. A write for each
+/// would take this thread a whole core.
 final class Pacer implements Runnable {
   private static final long RETRY_NANOS = 20_000;
   private static final int GATHERED_BYTES = 16 << 10;
