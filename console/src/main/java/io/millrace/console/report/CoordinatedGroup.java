@@ -7,7 +7,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -23,8 +22,6 @@ import org.apache.kafka.common.internals.Topic;
 public record CoordinatedGroup(
     String id, GroupType type, GroupState state, Map<TopicPartition, Long> committed) {
 
-  private static final int SHARD_PATIENCE_MS = 2_000;
-
   /// Whether a group reads topics as consumers do, unlike one of Connect's workers.
   public static boolean consumes(GroupType type, String protocol) {
     return type == GroupType.CONSUMER || protocol.isEmpty() || protocol.equals("consumer");
@@ -35,8 +32,7 @@ public record CoordinatedGroup(
     StringBuilder lines = new StringBuilder();
     for (LedPartition shard :
         LedPartition.of(node.hosted().topic(Topic.GROUP_METADATA_TOPIC_NAME))) {
-      for (GroupView group :
-          node.groups(shard.id()).orTimeout(SHARD_PATIENCE_MS, TimeUnit.MILLISECONDS).join()) {
+      for (GroupView group : Reporter.await(node.groups(shard.id()))) {
         GroupType type = GroupType.parse(group.type());
         if (consumes(type, group.protocol())) {
           new CoordinatedGroup(group.id(), type, GroupState.parse(group.state()), group.offsets())

@@ -2,7 +2,6 @@ package io.millrace.console.report;
 
 import io.millrace.replication.repair.Unrepaired;
 import io.millrace.server.NodeView;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -13,13 +12,11 @@ import org.apache.kafka.common.TopicPartition;
 /// ```
 final class CorruptBatches {
 
-  private static final int PATIENCE_MS = 2_000;
-
   private CorruptBatches() {}
 
   /// Blocks.
   static String linesOf(NodeView node) {
-    return node.unrepaired().orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS).join().stream()
+    return Reporter.await(node.unrepaired()).stream()
         .map(CorruptBatches::line)
         .collect(Collectors.joining("\n"));
   }

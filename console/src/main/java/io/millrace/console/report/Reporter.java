@@ -20,6 +20,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,6 +43,7 @@ public final class Reporter implements Addition {
 
   private static final int MINUTES_KEPT = 61;
   private static final int MOST_WAITING = 32;
+  private static final int PATIENCE_MS = 2_000;
 
   private final long startedMs = System.currentTimeMillis();
   private final long startedNanos = System.nanoTime();
@@ -116,6 +118,11 @@ public final class Reporter implements Addition {
         yield String.join("\n", AuditTail.read(file, position(arguments)).lines());
       }
     };
+  }
+
+  /// What another thread of this node answers. Blocks.
+  static <T> T await(CompletableFuture<T> answer) {
+    return answer.orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS).join();
   }
 
   private static long position(List<String> arguments) {

@@ -6,7 +6,6 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -15,14 +14,12 @@ import org.apache.kafka.common.TopicPartition;
 /// @param failure what its leader cannot do with the store, and why; empty where all works
 public record TieredPartition(TopicPartition id, long remoteBytes, String failure) {
 
-  private static final int PATIENCE_MS = 2_000;
-
   /// A store may answer with a whole page, for each of thousands of partitions.
   private static final int MOST_CHARACTERS = 500;
 
   /// Blocks.
   static String linesOf(NodeView node) {
-    return node.tiered().orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS).join().stream()
+    return Reporter.await(node.tiered()).stream()
         .map(status -> of(status).line())
         .collect(Collectors.joining("\n"));
   }
