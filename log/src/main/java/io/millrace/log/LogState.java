@@ -28,6 +28,9 @@ final class LogState {
   /// Unflushed bytes from which on a full flush is due: bounds what recovery has to walk.
   static final long FULL_FLUSH_BYTES = 128L << 20;
 
+  /// Unflushed bytes from which on a log's appends go to the device every second.
+  static final long WRITE_BACK_BYTES = 8L << 20;
+
   /// Bytes from which on a full flush brings a producer snapshot along: bounds what recovery has to
   /// replay below the recovery point.
   static final long SNAPSHOT_BYTES = 4L << 20;

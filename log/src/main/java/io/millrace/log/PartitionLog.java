@@ -13,6 +13,7 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.shutdown.Integrity;
+import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
@@ -434,6 +435,11 @@ public final class PartitionLog {
         || log.snapshots.hasUnsyncedSpare();
   }
 
+  /// Whether so much is appended that the device should not get it all at the next flush.
+  public boolean writeBackDue() {
+    return log.bytesSinceFullFlush >= LogState.WRITE_BACK_BYTES;
+  }
+
   /// What to sync so that everything appended so far is durable.
   ///
   /// @param full also indexes, epochs and producer state, so that [#checkpointOffset] follows;
@@ -453,6 +459,11 @@ public final class PartitionLog {
   public VolumeFlush prepareVolumeFlush(boolean full) throws IOException {
     maybeTakeSnapshot(full);
     return new VolumeFlush(log, full);
+  }
+
+  /// The file that takes the appends, with a reference for the caller; null where it is not open.
+  public @Nullable DiskFile retainActiveFile() {
+    return log.closed ? null : log.segments.active().retainOpenFile();
   }
 
   private void maybeTakeSnapshot(boolean full) throws IOException {

@@ -31,6 +31,15 @@ public interface DiskFile {
   /// this handle fail: Linux reports the error once, and takes the lost pages for clean.
   void sync() throws IOException;
 
+  /// Hands what was appended to the device in small pieces, ahead of a sync. Other files' syncs
+  /// then wait for one piece, not for all. Makes nothing durable. Blocks.
+  ///
+  /// @return the bytes handed over; 0 where they are so few that the sync writes them faster
+  /// @throws IOException as [#sync], with the same effect on further syncs
+  default long writeBack() throws IOException {
+    return 0;
+  }
+
   /// Whether reading the range would not wait for the device. A guess: may be wrong either way.
   boolean isResident(long position, long length);
 

@@ -11,9 +11,9 @@ import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.World;
 import io.millrace.server.api.ClientClusterView;
-import io.millrace.server.api.SlowLane;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleSettings;
@@ -93,7 +93,7 @@ final class BrokerAssembly {
             peers.brokers(),
             this::hosted,
             clients::image,
-            new SlowLane(world.workers()));
+            WorkerShare.forClients(world.workers()));
     partitions =
         new Partitions(
             nodeId,

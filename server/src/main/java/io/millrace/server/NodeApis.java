@@ -6,12 +6,12 @@ import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.World;
 import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.api.Forwarder;
 import io.millrace.server.api.LongRequests;
 import io.millrace.server.api.ReplicaAdmission;
-import io.millrace.server.api.SlowLane;
 import io.millrace.server.api.TopicCreation;
 import io.millrace.server.api.config.BrokerLoggers;
 import io.millrace.server.api.config.Loggers;
@@ -67,7 +67,7 @@ final class NodeApis {
   private final LeaderConnection forwardConnection;
   private final EnvelopeRoute envelopes;
   private final AdminApis admin;
-  private final SlowLane slowLane;
+  private final WorkerShare slowLane;
   private final FetchSessions sessions;
 
   NodeApis(
@@ -92,7 +92,7 @@ final class NodeApis {
         new LeaderConnection(
             controllers, forwardLoop, quorum.controllers(), "forwarding-" + config.nodeId());
     envelopes = new EnvelopeRoute(forwardLoop, forwardConnection);
-    slowLane = new SlowLane(world.workers());
+    slowLane = WorkerShare.forClients(world.workers());
     sessions =
         new FetchSessions(
             world.clock(),

@@ -118,12 +118,13 @@ final class DirectoryDuties {
   private void flushDue(Runnable done) {
     long now = world.clock().wallMs();
     // One for all logs, which are asked in turn: this runs every second.
-    boolean[] due = new boolean[2];
+    boolean[] due = new boolean[3];
     LogOwner.LogStep look =
         log -> {
           due[0] =
               log.unflushedMessages() > 0 && now - log.lastFlushedMs() >= log.config().flushMs();
           due[1] = log.fullFlushDue();
+          due[2] = log.writeBackDue();
         };
     Step flush =
         entry -> {
@@ -135,6 +136,8 @@ final class DirectoryDuties {
           guardian.guarded(look);
           if (due[0] || due[1]) {
             FlushQueue.flush(entry, due[1]);
+          } else if (due[2]) {
+            entry.writeBack();
           }
         };
     eachLog(flush, done);

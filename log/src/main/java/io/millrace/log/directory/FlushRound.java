@@ -20,6 +20,8 @@ import java.util.function.Consumer;
 /// and so is every log that the volume's sync has not served.
 final class FlushRound {
 
+  private static final int MOST_PASSES = 4;
+
   private final World world;
   private final LogDirectories owner;
   private final LogDirectory directory;
@@ -49,8 +51,32 @@ final class FlushRound {
     Volume volume = world.disk().volumeToSync(directory.path(), left.size());
     if (volume == null) {
       flushOneByOne();
-      return;
+    } else {
+      writeBack(left, MOST_PASSES, () -> flushTogether(volume));
     }
+  }
+
+  /// Hands large appends to the device piece by piece, and then those that came meanwhile. The
+  /// volume's sync would hand over all at once, and the journal's syncs would wait behind them.
+  private void writeBack(Set<LogEntry> logs, int passes, Runnable then) {
+    Set<LogEntry> busy = new LinkedHashSet<>();
+    each(
+        logs,
+        entry -> {
+          if (entry.writeBack() > 0) {
+            busy.add(entry);
+          }
+        },
+        () -> {
+          if (passes > 1 && !busy.isEmpty()) {
+            writeBack(busy, passes - 1, then);
+          } else {
+            then.run();
+          }
+        });
+  }
+
+  private void flushTogether(Volume volume) {
     Runnable complete = () -> syncThen(volume, this::complete, this::flushOneByOne);
     each(
         left,

@@ -2,11 +2,14 @@ package io.millrace.log.directory;
 
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,9 @@ import org.slf4j.LoggerFactory;
 /// Folders and files that are no longer part of any log: renamed at once, removed later, off every
 /// guard, so that readers which still hold them can finish. What a crash leaves is removed at
 /// start.
+///
+/// One worker at a time removes from a directory. A large topic would else keep all workers from
+/// flushes and truncations, and the device from other syncs.
 final class FolderRemoval {
 
   static final String DELETE_SUFFIX = "-delete";
@@ -27,6 +33,7 @@ final class FolderRemoval {
   private final BiConsumer<LogDirectory, IOException> onFailure;
   private final Object guard = new Object();
   private final List<Runnable> untilStarted = new ArrayList<>();
+  private final Map<LogDirectory, WorkerShare> byDirectory = new LinkedHashMap<>();
   private @Nullable EventLoop timerLoop;
 
   FolderRemoval(World world, BiConsumer<LogDirectory, IOException> onFailure) {
@@ -68,33 +75,27 @@ final class FolderRemoval {
   }
 
   void removeNow(LogDirectory directory, Path folder) {
-    world
-        .workers()
-        .execute(() -> {
-          try {
-            world.disk().deleteTree(folder);
-          } catch (IOException e) {
-            onFailure.accept(directory, e);
-          }
-        });
+    enqueue(directory, () -> world.disk().deleteTree(folder));
   }
 
   /// Removes renamed files after the delay.
   void removeFiles(LogDirectory directory, List<Path> files, long delayMs) {
     later(
-        delayMs,
-        () ->
-            world
-                .workers()
-                .execute(() -> {
-                  try {
-                    for (Path file : files) {
-                      world.disk().delete(file);
-                    }
-                  } catch (IOException e) {
-                    onFailure.accept(directory, e);
-                  }
-                }));
+        delayMs, () -> files.forEach(file -> enqueue(directory, () -> world.disk().delete(file))));
+  }
+
+  private void enqueue(LogDirectory directory, LogDirectories.DiskStep removal) {
+    WorkerShare removals;
+    synchronized (guard) {
+      removals = byDirectory.computeIfAbsent(directory, _ -> new WorkerShare(world.workers(), 1));
+    }
+    removals.execute(() -> {
+      try {
+        removal.run();
+      } catch (IOException e) {
+        onFailure.accept(directory, e);
+      }
+    });
   }
 
   private void later(long delayMs, Runnable step) {

@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogOwner;
+import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,24 @@ final class LogEntry {
       step.run(hosted.log());
     } else {
       guardian.guarded(step);
+    }
+  }
+
+  /// [DiskFile#writeBack] of the active segment, off the guard.
+  long writeBack() throws IOException {
+    LogOwner guardian = owner;
+    @Nullable DiskFile[] active = new DiskFile[1];
+    if (guardian != null) {
+      guardian.guarded(log -> active[0] = log.retainActiveFile());
+    }
+    DiskFile file = active[0];
+    if (file == null) {
+      return 0;
+    }
+    try {
+      return file.writeBack();
+    } finally {
+      file.release();
     }
   }
 

@@ -166,6 +166,14 @@ public final class Segment {
     return open;
   }
 
+  /// As [#file] with a reference for the caller, but null where the file would have to be opened.
+  public @Nullable DiskFile retainOpenFile() {
+    if (file != null) {
+      file.retain();
+    }
+    return file;
+  }
+
   /// Whether what lies from `position` on was appended a moment ago.
   public boolean isRecent(int position) {
     return position >= appendedFrom && size - position <= RECENT_BYTES;

@@ -144,7 +144,7 @@ public final class NioDisk implements Disk {
   public void delete(Path path) throws IOException {
     descriptors.pin(path);
     try {
-      Files.deleteIfExists(path);
+      LargeDeletion.delete(path);
     } catch (DirectoryNotEmptyException e) {
       throw new IOException("cannot delete " + path + ": the directory is not empty", e);
     } catch (IOException e) {

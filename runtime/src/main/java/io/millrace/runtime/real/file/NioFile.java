@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// A direct buffer is written with `pwrite` through [RawFile]: the channel's write costs 0.3 µs a
 /// small and 2.5 µs a bulk request more. What `pwrite` does not take, the channel writes, and
 /// throws what there is to throw. Reads go the same way.
+///
+/// A sync hands large appends to the device piece by piece. Handed over at once, they would stand
+/// in its queue before the next sync of the journal, which acknowledgements wait for.
 public final class NioFile implements DiskFile {
 
   /// What was appended through this handle counts as cached: up to so many bytes, for so long.
@@ -33,6 +36,13 @@ public final class NioFile implements DiskFile {
 
   /// The clock is read once in so many bytes: it would take a hundredth of a small request.
   private static final int TIMED_BYTES = 4096;
+
+  /// So much is handed to the device at a time. A disk of 500 MB/s needs 2 ms for it.
+  private static final int PIECE_BYTES = 1 << 20;
+
+  private static final int FEW_BYTES = 64 << 10;
+  private static final int LONG_PASS_BYTES = 8 * PIECE_BYTES;
+  private static final int MOST_PASSES = 4;
 
   private final Descriptors descriptors;
   private final boolean writable;
@@ -50,6 +60,9 @@ public final class NioFile implements DiskFile {
 
   /// Guarded by `this`: of two syncs at a time, the kernel would tell only one.
   private @Nullable IOException syncFailure;
+
+  /// Guarded by `this`. Appends up to here have been handed to the device, as far as is known.
+  private long writtenBack;
 
   /// The range that was appended last without a gap, and when. Published by [#recentEnd]; what a
   /// reader makes of it is a guess, so it may see an older one.
@@ -230,12 +243,60 @@ public final class NioFile implements DiskFile {
     }
     Descriptor open = enter();
     try {
+      // What is appended during a long write-back is handed over in pieces, too.
+      for (int pass = 0; pass < MOST_PASSES && pendingBytes() > PIECE_BYTES; pass++) {
+        if (handOver(open) <= LONG_PASS_BYTES) {
+          break;
+        }
+      }
+      writtenBack = recentEnd;
+      force(open);
+    } finally {
+      open.leave();
+    }
+  }
+
+  @Override
+  public synchronized long writeBack() throws IOException {
+    if (pendingBytes() < FEW_BYTES) {
+      return 0;
+    }
+    Descriptor open = enter();
+    try {
+      return handOver(open);
+    } finally {
+      open.leave();
+    }
+  }
+
+  /// Appended, and not handed to the device since.
+  private long pendingBytes() {
+    long end = recentEnd;
+    return end - pendingFrom(end);
+  }
+
+  private long pendingFrom(long end) {
+    return writtenBack > end ? recentStart : Math.max(recentStart, writtenBack);
+  }
+
+  /// @return the bytes
+  private long handOver(Descriptor open) throws IOException {
+    long end = recentEnd;
+    long start = pendingFrom(end);
+    writtenBack = end;
+    if (!open.raw().writeBack(path, start, end, PIECE_BYTES)) {
+      // Linux tells of this error only the descriptors that are open now.
+      force(open);
+    }
+    return end - start;
+  }
+
+  private void force(Descriptor open) throws IOException {
+    try {
       open.channel().force(false);
     } catch (IOException e) {
       syncFailure = e;
       throw failed("cannot sync", e);
-    } finally {
-      open.leave();
     }
   }
 

@@ -14,7 +14,8 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// The system calls on one file that its [java.nio.channels.FileChannel] has no way to: `pwrite`
-/// and `pread` without its overhead, and the question which pages are cached.
+/// and `pread` without its overhead, the write-back of a range, and the question which pages are
+/// cached.
 ///
 /// The channel keeps its descriptor to itself, so this opens the file once more, when first needed:
 /// files that are appended to, and those whose pages are asked for. The path may lead to another
@@ -85,6 +86,29 @@ final class RawFile {
     }
     long n = LibC.pread(source, MemorySegment.ofBuffer(dst).address(), dst.remaining(), position);
     return advance(dst, n);
+  }
+
+  /// Hands the dirty pages of a range to the device, and waits for each piece before the next.
+  ///
+  /// @return false where a piece has failed; the channel's next sync tells whether data is lost
+  boolean writeBack(Path path, long start, long end, int pieceBytes) {
+    int kept = descriptor;
+    int target = kept >= 0 || inode == null ? kept : openSame(path, LibC.O_RDONLY);
+    if (target < 0) {
+      return true;
+    }
+    try {
+      for (long at = start / pieceBytes * pieceBytes; at < end; at += pieceBytes) {
+        if (LibC.writeBack(target, at, pieceBytes) != 0) {
+          return false;
+        }
+      }
+      return true;
+    } finally {
+      if (kept < 0) {
+        LibC.close(target);
+      }
+    }
   }
 
   /// @param result of a system call that has used the buffer's memory

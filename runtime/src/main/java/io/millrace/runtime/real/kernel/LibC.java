@@ -49,6 +49,17 @@ public final class LibC {
   private static final int PROT_READ = 1;
   private static final int MAP_SHARED = 1;
 
+  /// `SYNC_FILE_RANGE_WAIT_BEFORE`, `_WRITE` and `_WAIT_AFTER`.
+  private static final int WRITE_AND_WAIT = 7;
+
+  private static final int F_SETSIG = 10;
+  private static final int F_SETLEASE = 1024;
+  private static final int F_WRLCK = 1;
+  private static final int F_UNLCK = 2;
+
+  /// A signal that processes ignore.
+  private static final int SIGURG = 23;
+
   /// Linux 6.5 and later, the same on every architecture.
   private static final long CACHESTAT = 451;
 
@@ -146,6 +157,36 @@ public final class LibC {
     return (int) call(Functions.SYNCFS, descriptor, 0, 0, 0, 0, 0);
   }
 
+  /// Hands the dirty pages of a range to the device and waits for that, which makes nothing
+  /// durable. Returns 0, or -1.
+  public static int writeBack(int descriptor, long position, long length) {
+    return (int)
+        call(Functions.SYNC_FILE_RANGE, descriptor, position, length, WRITE_AND_WAIT, 0, 0);
+  }
+
+  /// Returns 0, or -1.
+  public static int fdatasync(int descriptor) {
+    return (int) call(Functions.FDATASYNC, descriptor, 0, 0, 0, 0, 0);
+  }
+
+  /// Returns 0, or -1.
+  public static int ftruncate(int descriptor, long size) {
+    return (int) call(Functions.FTRUNCATE, descriptor, size, 0, 0, 0, 0);
+  }
+
+  /// Whether no process has the file open or mapped otherwise; false where that cannot be told.
+  /// Linux grants a lease for writing only then.
+  public static boolean isOnlyDescriptor(int descriptor) {
+    // Whoever opens the file during the lease would end this process with SIGIO.
+    return fcntl(descriptor, F_SETSIG, SIGURG)
+        && fcntl(descriptor, F_SETLEASE, F_WRLCK)
+        && fcntl(descriptor, F_SETLEASE, F_UNLCK);
+  }
+
+  private static boolean fcntl(int descriptor, int command, int argument) {
+    return (int) call(Functions.FCNTL, descriptor, command, argument, 0, 0, 0) == 0;
+  }
+
   public static int pageBytes() {
     return (int) call(Functions.GETPAGESIZE, 0, 0, 0, 0, 0, 0);
   }
@@ -190,6 +231,10 @@ public final class LibC {
     static final MemorySegment PWRITE = find("pwrite");
     static final MemorySegment CLOSE = find("close");
     static final MemorySegment SYNCFS = find("syncfs");
+    static final MemorySegment SYNC_FILE_RANGE = find("sync_file_range");
+    static final MemorySegment FDATASYNC = find("fdatasync");
+    static final MemorySegment FTRUNCATE = find("ftruncate");
+    static final MemorySegment FCNTL = find("fcntl");
     static final MemorySegment MMAP = find("mmap");
     static final MemorySegment MUNMAP = find("munmap");
     static final MemorySegment MINCORE = find("mincore");

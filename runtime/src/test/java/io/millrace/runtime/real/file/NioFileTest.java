@@ -51,6 +51,28 @@ class NioFileTest {
   }
 
   @Test
+  void aWriteBackHandsOverWhatWasAppendedSinceTheLastOneOrASync() throws IOException {
+    int mib = 1 << 20;
+    DiskFile file = disk.open(directory.resolve("f"));
+    file.write(ByteBuffer.allocate(3 * mib), 0);
+    assertThat(file.writeBack()).isEqualTo(3 * mib);
+
+    file.write(direct("few"), 3 * mib);
+    assertThat(file.writeBack()).isZero();
+    file.write(ByteBuffer.allocateDirect(mib), 3 * mib + 3);
+    assertThat(file.writeBack()).isEqualTo(mib + 3);
+
+    file.write(ByteBuffer.allocate(10 * mib), 4 * mib + 3);
+    file.sync();
+    assertThat(file.writeBack()).isZero();
+
+    file.truncate(mib);
+    file.write(ByteBuffer.allocate(mib), mib);
+    assertThat(file.writeBack()).isEqualTo(mib);
+    file.release();
+  }
+
+  @Test
   void writesDirectMemoryThroughItsOwnDescriptor() throws IOException {
     DiskFile file = disk.open(directory.resolve("f"));
     ByteBuffer part = direct("..abc..").position(2).limit(5);

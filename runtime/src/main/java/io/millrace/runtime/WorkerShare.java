@@ -1,26 +1,30 @@
-package io.millrace.server.api;
+package io.millrace.runtime;
 
-import io.millrace.runtime.Workers;
 import java.util.ArrayDeque;
 
-/// Runs what clients ask for and what may take long on workers, but never on more than half of
-/// them. Workers sync files, too, which all producers wait for.
-public final class SlowLane implements Workers {
-
-  private static final int AT_A_TIME = 2;
+/// Runs jobs that may take long on a few of the workers, and begins them in their order. The other
+/// workers stay free for syncs, which producers wait for.
+public final class WorkerShare implements Workers {
 
   private final Workers workers;
+  private final int atATime;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private int running;
 
-  public SlowLane(Workers workers) {
+  public WorkerShare(Workers workers, int atATime) {
     this.workers = workers;
+    this.atATime = atATime;
+  }
+
+  /// Half of the workers that the smallest node has.
+  public static WorkerShare forClients(Workers workers) {
+    return new WorkerShare(workers, 2);
   }
 
   @Override
   public void execute(Runnable job) {
     synchronized (waiting) {
-      if (running == AT_A_TIME) {
+      if (running == atATime) {
         waiting.add(job);
         return;
       }
