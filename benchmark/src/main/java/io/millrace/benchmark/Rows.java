@@ -2,6 +2,7 @@ package io.millrace.benchmark;
 
 import io.millrace.benchmark.busy.BesideRow;
 import io.millrace.benchmark.busy.BulkReaders;
+import io.millrace.benchmark.busy.BulkWriters;
 import io.millrace.benchmark.busy.BusyThreads;
 import io.millrace.benchmark.busy.FullNodeRow;
 import io.millrace.benchmark.busy.LastingRow;
@@ -140,6 +141,12 @@ public final class Rows {
                 .formatted(BulkReaders.PACED_MEGABYTES_PER_SECOND),
             1,
             BulkReaders::coldAndPaced),
+        NeighboursRow.durable(
+            "mixed-durable",
+            "a producer of %d MB/s to a topic that does not sync"
+                .formatted(BulkWriters.MEGABYTES_PER_SECOND),
+            4,
+            BulkWriters::new),
         new BesideRow(
             new ProduceRow(
                 "neighbours",

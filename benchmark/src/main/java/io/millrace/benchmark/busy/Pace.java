@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Holds the connections of one thread to a common rate. A connection that is early lets the thread
-/// sleep.
+/// Holds the connections of one thread to a common rate, of requests and responses together. A
+/// connection that is early lets the thread sleep.
 final class Pace {
   private final double nanosPerByte;
   private long dueNanos = System.nanoTime();
@@ -22,7 +22,11 @@ final class Pace {
         while (dueNanos - System.nanoTime() > 0) {
           LockSupport.parkNanos(dueNanos - System.nanoTime());
         }
-        return traffic.next(correlationId);
+        ByteBuffer request = traffic.next(correlationId);
+        if (request != null) {
+          dueNanos += (long) (request.remaining() * nanosPerByte);
+        }
+        return request;
       }
 
       @Override

@@ -13,9 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// counts against the broker.
 ///
 /// Small requests of one connection that are due together leave in one write. A write for each
-/// would take this thread a whole core.
+/// would take this thread a whole core. So would a write whenever the last is done, which is why
+/// fast schedules linger, as producers do.
 final class Pacer implements Runnable {
   private static final long RETRY_NANOS = 20_000;
+  private static final long FAST_INTERVAL_NANOS = 50_000;
+  private static final long LINGER_NANOS = 250_000;
   private static final int GATHERED_BYTES = 16 << 10;
 
   private final List<SocketChannel> channels;
@@ -48,9 +51,10 @@ final class Pacer implements Runnable {
   @Override
   public void run() {
     TimerSlack.none();
+    long linger = schedule.intervalNanos() < FAST_INTERVAL_NANOS ? LINGER_NANOS : 0;
     try {
       for (long k = 0; k < schedule.requests() && !Thread.interrupted(); ) {
-        long due = schedule.due(k);
+        long due = schedule.due(k) + linger;
         for (long wait = due - System.nanoTime(); wait > 0; wait = due - System.nanoTime()) {
           LockSupport.parkNanos(wait);
         }

@@ -23,11 +23,28 @@ public final class NeighboursRow implements Row {
   private final String title;
   private final int length;
   private final Neighbours.Arrival arrival;
+  private final Map<String, String> settings;
   private final Payload payload = Payload.random(100, 1);
 
   /// @param title what they do, behind "beside"
   /// @param length times the seconds of other loaded rows
   public NeighboursRow(String name, String title, int length, Neighbours.Arrival arrival) {
+    this(name, title, length, arrival, Map.of());
+  }
+
+  /// The measured producer's topic has `flush.messages=1`.
+  public static NeighboursRow durable(
+      String name, String title, int length, Neighbours.Arrival arrival) {
+    return new NeighboursRow(name, title, length, arrival, Topic.DURABLE);
+  }
+
+  private NeighboursRow(
+      String name,
+      String title,
+      int length,
+      Neighbours.Arrival arrival,
+      Map<String, String> settings) {
+    this.settings = settings;
     this.length = length;
     this.name = name;
     this.title = title;
@@ -41,7 +58,10 @@ public final class NeighboursRow implements Row {
 
   @Override
   public String title() {
-    return "1,000 records/s of 100 B beside " + title + ": from due to acknowledged";
+    return (settings.isEmpty() ? "" : "flush.messages=1: ")
+        + "1,000 records/s of 100 B beside "
+        + title
+        + ": from due to acknowledged";
   }
 
   @Override
@@ -56,7 +76,7 @@ public final class NeighboursRow implements Row {
 
   @Override
   public Measurement run(Trial trial) throws IOException {
-    Topic topic = Topic.create(trial, name(), ProduceRow.PARTITIONS);
+    Topic topic = Topic.create(trial, name(), ProduceRow.PARTITIONS, settings);
     Topic theirs = Topic.create(trial, name() + "-bait", THEIR_PARTITIONS);
     Ledger acknowledged = new Ledger(ProduceRow.PARTITIONS);
     Ledger read = new Ledger(ProduceRow.PARTITIONS);
@@ -92,6 +112,7 @@ public final class NeighboursRow implements Row {
     values.put(Metric.CPU_PERCENT, 100 * usage.brokerCpuSeconds() / usage.seconds());
     values.put(Metric.P50_MS, beside.millis(50));
     values.put(Metric.P99_MS, beside.millis(99));
+    values.put(Metric.P999_MS, beside.millis(99.9));
     values.put(Metric.CALM_P99_MS, calm.millis(99));
     values.put(Metric.PEAK_RSS_MB, Trial.megabytesOfKb(usage.peakRssKb()));
   }

@@ -53,7 +53,7 @@ public record Trial(
     return values;
   }
 
-  static double megabytes(long bytes) {
+  public static double megabytes(long bytes) {
     return bytes / MB;
   }
 
