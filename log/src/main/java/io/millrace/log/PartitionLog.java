@@ -13,7 +13,6 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.shutdown.Integrity;
-import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
@@ -461,9 +460,9 @@ public final class PartitionLog {
     return new VolumeFlush(log, full);
   }
 
-  /// The file that takes the appends, with a reference for the caller; null where it is not open.
-  public @Nullable DiskFile retainActiveFile() {
-    return log.closed ? null : log.segments.active().retainOpenFile();
+  /// Shortens the next flush.
+  public WriteBack prepareWriteBack() {
+    return new WriteBack(log.closed ? null : log.segments.active().retainOpenFile());
   }
 
   private void maybeTakeSnapshot(boolean full) throws IOException {

@@ -1,8 +1,8 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.WriteBack;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogOwner;
-import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -39,22 +39,14 @@ final class LogEntry {
     }
   }
 
-  /// [DiskFile#writeBack] of the active segment, off the guard.
+  /// Runs a [WriteBack], and returns its bytes. Blocks.
   long writeBack() throws IOException {
     LogOwner guardian = owner;
-    @Nullable DiskFile[] active = new DiskFile[1];
+    @Nullable WriteBack[] prepared = new WriteBack[1];
     if (guardian != null) {
-      guardian.guarded(log -> active[0] = log.retainActiveFile());
+      guardian.guarded(log -> prepared[0] = log.prepareWriteBack());
     }
-    DiskFile file = active[0];
-    if (file == null) {
-      return 0;
-    }
-    try {
-      return file.writeBack();
-    } finally {
-      file.release();
-    }
+    return prepared[0] == null ? 0 : prepared[0].run();
   }
 
   /// Runs a step while nobody else syncs or renames the files, unless the log is gone. Blocks.

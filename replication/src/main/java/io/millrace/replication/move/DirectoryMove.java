@@ -250,6 +250,10 @@ final class DirectoryMove {
       case AppendOutcome.Failed failed -> throw failed.cause();
     }
     note(log);
+    if (log.writeBackDue()) {
+      // A copy is faster than a device. At the kernel's limit of dirty pages, the loops would stop.
+      log.prepareWriteBack().run();
+    }
     return log.logEndOffset() > before ? 0 : RETRY_NANOS;
   }
 
