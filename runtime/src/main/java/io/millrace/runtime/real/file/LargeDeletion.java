@@ -34,7 +34,7 @@ final class LargeDeletion {
     try {
       Files.deleteIfExists(path);
       return isNameless(descriptor) && LibC.isOnlyDescriptor(descriptor)
-          ? shorten(descriptor, bytes)
+          ? shorten(descriptor, bytes, path.toAbsolutePath().resolveSibling("."))
           : 0;
     } finally {
       LibC.close(descriptor);
@@ -49,17 +49,28 @@ final class LargeDeletion {
     }
   }
 
-  /// A file system with a journal frees blocks when it commits, so each piece is synced. After an
-  /// error, the close frees the rest.
-  private static int shorten(int descriptor, long bytes) {
-    long piece = (long) PIECE_PAGES * LibC.pageBytes();
-    int pieces = 0;
-    for (long size = (bytes - 1) / piece * piece; size > 0; size -= piece) {
-      if (LibC.ftruncate(descriptor, size) != 0 || LibC.fdatasync(descriptor) != 0) {
-        break;
-      }
-      pieces++;
+  /// A file system with a journal frees blocks when it commits, so the folder is synced after each
+  /// piece. A sync of the file would write its dirty pages, which nobody needs. Where a step is
+  /// refused, the close frees the rest.
+  private static int shorten(int descriptor, long bytes, Path folder) throws IOException {
+    int entries = LibC.open(folder, LibC.O_RDONLY);
+    if (entries < 0) {
+      return 0;
     }
-    return pieces;
+    try {
+      long piece = (long) PIECE_PAGES * LibC.pageBytes();
+      int pieces = 0;
+      for (long size = (bytes - 1) / piece * piece;
+          size > 0 && LibC.ftruncate(descriptor, size) == 0;
+          size -= piece) {
+        if (LibC.fdatasync(entries) != 0) {
+          throw new IOException("the sync of its folder has failed");
+        }
+        pieces++;
+      }
+      return pieces;
+    } finally {
+      LibC.close(entries);
+    }
   }
 }
