@@ -68,8 +68,8 @@ final class SegmentRefill {
       if (file != null) {
         file.release();
       }
-      if (!exchanged) {
-        discard();
+      if (!exchanged && segment != null) {
+        SegmentWriter.discard(target, segment);
       }
     }
   }
@@ -121,13 +121,6 @@ final class SegmentRefill {
     to.seal();
     to.sync();
     return true;
-  }
-
-  private void discard() throws IOException {
-    Segment left = segment;
-    if (left != null && !target.guarded(log -> log.compactable().discard(left))) {
-      left.closeFiles();
-    }
   }
 
   private boolean copy(DiskFile from, int position, int end, Segment to) throws IOException {
