@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The file system. All calls block for as long as the kernel does; those that reach the device
@@ -53,6 +54,18 @@ public interface Disk {
 
   /// Removes a directory with everything in it; nothing happens when there is none.
   void deleteTree(Path directory) throws IOException;
+
+  /// As [#deleteTree], of a directory or a file, for what nobody waits for. It takes longer, and
+  /// holds up the syncs of other files less.
+  ///
+  /// @param hurry once true, the rest is deleted at full speed
+  default void deleteGradually(Path path, BooleanSupplier hurry) throws IOException {
+    if (isDirectory(path)) {
+      deleteTree(path);
+    } else {
+      delete(path);
+    }
+  }
 
   /// Moves atomically, replacing a file at `to`. Durable only after [#syncDirectory] of the parent.
   void rename(Path from, Path to) throws IOException;

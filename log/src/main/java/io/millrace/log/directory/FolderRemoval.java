@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,12 +32,15 @@ final class FolderRemoval {
 
   private final World world;
   private final BiConsumer<LogDirectory, IOException> onFailure;
+  private final BooleanSupplier closing;
   private final Object guard = new Object();
   private final List<Runnable> untilStarted = new ArrayList<>();
   private final Map<LogDirectory, WorkerShare> byDirectory = new LinkedHashMap<>();
   private @Nullable EventLoop timerLoop;
 
-  FolderRemoval(World world, BiConsumer<LogDirectory, IOException> onFailure) {
+  FolderRemoval(
+      World world, BiConsumer<LogDirectory, IOException> onFailure, BooleanSupplier closing) {
+    this.closing = closing;
     this.world = world;
     this.onFailure = onFailure;
   }
@@ -74,28 +78,24 @@ final class FolderRemoval {
     return marked;
   }
 
-  void removeNow(LogDirectory directory, Path folder) {
-    enqueue(directory, () -> world.disk().deleteTree(folder));
-  }
-
-  /// Removes renamed files after the delay.
-  void removeFiles(LogDirectory directory, List<Path> files, long delayMs) {
-    later(
-        delayMs, () -> files.forEach(file -> enqueue(directory, () -> world.disk().delete(file))));
-  }
-
-  private void enqueue(LogDirectory directory, LogDirectories.DiskStep removal) {
+  /// Removes a folder or a file behind what is due already.
+  void removeNow(LogDirectory directory, Path path) {
     WorkerShare removals;
     synchronized (guard) {
       removals = byDirectory.computeIfAbsent(directory, _ -> new WorkerShare(world.workers(), 1));
     }
     removals.execute(() -> {
       try {
-        removal.run();
+        world.disk().deleteGradually(path, closing);
       } catch (IOException e) {
         onFailure.accept(directory, e);
       }
     });
+  }
+
+  /// Removes renamed files after the delay.
+  void removeFiles(LogDirectory directory, List<Path> files, long delayMs) {
+    later(delayMs, () -> files.forEach(file -> removeNow(directory, file)));
   }
 
   private void later(long delayMs, Runnable step) {

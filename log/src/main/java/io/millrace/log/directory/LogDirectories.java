@@ -77,7 +77,7 @@ public final class LogDirectories {
     this.unbrokenBrokerEpoch = unbrokenBrokerEpoch;
     this.notes = new BootNotes(world.disk(), this.directories);
     this.checkpoints = new DirectoryCheckpoints(world.disk(), this);
-    this.removal = new FolderRemoval(world, this::fail);
+    this.removal = new FolderRemoval(world, this::fail, this::isClosing);
     this.futures = new FutureLogs(world.disk(), this, removal);
     this.flushes = new FlushQueue(world.workers(), world.clock(), this::flush);
     for (LogDirectory directory : directories) {

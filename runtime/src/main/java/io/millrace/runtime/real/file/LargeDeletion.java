@@ -4,6 +4,7 @@ import io.millrace.runtime.real.kernel.LibC;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 
 /// Deletes a large file, and gives its blocks back piece by piece. All at once, they keep the
 /// device or the file system from every other sync, for a third of a second a GiB.
@@ -23,9 +24,10 @@ final class LargeDeletion {
 
   /// As [Files#deleteIfExists]. Blocks.
   ///
+  /// @param hurry once true, the rest goes at once
   /// @return how many pieces were cut off
-  static int delete(Path path) throws IOException {
-    long bytes = LibC.supported() ? path.toFile().length() : 0;
+  static int delete(Path path, BooleanSupplier hurry) throws IOException {
+    long bytes = LibC.supported() && !hurry.getAsBoolean() ? path.toFile().length() : 0;
     int descriptor = bytes < LEAST_BYTES ? -1 : LibC.open(path, LibC.O_RDWR);
     if (descriptor < 0) {
       Files.deleteIfExists(path);
@@ -34,7 +36,7 @@ final class LargeDeletion {
     try {
       Files.deleteIfExists(path);
       return isNameless(descriptor) && LibC.isOnlyDescriptor(descriptor)
-          ? shorten(descriptor, bytes, path.toAbsolutePath().resolveSibling("."))
+          ? shorten(descriptor, bytes, path.toAbsolutePath().resolveSibling("."), hurry)
           : 0;
     } finally {
       LibC.close(descriptor);
@@ -52,7 +54,8 @@ final class LargeDeletion {
   /// A file system with a journal frees blocks when it commits, so the folder is synced after each
   /// piece. A sync of the file would write its dirty pages, which nobody needs. Where a step is
   /// refused, the close frees the rest.
-  private static int shorten(int descriptor, long bytes, Path folder) throws IOException {
+  private static int shorten(int descriptor, long bytes, Path folder, BooleanSupplier hurry)
+      throws IOException {
     int entries = LibC.open(folder, LibC.O_RDONLY);
     if (entries < 0) {
       return 0;
@@ -61,7 +64,7 @@ final class LargeDeletion {
       long piece = (long) PIECE_PAGES * LibC.pageBytes();
       int pieces = 0;
       for (long size = (bytes - 1) / piece * piece;
-          size > 0 && LibC.ftruncate(descriptor, size) == 0;
+          size > 0 && !hurry.getAsBoolean() && LibC.ftruncate(descriptor, size) == 0;
           size -= piece) {
         if (LibC.fdatasync(entries) != 0) {
           throw new IOException("the sync of its folder has failed");

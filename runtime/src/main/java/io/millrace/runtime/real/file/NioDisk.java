@@ -31,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,8 @@ public final class NioDisk implements Disk {
   private static final Volumes VOLUMES = new Volumes(Path.of("/sys"));
 
   private static final long OPEN_FILE_LIMIT = OpenFiles.limit();
+
+  private static final BooleanSupplier AT_ONCE = () -> true;
 
   private final OpenFiles openFiles = new OpenFiles();
   private final Descriptors descriptors;
@@ -142,9 +145,13 @@ public final class NioDisk implements Disk {
 
   @Override
   public void delete(Path path) throws IOException {
+    delete(path, AT_ONCE);
+  }
+
+  private void delete(Path path, BooleanSupplier hurry) throws IOException {
     descriptors.pin(path);
     try {
-      LargeDeletion.delete(path);
+      LargeDeletion.delete(path, hurry);
     } catch (DirectoryNotEmptyException e) {
       throw new IOException("cannot delete " + path + ": the directory is not empty", e);
     } catch (IOException e) {
@@ -154,12 +161,17 @@ public final class NioDisk implements Disk {
 
   @Override
   public void deleteTree(Path directory) throws IOException {
-    if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-      for (String name : list(directory)) {
-        deleteTree(directory.resolve(name));
+    deleteGradually(directory, AT_ONCE);
+  }
+
+  @Override
+  public void deleteGradually(Path path, BooleanSupplier hurry) throws IOException {
+    if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      for (String name : list(path)) {
+        deleteGradually(path.resolve(name), hurry);
       }
     }
-    delete(directory);
+    delete(path, hurry);
   }
 
   @Override

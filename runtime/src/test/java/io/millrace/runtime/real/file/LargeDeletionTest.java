@@ -11,12 +11,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Who loses a large file's content by its deletion, and who does not.
 class LargeDeletionTest {
+
+  private static final BooleanSupplier PATIENT = () -> false;
 
   private final byte[] content = new byte[(24 << 20) + 1];
 
@@ -36,7 +39,13 @@ class LargeDeletionTest {
     boolean hasLeases = LibC.isOnlyDescriptor(descriptor);
     LibC.close(descriptor);
 
-    assertThat(LargeDeletion.delete(segment)).isEqualTo(hasLeases ? 3 : 0);
+    assertThat(LargeDeletion.delete(segment, PATIENT)).isEqualTo(hasLeases ? 3 : 0);
+    assertThat(segment).doesNotExist();
+  }
+
+  @Test
+  void aNodeThatStopsMeanwhileFreesTheRestAtOnce() throws IOException {
+    assertThat(LargeDeletion.delete(segment, () -> !Files.exists(segment))).isZero();
     assertThat(segment).doesNotExist();
   }
 
@@ -44,7 +53,7 @@ class LargeDeletionTest {
   void aBackupByHardLinkStaysWhole() throws IOException {
     Path backup = Files.createLink(directory.resolve("backup"), segment);
 
-    LargeDeletion.delete(segment);
+    LargeDeletion.delete(segment, PATIENT);
 
     assertThat(segment).doesNotExist();
     assertThat(Files.readAllBytes(backup)).isEqualTo(content);
@@ -54,7 +63,7 @@ class LargeDeletionTest {
   void theTargetOfASymbolicLinkStaysWhole() throws IOException {
     Path link = Files.createSymbolicLink(directory.resolve("link"), segment);
 
-    LargeDeletion.delete(link);
+    LargeDeletion.delete(link, PATIENT);
 
     assertThat(Files.isSymbolicLink(link)).isFalse();
     assertThat(Files.readAllBytes(segment)).isEqualTo(content);
@@ -63,7 +72,7 @@ class LargeDeletionTest {
   @Test
   void aProgramThatCopiesTheFileGetsAllOfIt() throws IOException {
     try (InputStream copying = Files.newInputStream(segment)) {
-      LargeDeletion.delete(segment);
+      LargeDeletion.delete(segment, PATIENT);
 
       assertThat(segment).doesNotExist();
       assertThat(copying.readAllBytes()).isEqualTo(content);
@@ -76,7 +85,7 @@ class LargeDeletionTest {
     DiskFile sending = disk.openForRead(segment);
     DiskFile other = disk.open(directory.resolve("other"));
 
-    disk.delete(segment);
+    disk.deleteGradually(segment, PATIENT);
 
     ByteBuffer sent = ByteBuffer.allocate(content.length);
     sending.read(sent, 0);
