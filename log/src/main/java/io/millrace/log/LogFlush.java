@@ -21,6 +21,10 @@ final class LogFlush implements FlushTicket {
   private final Disk disk;
   private final Path dir;
   private final boolean full;
+
+  /// Neither an acknowledgement nor a stop waits for it, so it gives way to the journal's syncs.
+  private final boolean inBackground;
+
   private final long upToOffset;
   private final long firstUndecided;
   private final int truncations;
@@ -43,6 +47,7 @@ final class LogFlush implements FlushTicket {
     this.disk = log.disk;
     this.dir = log.dir;
     this.full = full;
+    this.inBackground = full && !log.closed;
     this.upToOffset = log.nextOffset;
     this.firstUndecided = log.firstUndecided();
     this.truncations = log.truncations;
@@ -179,6 +184,9 @@ final class LogFlush implements FlushTicket {
   public void run() throws IOException {
     try {
       for (DiskFile file : files) {
+        if (inBackground) {
+          file.writeBack();
+        }
         file.sync();
       }
     } finally {

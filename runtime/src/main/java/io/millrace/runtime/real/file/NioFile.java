@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// A direct buffer is written with `pwrite` through [RawFile]: the channel's write costs 0.3 µs a
 /// small and 2.5 µs a bulk request more. What `pwrite` does not take, the channel writes, and
 /// throws what there is to throw. Reads go the same way.
-///
-/// A sync hands large appends to the device piece by piece. Handed over at once, they would stand
-/// in its queue before the next sync of the journal, which acknowledgements wait for.
 public final class NioFile implements DiskFile {
 
   /// What was appended through this handle counts as cached: up to so many bytes, for so long.
@@ -243,12 +240,6 @@ public final class NioFile implements DiskFile {
     }
     Descriptor open = enter();
     try {
-      // What is appended during a long write-back is handed over in pieces, too.
-      for (int pass = 0; pass < MOST_PASSES && pendingBytes() > PIECE_BYTES; pass++) {
-        if (handOver(open) <= LONG_PASS_BYTES) {
-          break;
-        }
-      }
       writtenBack = recentEnd;
       force(open);
     } finally {
@@ -263,7 +254,14 @@ public final class NioFile implements DiskFile {
     }
     Descriptor open = enter();
     try {
-      return handOver(open);
+      long pass = handOver(open);
+      long bytes = pass;
+      // Much is appended during a long pass, and the sync would hand that over at once.
+      for (int passes = 1; passes < MOST_PASSES && pass > LONG_PASS_BYTES; passes++) {
+        pass = handOver(open);
+        bytes += pass;
+      }
+      return bytes;
     } finally {
       open.leave();
     }
