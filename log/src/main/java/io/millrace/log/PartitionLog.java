@@ -12,6 +12,7 @@ import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.WriteBack;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ShortageException;

@@ -52,19 +52,15 @@ public interface Disk {
   /// Removes a file or an empty directory; nothing happens when there is none.
   void delete(Path path) throws IOException;
 
-  /// Removes a directory with everything in it; nothing happens when there is none.
+  /// Removes a file, or a directory with everything in it; nothing happens when there is none.
   void deleteTree(Path directory) throws IOException;
 
-  /// As [#deleteTree], of a directory or a file, for what nobody waits for. It takes longer, and
-  /// holds up the syncs of other files less.
+  /// As [#deleteTree], for what nobody waits for. It takes longer, and holds up the syncs of other
+  /// files less.
   ///
   /// @param hurry once true, the rest is deleted at full speed
   default void deleteGradually(Path path, BooleanSupplier hurry) throws IOException {
-    if (isDirectory(path)) {
-      deleteTree(path);
-    } else {
-      delete(path);
-    }
+    deleteTree(path);
   }
 
   /// Moves atomically, replacing a file at `to`. Durable only after [#syncDirectory] of the parent.

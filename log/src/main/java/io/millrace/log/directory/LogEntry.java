@@ -1,8 +1,8 @@
 package io.millrace.log.directory;
 
-import io.millrace.log.WriteBack;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogOwner;
+import io.millrace.log.segment.WriteBack;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

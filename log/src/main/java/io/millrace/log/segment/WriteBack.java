@@ -1,4 +1,4 @@
-package io.millrace.log;
+package io.millrace.log.segment;
 
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
@@ -11,7 +11,7 @@ public final class WriteBack {
   private final @Nullable DiskFile file;
 
   /// @param file retained; null where there is nothing to do
-  WriteBack(@Nullable DiskFile file) {
+  public WriteBack(@Nullable DiskFile file) {
     this.file = file;
   }
 
