@@ -95,6 +95,10 @@ public interface Disk {
   /// knows of a limit.
   long openFileLimit();
 
+  /// How many written bytes may wait for their devices before the kernel stops writing threads.
+  /// [Long#MAX_VALUE] where nobody knows. Changes with the free memory. Blocks.
+  long dirtyLimit();
+
   /// Names the run of the machine whose page cache stands between writers and devices. While the
   /// name is the same, all that was written by any process can be read, synced or not; another name
   /// means that what was not synced may be gone in part (a power failure, a crash of the kernel, or

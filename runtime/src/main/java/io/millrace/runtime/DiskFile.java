@@ -40,6 +40,13 @@ public interface DiskFile {
     return 0;
   }
 
+  /// As [#writeBack()], for a range. The caller needs no reference: a released file is left alone.
+  default void writeBack(long start, long end) throws IOException {}
+
+  /// Begins [#writeBack(long, long)] and does not wait, so that the device has several ranges to
+  /// work on.
+  default void beginWriteBack(long start, long end) throws IOException {}
+
   /// Whether reading the range would not wait for the device. A guess: may be wrong either way.
   boolean isResident(long position, long length);
 

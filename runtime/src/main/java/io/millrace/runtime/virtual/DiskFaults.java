@@ -30,6 +30,8 @@ public final class DiskFaults {
   private Predicate<Path> losing = _ -> false;
   private long capacityBytes = DEFAULT_CAPACITY_BYTES;
   private long openFileLimit = Long.MAX_VALUE;
+  private long dirtyLimit = Long.MAX_VALUE;
+  private long bytesPerSecond = Long.MAX_VALUE;
   private long syncNanos = 300_000;
   private double slowness = 1;
   private int volumeSyncFiles = Integer.MAX_VALUE;
@@ -97,6 +99,21 @@ public final class DiskFaults {
     return openFileLimit;
   }
 
+  /// The device writes back at this rate, and so many bytes may wait for it.
+  public DiskFaults narrow(long rate, long dirtyBytes) {
+    bytesPerSecond = rate;
+    dirtyLimit = dirtyBytes;
+    return this;
+  }
+
+  long dirtyLimit() {
+    return dirtyLimit;
+  }
+
+  long writeBackNanos(long bytes) {
+    return (long) (1e9 * bytes / bytesPerSecond);
+  }
+
   /// What a sync takes on average.
   public DiskFaults syncNanos(long nanos) {
     syncNanos = nanos;
@@ -149,6 +166,8 @@ public final class DiskFaults {
     flipRate = 0;
     capacityBytes = DEFAULT_CAPACITY_BYTES;
     openFileLimit = Long.MAX_VALUE;
+    dirtyLimit = Long.MAX_VALUE;
+    bytesPerSecond = Long.MAX_VALUE;
     slowness = 1;
     crashAfter = Long.MAX_VALUE;
     return this;

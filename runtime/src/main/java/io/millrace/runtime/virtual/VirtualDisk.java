@@ -334,6 +334,12 @@ public final class VirtualDisk implements Disk {
     }
   }
 
+  /// Takes the device's time, and makes nothing durable.
+  void writeBack(VirtualFile file, long bytes) throws IOException {
+    onMount(file.mount());
+    scheduler.elapse(faults.writeBackNanos(bytes));
+  }
+
   // Names.
 
   @Override
@@ -519,6 +525,11 @@ public final class VirtualDisk implements Disk {
   @Override
   public long openFileLimit() {
     return faults.openFileLimit();
+  }
+
+  @Override
+  public long dirtyLimit() {
+    return faults.dirtyLimit();
   }
 
   @Override

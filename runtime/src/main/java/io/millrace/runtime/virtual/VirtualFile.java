@@ -102,6 +102,13 @@ final class VirtualFile implements DiskFile {
   }
 
   @Override
+  public void writeBack(long start, long end) throws IOException {
+    if (references > 0) {
+      disk.writeBack(this, end - start);
+    }
+  }
+
+  @Override
   public boolean isResident(long position, long length) {
     return references > 0 && position + length <= content.size();
   }

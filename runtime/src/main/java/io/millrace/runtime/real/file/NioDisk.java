@@ -292,6 +292,13 @@ public final class NioDisk implements Disk {
   }
 
   @Override
+  public long dirtyLimit() {
+    return LibC.supported()
+        ? new DirtyLimit(Path.of("/"), LibC.pageBytes()).bytes()
+        : Long.MAX_VALUE;
+  }
+
+  @Override
   public @Nullable String bootId() {
     return BOOT_ID;
   }

@@ -282,14 +282,48 @@ public final class NioFile implements DiskFile {
     long end = recentEnd;
     long start = pendingFrom(end);
     writtenBack = end;
+    handOver(open, start, end);
+    return end - start;
+  }
+
+  private void handOver(Descriptor open, long start, long end) throws IOException {
     if (!open.raw().writeBack(path, start, end, PIECE_BYTES)) {
       // Linux tells of this error only the descriptors that are open now.
       force(open);
     }
-    return end - start;
   }
 
-  private void force(Descriptor open) throws IOException {
+  @Override
+  public void writeBack(long start, long end) throws IOException {
+    unlessReleased(open -> handOver(open, start, end));
+  }
+
+  @Override
+  public void beginWriteBack(long start, long end) throws IOException {
+    unlessReleased(open -> open.raw().beginWriteBack(start, end));
+  }
+
+  private interface Use {
+    void of(Descriptor open) throws IOException;
+  }
+
+  private void unlessReleased(Use use) throws IOException {
+    if (references.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
+      return;
+    }
+    try {
+      Descriptor open = enter();
+      try {
+        use.of(open);
+      } finally {
+        open.leave();
+      }
+    } finally {
+      release();
+    }
+  }
+
+  private synchronized void force(Descriptor open) throws IOException {
     try {
       open.channel().force(false);
     } catch (IOException e) {

@@ -111,6 +111,14 @@ final class RawFile {
     }
   }
 
+  /// Has the device begin with the dirty pages of a range, where the file is open for writing.
+  void beginWriteBack(long start, long end) {
+    int kept = descriptor;
+    if (kept >= 0) {
+      LibC.beginWriteBack(kept, start, end - start);
+    }
+  }
+
   /// @param result of a system call that has used the buffer's memory
   private static int advance(ByteBuffer buffer, long result) {
     Reference.reachabilityFence(buffer);

@@ -52,6 +52,9 @@ public final class LibC {
   /// `SYNC_FILE_RANGE_WAIT_BEFORE`, `_WRITE` and `_WAIT_AFTER`.
   private static final int WRITE_AND_WAIT = 7;
 
+  /// `SYNC_FILE_RANGE_WRITE`.
+  private static final int WRITE_ONLY = 2;
+
   private static final int F_SETSIG = 10;
   private static final int F_SETLEASE = 1024;
   private static final int F_WRLCK = 1;
@@ -162,6 +165,11 @@ public final class LibC {
   public static int writeBack(int descriptor, long position, long length) {
     return (int)
         call(Functions.SYNC_FILE_RANGE, descriptor, position, length, WRITE_AND_WAIT, 0, 0);
+  }
+
+  /// The same without the wait. A later call tells of errors.
+  public static void beginWriteBack(int descriptor, long position, long length) {
+    call(Functions.SYNC_FILE_RANGE, descriptor, position, length, WRITE_ONLY, 0, 0);
   }
 
   /// Returns 0, or -1.

@@ -10,6 +10,7 @@ import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.real.kernel.LibC;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -70,6 +71,21 @@ class NioFileTest {
     file.write(ByteBuffer.allocate(mib), mib);
     assertThat(file.writeBack()).isEqualTo(mib);
     file.release();
+  }
+
+  @Test
+  void aWriteBackOfARangeNeedsNoReferenceAndTakesNone() throws IOException {
+    DiskFile file = disk.open(directory.resolve("f"));
+    file.write(direct("abc"), 0);
+    file.beginWriteBack(0, 3);
+    file.writeBack(0, 3);
+    file.release();
+
+    file.beginWriteBack(0, 3);
+    file.writeBack(0, 3);
+
+    assertThatThrownBy(file::size).hasCauseInstanceOf(ClosedChannelException.class);
+    assertThat(directory.resolve("f")).hasContent("abc");
   }
 
   @Test
