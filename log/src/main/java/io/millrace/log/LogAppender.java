@@ -161,6 +161,7 @@ final class LogAppender {
       }
       segment.append(bytes, position, length, log.config.indexIntervalBytes());
       noteBatches(segment, bytes, position, length);
+      log.pace.onAppend(segment.file(), segment.size(), length);
     } catch (ShortageException e) {
       return paused(e);
     } catch (IOException e) {

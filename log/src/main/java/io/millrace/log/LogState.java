@@ -11,6 +11,7 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.LogSegments;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.shutdown.Integrity;
+import io.millrace.log.writeback.LogPace;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
@@ -28,9 +29,6 @@ final class LogState {
   /// Unflushed bytes from which on a full flush is due: bounds what recovery has to walk.
   static final long FULL_FLUSH_BYTES = 128L << 20;
 
-  /// Unflushed bytes from which on a log's appends go to the device every second.
-  static final long WRITE_BACK_BYTES = 8L << 20;
-
   /// Bytes from which on a full flush brings a producer snapshot along: bounds what recovery has to
   /// replay below the recovery point.
   static final long SNAPSHOT_BYTES = 4L << 20;
@@ -45,6 +43,7 @@ final class LogState {
   LeaderEpochs epochs = new LeaderEpochs();
   final ProducerTable producers = new ProducerTable();
   final SnapshotFiles snapshots;
+  final LogPace pace = new LogPace();
 
   /// Corrupt ranges that a start has found and that were not repaired since: nobody knows which
   /// producers wrote them.
@@ -149,6 +148,7 @@ final class LogState {
       indexedPoint = Math.max(indexedPoint, upToOffset);
       bytesSinceFullFlush = 0;
     }
+    pace.onFlushed();
     onDurable();
   }
 

@@ -12,8 +12,9 @@ import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
-import io.millrace.log.segment.WriteBack;
 import io.millrace.log.shutdown.Integrity;
+import io.millrace.log.writeback.LogPace;
+import io.millrace.log.writeback.WriteBack;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
@@ -435,9 +436,9 @@ public final class PartitionLog {
         || log.snapshots.hasUnsyncedSpare();
   }
 
-  /// Whether so much is appended that the device should not get it all at the next flush.
-  public boolean writeBackDue() {
-    return log.bytesSinceFullFlush >= LogState.WRITE_BACK_BYTES;
+  /// How fast the log may be written.
+  public LogPace pace() {
+    return log.pace;
   }
 
   /// What to sync so that everything appended so far is durable.

@@ -7,6 +7,7 @@
 /// | `append` | checks of batches before they are written |
 /// | `segment` | one segment: its batches and its indexes |
 /// | `producer` | idempotence and open transactions |
+/// | `writeback` | appends reach the device early, and writers that outrun it wait |
 /// | `epoch` | where each leader epoch began |
 /// | `codec` | compressed batches are opened |
 /// | `format` | the bytes of batches and small files |

@@ -90,6 +90,14 @@ public final class RunLoader {
     return (double[]) call(QuotaRun.class, "inside", new Class<?>[] {long.class}, seed);
   }
 
+  /// Has a producer outrun the disk of one replica.
+  ///
+  /// @return as [NarrowDiskRun#inside]
+  public double[] narrowDisk(long seed, String replica) {
+    Class<?>[] types = {long.class, String.class};
+    return (double[]) call(NarrowDiskRun.class, "inside", types, seed, replica);
+  }
+
   /// Adds an empty broker to a cluster that balances itself ([BalanceRun]).
   ///
   /// @return the longest gap of any producer in virtual microseconds, then what each broker holds

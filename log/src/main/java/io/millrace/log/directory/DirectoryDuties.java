@@ -116,15 +116,15 @@ final class DirectoryDuties {
   }
 
   private void flushDue(Runnable done) {
+    owner.directories().forEach(directory -> owner.backlog(directory).startWorker());
     long now = world.clock().wallMs();
     // One for all logs, which are asked in turn: this runs every second.
-    boolean[] due = new boolean[3];
+    boolean[] due = new boolean[2];
     LogOwner.LogStep look =
         log -> {
           due[0] =
               log.unflushedMessages() > 0 && now - log.lastFlushedMs() >= log.config().flushMs();
           due[1] = log.fullFlushDue();
-          due[2] = log.writeBackDue();
         };
     Step flush =
         entry -> {
@@ -136,8 +136,6 @@ final class DirectoryDuties {
           guardian.guarded(look);
           if (due[0] || due[1]) {
             FlushQueue.flush(entry, due[1]);
-          } else if (due[2]) {
-            entry.writeBack();
           }
         };
     eachLog(flush, done);

@@ -11,6 +11,7 @@ import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.journal.JournalFigures;
 import io.millrace.log.scrub.Scrubber;
+import io.millrace.log.writeback.Backlog;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ShortageException;
 import io.millrace.runtime.World;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,7 @@ public final class LogDirectories {
   private final FutureLogs futures;
   private final FlushQueue flushes;
   private final Map<LogDirectory, DirectoryJournal> journals = new LinkedHashMap<>();
+  private final Map<LogDirectory, Backlog> backlogs = new LinkedHashMap<>();
   private final DirectoryDuties duties;
   private final Scrubber scrubber;
   private final Compactor compactor;
@@ -80,10 +83,14 @@ public final class LogDirectories {
     this.removal = new FolderRemoval(world, this::fail, this::isClosing);
     this.futures = new FutureLogs(world.disk(), this, removal);
     this.flushes = new FlushQueue(world.workers(), world.clock(), this::flush);
+    // The kernel has one limit for all devices.
+    LongSupplier dirtyShare = () -> world.disk().dirtyLimit() / this.directories.size();
     for (LogDirectory directory : directories) {
       journals.put(
           directory,
           new DirectoryJournal(world, directory, config.journal().bytes(), this, flushes));
+      backlogs.put(
+          directory, new Backlog(directory.path(), dirtyShare, world.workers(), world.clock()));
     }
     this.duties = new DirectoryDuties(world, config, this, checkpoints, removal);
     this.scrubber =
@@ -243,14 +250,24 @@ public final class LogDirectories {
   }
 
   void add(HostedLog hosted) {
-    table.put(new LogEntry(hosted, journal(hosted.directory())));
+    table.put(newEntry(hosted));
   }
 
   /// Another log takes the place of one, with the same owner.
   void replace(LogEntry before, HostedLog now) {
-    LogEntry entry = new LogEntry(now, journal(now.directory()));
+    LogEntry entry = newEntry(now);
     entry.owner = before.owner;
     table.put(entry);
+  }
+
+  private LogEntry newEntry(HostedLog hosted) {
+    hosted.log().pace().join(backlog(hosted.directory()));
+    return new LogEntry(hosted, journal(hosted.directory()));
+  }
+
+  /// What the directory's device has yet to take.
+  public Backlog backlog(LogDirectory directory) {
+    return Objects.requireNonNull(backlogs.get(directory));
   }
 
   DirectoryCheckpoints checkpoints() {

@@ -2,7 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogOwner;
-import io.millrace.log.segment.WriteBack;
+import io.millrace.log.writeback.WriteBack;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
-package io.millrace.log.segment;
+package io.millrace.log.writeback;
 
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// A [DiskFile#writeBack] of a log's active segment. It is made under the log's guard, and has to
+/// A [DiskFile#writeBack()] of a log's active segment. It is made under the log's guard, and has to
 /// be run once, without the guard.
 public final class WriteBack {
 

@@ -10,6 +10,7 @@ import org.apache.kafka.common.Uuid;
 ///  DIRTY    --named in a request-->                               FETCHED
 ///  FETCHED  --records, a new position-->                          DIRTY
 ///  FETCHED  --an error, a log to be cut, an offset out of range-->  HELD   (the session forgets it)
+///  FETCHED  --more records than the disk takes-->                 HELD
 ///  HELD     --time, cut, offsets known-->                         DIRTY
 /// ```
 final class FollowedPartition {
@@ -39,6 +40,9 @@ final class FollowedPartition {
   /// Whether it had all that the leader had committed, when it last heard from it.
   boolean caughtUp;
 
+  /// Whether the metadata had it in the ISR, when it was last named.
+  boolean inSync;
+
   /// Whether what it fetches counts against
   /// [io.millrace.replication.limits.ReplicationQuotas#follower].
   boolean throttled;
@@ -56,5 +60,9 @@ final class FollowedPartition {
     this.partition = partition;
     this.leaderEpoch = leaderEpoch;
     this.key = new Key(partition.id().topicId(), partition.id().partition());
+  }
+
+  boolean isCatchingUp() {
+    return !inSync && !caughtUp;
   }
 }

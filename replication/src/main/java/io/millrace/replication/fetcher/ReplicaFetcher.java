@@ -67,6 +67,7 @@ final class ReplicaFetcher {
   private final Set<FollowedPartition> dirty = new LinkedHashSet<>();
   private final FetchResponseReader reader = new FetchResponseReader();
   private final FollowerPosition position = new FollowerPosition();
+  private final DiskWaits diskWaits = new DiskWaits(this::holdFor);
   private final SyncWatch syncs;
 
   private @Nullable PeerConnection connection;
@@ -220,13 +221,10 @@ final class ReplicaFetcher {
   /// Holds a replica that catches up while this broker has fetched as much as it may (KIP-73).
   private boolean mustWait(FollowedPartition one) {
     one.throttled = position.throttled;
-    long delay =
-        position.throttled && !position.inSync && !one.caughtUp
-            ? host.quotas().follower().delayNanos()
-            : 0;
+    one.inSync = position.inSync;
+    long delay = one.throttled && one.isCatchingUp() ? host.quotas().follower().delayNanos() : 0;
     if (delay > 0) {
-      hold(one);
-      loop.schedule(Math.min(delay, MAX_THROTTLE_NANOS), () -> release(one));
+      holdFor(List.of(one), Math.min(delay, MAX_THROTTLE_NANOS));
     }
     return delay > 0;
   }
@@ -329,6 +327,7 @@ final class ReplicaFetcher {
 
   private void onFetched(long number, ByteBuffer body) {
     reader.read(body, (fetched, response) -> onFetched(number, fetched, response));
+    diskWaits.onResponseRead(followed.values());
     switch (reader.error()) {
       case NONE -> {
         failures = 0;
@@ -357,8 +356,7 @@ final class ReplicaFetcher {
     } else if (fetched.error != Errors.NONE) {
       LOG.debug("{}: broker {} answers {}", one.partition, source, fetched.error);
       if (isTransient(fetched.error) && ++one.disagreements <= SOON) {
-        hold(one);
-        loop.schedule(SOON_MS * 1_000_000L, () -> release(one));
+        holdFor(List.of(one), SOON_MS * 1_000_000L);
       } else {
         retryLater(one);
       }
@@ -380,6 +378,9 @@ final class ReplicaFetcher {
           }
           if (fetched.recordsLength > 0 || fetched.logStartOffset > one.sentLogStart) {
             dirty.add(one);
+          }
+          if (fetched.recordsLength > 0) {
+            diskWaits.onAppended(one, one.partition.appendWaitNanos());
           }
         }
         case STALE -> dirty.add(one);
@@ -417,18 +418,25 @@ final class ReplicaFetcher {
     }
   }
 
-  private void release(FollowedPartition one) {
-    if (isCurrent(one)) {
+  private void holdFor(List<FollowedPartition> some, long nanos) {
+    some.forEach(this::hold);
+    loop.schedule(nanos, () -> release(some));
+  }
+
+  private void release(List<FollowedPartition> some) {
+    List<FollowedPartition> current = some.stream().filter(this::isCurrent).toList();
+    for (FollowedPartition one : current) {
       one.held = false;
       dirty.add(one);
+    }
+    if (!current.isEmpty()) {
       fetch(true);
     }
   }
 
   private void retryLater(FollowedPartition one) {
-    hold(one);
     one.failures++;
-    loop.schedule(backoffMs(one.failures) * 1_000_000L, () -> release(one));
+    holdFor(List.of(one), backoffMs(one.failures) * 1_000_000L);
   }
 
   private void cut(FollowedPartition one, CutPoint point) {
@@ -437,7 +445,7 @@ final class ReplicaFetcher {
         .workers()
         .execute(() -> {
           one.partition.cut(one.leaderEpoch, point);
-          loop.execute(() -> release(one));
+          loop.execute(() -> release(List.of(one)));
         });
   }
 

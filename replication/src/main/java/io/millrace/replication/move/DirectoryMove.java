@@ -250,10 +250,8 @@ final class DirectoryMove {
       case AppendOutcome.Failed failed -> throw failed.cause();
     }
     note(log);
-    if (log.writeBackDue()) {
-      // A copy is faster than a device. At the kernel's limit of dirty pages, the loops would stop.
-      log.prepareWriteBack().run();
-    }
+    // A copy is faster than a device. At the kernel's limit of dirty pages, the loops would stop.
+    log.prepareWriteBack().run();
     return log.logEndOffset() > before ? 0 : RETRY_NANOS;
   }
 

@@ -31,6 +31,7 @@ public final class AppendAnswer {
   long logAppendTimeMs;
   long logStartOffset;
   long awaitOffset;
+  long waitNanos;
 
   /// Another append begins to fill this answer.
   void begin(short acks, int bytes) {
@@ -49,6 +50,7 @@ public final class AppendAnswer {
     logAppendTimeMs = -1;
     logStartOffset = -1;
     awaitOffset = ACKED;
+    waitNanos = 0;
   }
 
   /// Nothing is to be written, for this reason.
@@ -107,5 +109,10 @@ public final class AppendAnswer {
   /// The offset that [Partition#awaitAck] must wait for before the client is answered, or [#ACKED].
   public long awaitOffset() {
     return awaitOffset;
+  }
+
+  /// How long the producer should send nothing more, because the partition's disk is behind.
+  public long waitNanos() {
+    return waitNanos;
   }
 }

@@ -66,6 +66,7 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
     answer.lastOffset = appended.lastOffset();
     answer.logAppendTimeMs = appended.logAppendTimeMs();
     answer.logStartOffset = appended.logStartOffset();
+    answer.waitNanos = replica.log.pace().waitNanos();
     replica.traffic.recordsIn += appended.lastOffset() - appended.firstOffset() + 1;
     replica.traffic.bytesIn += answer.length;
     replica.progress++;

@@ -131,6 +131,13 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     }
   }
 
+  /// How long whoever brought the last records should wait, because the disk is behind.
+  public long appendWaitNanos() {
+    synchronized (replica) {
+      return replica.log.pace().waitNanos();
+    }
+  }
+
   public long logStartOffset() {
     synchronized (replica) {
       return replica.log.logStartOffset();

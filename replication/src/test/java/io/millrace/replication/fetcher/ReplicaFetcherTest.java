@@ -15,7 +15,10 @@ import io.millrace.runtime.World;
 import io.millrace.runtime.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -51,6 +54,29 @@ class ReplicaFetcherTest {
 
     run(() -> fetcher.unfollow(unfinished.key, EPOCH));
     assertThat(asked).isPositive();
+  }
+
+  @Test
+  void replicasThatCatchUpWaitForTheDiskTogetherAndThoseInSyncAlone() throws IOException {
+    List<FollowedPartition> all = new ArrayList<>();
+    for (int i = 1; i <= 5; i++) {
+      FollowedPartition one = followed(broker.leadAnother(i));
+      one.inSession = true;
+      one.inSync = i <= 2;
+      all.add(one);
+    }
+    Map<List<FollowedPartition>, Long> held = new LinkedHashMap<>();
+    DiskWaits waits = new DiskWaits(held::put);
+
+    waits.onAppended(all.get(0), 7_000_000);
+    waits.onAppended(all.get(1), 900_000);
+    waits.onAppended(all.get(2), 900_000);
+    waits.onAppended(all.get(3), 900_000);
+    waits.onResponseRead(all);
+
+    assertThat(held)
+        .containsExactly(
+            Map.entry(all.subList(0, 1), 7_000_000L), Map.entry(all.subList(2, 5), 1_800_000L));
   }
 
   /// Its new log start is not on the disk, and will not be.

@@ -9,7 +9,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,22 @@ public final class Requests {
     return new MetadataRequestData()
         .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(topic)))
         .setAllowAutoTopicCreation(false);
+  }
+
+  /// Writes one batch to one partition.
+  public static ProduceRequestData produce(
+      ClusterClient cluster, TopicPartition partition, MemoryRecords records) {
+    ProduceRequestData.TopicProduceDataCollection topics =
+        new ProduceRequestData.TopicProduceDataCollection();
+    topics.add(
+        new ProduceRequestData.TopicProduceData()
+            .setTopicId(cluster.topicId(partition.topic()))
+            .setPartitionData(
+                List.of(
+                    new ProduceRequestData.PartitionProduceData()
+                        .setIndex(partition.partition())
+                        .setRecords(records))));
+    return new ProduceRequestData().setTopicData(topics);
   }
 
   /// Asks a leader of this epoch for an offset of a partition.

@@ -161,6 +161,7 @@ public final class ProduceHandler implements WireHandler {
         return false;
       }
       answer.add(index, partition, result);
+      connection.throttle().demand(result.waitNanos());
     }
     if (flexible) {
       in.skipTaggedFields();

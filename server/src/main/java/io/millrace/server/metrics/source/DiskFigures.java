@@ -49,6 +49,7 @@ public final class DiskFigures implements MetricSource {
         }
       }
     }
+    writeBacklogs(out);
     out.family("millrace_log_directory_free_bytes", Kind.GAUGE, "Bytes that its volume has left.");
     rooms.forEach(room -> out.sample(room.freeBytes(), "directory", room.path()));
     out.family("millrace_log_directory_total_bytes", Kind.GAUGE, "Bytes of its volume.");
@@ -59,5 +60,23 @@ public final class DiskFigures implements MetricSource {
         "Whether its volume takes no more records: readers are served, writers are refused.");
     rooms.forEach(
         room -> out.sample(room.freeBytes() < FULL_BYTES ? 1 : 0, "directory", room.path()));
+  }
+
+  private void writeBacklogs(Exposition out) {
+    out.family(
+        "millrace_log_directory_backlog_bytes",
+        Kind.GAUGE,
+        "Bytes of busy partitions that its disk has not taken yet.");
+    for (LogDirectory directory : directories.directories()) {
+      out.sample(directories.backlog(directory).bytes(), "directory", directory.path().toString());
+    }
+    out.family(
+        "millrace_log_directory_behind",
+        Kind.GAUGE,
+        "Whether its disk is so far behind that the busiest partitions are slowed down.");
+    for (LogDirectory directory : directories.directories()) {
+      boolean behind = directories.backlog(directory).isBraking();
+      out.sample(behind ? 1 : 0, "directory", directory.path().toString());
+    }
   }
 }

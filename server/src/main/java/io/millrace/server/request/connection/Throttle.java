@@ -102,6 +102,14 @@ public final class Throttle {
     };
   }
 
+  /// The client is to send nothing for so long after the current request, whatever its quotas. Less
+  /// than a millisecond is not waited for.
+  public void demand(long waitNanos) {
+    if (waitNanos >= NANOS_PER_MS) {
+      owe((int) (waitNanos / NANOS_PER_MS), quotas.nowMs());
+    }
+  }
+
   /// The most bytes of records that the client can be given at once.
   public int mostFetchedBytes() {
     Usage fetched = share.fetched();

@@ -6,6 +6,7 @@ import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.audit.quota.QuotaHeld;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -109,21 +109,11 @@ public final class GreedyClient {
     MemoryRecords records =
         MemoryRecords.withRecords(
             Compression.NONE, new SimpleRecord(clock.wallMs(), new byte[BATCH_BYTES]));
-    ProduceRequestData.TopicProduceDataCollection topics =
-        new ProduceRequestData.TopicProduceDataCollection();
-    topics.add(
-        new ProduceRequestData.TopicProduceData()
-            .setTopicId(cluster.topicId(partition.topic()))
-            .setPartitionData(
-                List.of(
-                    new ProduceRequestData.PartitionProduceData()
-                        .setIndex(partition.partition())
-                        .setRecords(records))));
     cluster
         .broker(cluster.leader(partition))
         .send(
             ApiKeys.PRODUCE,
-            new ProduceRequestData().setAcks((short) 1).setTimeoutMs(WAIT_MS).setTopicData(topics),
+            Requests.produce(cluster, partition, records).setAcks((short) 1).setTimeoutMs(WAIT_MS),
             answer -> {
               requireAnswer(answer);
               produced += records.sizeInBytes();

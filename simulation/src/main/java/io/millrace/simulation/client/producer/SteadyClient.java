@@ -4,12 +4,12 @@ import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -100,24 +100,13 @@ public final class SteadyClient {
 
   private void send(int leader, int number) {
     inFlight++;
-    ProduceRequestData.TopicProduceDataCollection topics =
-        new ProduceRequestData.TopicProduceDataCollection();
-    topics.add(
-        new ProduceRequestData.TopicProduceData()
-            .setTopicId(cluster.topicId(partition.topic()))
-            .setPartitionData(
-                List.of(
-                    new ProduceRequestData.PartitionProduceData()
-                        .setIndex(partition.partition())
-                        .setRecords(record(number)))));
     cluster
         .broker(leader)
         .send(
             ApiKeys.PRODUCE,
-            new ProduceRequestData()
+            Requests.produce(cluster, partition, record(number))
                 .setAcks((short) -1)
-                .setTimeoutMs(TIMEOUT_MS)
-                .setTopicData(topics),
+                .setTimeoutMs(TIMEOUT_MS),
             answer -> {
               inFlight--;
               onAnswer(leader, number, answer instanceof ProduceResponseData data ? data : null);
