@@ -146,7 +146,12 @@ public final class Rows {
             "a producer of %d MB/s to a topic that does not sync"
                 .formatted(BulkWriters.MEGABYTES_PER_SECOND),
             4,
-            BulkWriters::new),
+            BulkWriters::paced),
+        new NeighboursRow(
+            "mixed-flood",
+            "%d producers at full speed".formatted(BulkWriters.FLOODING_CONNECTIONS),
+            2,
+            BulkWriters::flooding),
         new BesideRow(
             new ProduceRow(
                 "neighbours",

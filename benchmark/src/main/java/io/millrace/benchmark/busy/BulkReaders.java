@@ -4,7 +4,6 @@ import io.millrace.benchmark.load.ClosedLoop;
 import io.millrace.benchmark.load.FetchTraffic;
 import io.millrace.benchmark.load.Ledger;
 import io.millrace.benchmark.load.Limit;
-import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.load.Traffic;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Filled;
@@ -19,8 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /// Connections that read a topic from its start, round and round, in answers of one MiB.
 public final class BulkReaders implements Neighbours {
@@ -36,18 +33,14 @@ public final class BulkReaders implements Neighbours {
 
   private final List<FetchTraffic> traffic = new ArrayList<>();
   private final long beginNanos = System.nanoTime();
-  private final CompletableFuture<Void> reading;
+  private final NeighbourThread reading = new NeighbourThread("readers");
   private volatile double megabytesPerSecond;
-  private volatile boolean closed;
 
   private BulkReaders(Trial trial, Filled source, int connections, boolean drops, double rate) {
     do {
       traffic.addAll(source.readers(new Ledger(source.topic().partitions())));
     } while (traffic.size() < connections);
-    reading =
-        CompletableFuture.runAsync(
-            () -> read(trial, source.topic(), drops, new Pace(rate)),
-            Thread.ofPlatform().daemon().name("readers")::start);
+    reading.start(() -> read(trial, source.topic(), drops, new Pace(rate)));
   }
 
   /// Six connections, which find everything in the page cache.
@@ -85,7 +78,7 @@ public final class BulkReaders implements Neighbours {
     Limit round = new Limit((trial.scale().bulkBytes() / PART) >> 20, Duration.ofSeconds(1));
     List<Traffic> paced = traffic.stream().map(pace::holding).toList();
     try (ClosedLoop loop = new ClosedLoop(trial.entrance(), paced, 1, FetchTraffic.RECEIVE_BYTES)) {
-      while (!closed) {
+      while (reading.goOn()) {
         if (drops) {
           trial.broker().dropFromPageCache(topic.name());
         }
@@ -112,11 +105,6 @@ public final class BulkReaders implements Neighbours {
 
   @Override
   public void close() {
-    closed = true;
-    try {
-      reading.join();
-    } catch (CompletionException e) {
-      throw new LoadException("the readers have failed", e.getCause());
-    }
+    reading.stop();
   }
 }

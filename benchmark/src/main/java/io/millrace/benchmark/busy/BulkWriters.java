@@ -3,7 +3,6 @@ package io.millrace.benchmark.busy;
 import io.millrace.benchmark.load.ClosedLoop;
 import io.millrace.benchmark.load.Ledger;
 import io.millrace.benchmark.load.Limit;
-import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.load.ProduceTraffic;
 import io.millrace.benchmark.load.Traffic;
 import io.millrace.benchmark.report.Metric;
@@ -11,36 +10,57 @@ import io.millrace.benchmark.row.Neighbours;
 import io.millrace.benchmark.row.Topic;
 import io.millrace.benchmark.row.Trial;
 import io.millrace.benchmark.wire.Payload;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
-/// A producer of batches of 64 KiB at a fixed rate, which the disk has to take sooner or later.
+/// Producers of batches of 64 KiB, which the disk has to take sooner or later.
 public final class BulkWriters implements Neighbours {
 
   public static final int MEGABYTES_PER_SECOND = 100;
+  public static final int FLOODING_CONNECTIONS = 6;
 
+  private static final int FLOODING_DEPTH = 5;
   private static final Payload PAYLOAD = Payload.randomBatch(1024);
   private static final Limit ROUND = Limit.seconds(0.5);
 
-  private final CompletableFuture<Void> writing;
-  private volatile long batches;
-  private volatile boolean closed;
+  private final NeighbourThread writing = new NeighbourThread("writers");
+  private final AtomicLong batches = new AtomicLong();
 
-  public BulkWriters(Trial trial, Topic topic) {
-    writing =
-        CompletableFuture.runAsync(
-            () -> write(trial, topic), Thread.ofPlatform().daemon().name("writers")::start);
+  private BulkWriters(Trial trial, List<Traffic> traffic, int depth) {
+    writing.start(() -> write(trial, traffic, depth));
   }
 
-  private void write(Trial trial, Topic topic) {
+  /// One connection with [#MEGABYTES_PER_SECOND].
+  public static Neighbours paced(Trial trial, Topic topic) {
     Traffic produce = new ProduceTraffic(topic.id(), PAYLOAD, 0, new Ledger(topic.partitions()));
-    List<Traffic> paced = List.of(new Pace(MEGABYTES_PER_SECOND).holding(produce));
+    return new BulkWriters(trial, List.of(new Pace(MEGABYTES_PER_SECOND).holding(produce)), 1);
+  }
+
+  /// Connections that write as fast as they are answered, and ignore throttle times. Returns when
+  /// they have had time to fill the page cache.
+  public static Neighbours flooding(Trial trial, Topic topic) {
+    Ledger acknowledged = new Ledger(topic.partitions());
+    List<Traffic> traffic = new ArrayList<>();
+    for (int i = 0; i < FLOODING_CONNECTIONS; i++) {
+      traffic.add(new ProduceTraffic(topic.id(), PAYLOAD, i, acknowledged));
+    }
+    BulkWriters writers = new BulkWriters(trial, traffic, FLOODING_DEPTH);
+    long end = System.nanoTime() + (long) (2e9 * trial.scale().seconds());
+    while (end - System.nanoTime() > 0) {
+      LockSupport.parkNanos(end - System.nanoTime());
+    }
+    writers.batches.set(0);
+    return writers;
+  }
+
+  private void write(Trial trial, List<Traffic> traffic, int depth) {
     try (ClosedLoop loop =
-        new ClosedLoop(trial.entrance(), paced, 1, ProduceTraffic.RECEIVE_BYTES)) {
-      for (long done = 0; !closed; batches = done) {
-        done += loop.run(ROUND).requests();
+        new ClosedLoop(trial.entrance(), traffic, depth, ProduceTraffic.RECEIVE_BYTES)) {
+      while (writing.goOn()) {
+        batches.addAndGet(loop.run(ROUND).requests());
       }
     }
   }
@@ -48,21 +68,17 @@ public final class BulkWriters implements Neighbours {
   @Override
   public void count(Map<Metric, Double> values, double seconds) {
     values.put(
-        Metric.MEGABYTES_PER_SECOND, Trial.megabytes(batches * PAYLOAD.valueBytes()) / seconds);
+        Metric.MEGABYTES_PER_SECOND,
+        Trial.megabytes(batches.get() * PAYLOAD.valueBytes()) / seconds);
   }
 
   @Override
   public String story() {
-    return "%,d large batches were acknowledged".formatted(batches);
+    return "%,d large batches were acknowledged".formatted(batches.get());
   }
 
   @Override
   public void close() {
-    closed = true;
-    try {
-      writing.join();
-    } catch (CompletionException e) {
-      throw new LoadException("the bulk producer has failed", e.getCause());
-    }
+    writing.stop();
   }
 }
