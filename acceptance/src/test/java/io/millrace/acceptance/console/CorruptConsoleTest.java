@@ -55,6 +55,8 @@ class CorruptConsoleTest {
       console.answers("overview", "Offsets 1 to 1 of " + partition + " are corrupt on broker");
       console.answers("topics?only=trouble", "\"matching\":1");
       assertThat(console.metrics()).contains(GAUGE + 1);
+      assertThat(CLUSTER.millrace("health", "--strict"))
+          .contains("warning  offsets 1 to 1 of " + partition + " are corrupt on broker");
 
       Clients.get(
           clients.admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(2))).all());

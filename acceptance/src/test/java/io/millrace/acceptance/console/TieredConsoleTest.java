@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -21,7 +23,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// What the console says of a tiered topic while its store goes away and comes back.
+/// What the console and the commands say of a tiered topic while its store goes away and comes
+/// back.
 @OnlyMillrace
 class TieredConsoleTest {
   private static final int PORT = FreePorts.chooseOne();
@@ -55,9 +58,13 @@ class TieredConsoleTest {
     console.answers("overview", "Tiered storage fails for 1 partition. The leader of " + partition);
     console.answers("overview", STORE.toString());
     console.answers("topics?only=trouble", "\"matching\":1");
+    assertThat(millrace("health")).contains("warning  tiered storage fails", STORE.toString());
+    assertThat(millrace("tier", "status")).contains("the leader cannot", STORE.toString());
+    assertThat(millrace("tier", "status", "--json")).contains("\"failure\":");
 
     Files.delete(STORE);
     console.answers("overview", "All is well.");
+    assertThat(millrace("health")).doesNotContain("warning");
     Await.untilAsserted(
         "the record is only in the store",
         () -> {
@@ -77,6 +84,12 @@ class TieredConsoleTest {
                 .contains("cannot read a remote segment");
           });
     }
+  }
+
+  private static String millrace(String... words) {
+    List<String> command = new ArrayList<>(List.of(words));
+    command.addAll(List.of("-b", broker.bootstrap()));
+    return Commands.run(command).expectSuccess().out();
   }
 
   private static long localStart(TopicPartition partition) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -118,12 +119,15 @@ public record ClusterHealth(
     try (Admin admin = Admin.create(impatient(config))) {
       var soon = new DescribeClusterOptions().timeoutMs(2 * REQUEST_TIMEOUT_MS);
       Failures.await("cluster", admin.describeCluster(soon).clusterId());
-      ClusterHealth health = judge(admin).health;
+      Look look = judge(admin);
       // A broker that has just died is in the metadata still, and the controller may have lost its
       // quorum unawares. By now both are known.
-      return health.hasQuorum() && health.diagnosis().hasSilentBroker()
-          ? judge(admin).health
-          : health;
+      if (look.health.hasQuorum() && look.health.diagnosis().hasSilentBroker()) {
+        look = judge(admin);
+      }
+      Set<Integer> answering = look.cluster.directories().keySet();
+      return look.health.with(
+          StoredQuestion.ask(admin, config, answering::contains).problems(_ -> true));
     } catch (KafkaException e) {
       throw Failures.of(servers, e);
     } catch (CommandFailure e) {

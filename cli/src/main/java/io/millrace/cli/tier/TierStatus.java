@@ -7,7 +7,9 @@ import io.millrace.cli.client.TopicWords;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
+import io.millrace.cli.health.StoredQuestion;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -16,6 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -46,13 +49,16 @@ final class TierStatus extends AdminCommand {
     var localStarts = GroupOffsets.list(admin, partitions, OffsetSpec.earliestLocal());
     var lastRemote = GroupOffsets.list(admin, partitions, OffsetSpec.latestTiered());
     var ends = GroupOffsets.list(admin, partitions, OffsetSpec.latest());
+    var failures = StoredQuestion.ask(admin, client.connect(), _ -> true).storeFailures();
     starts.forEach((each, start) ->
         print(
-            each,
-            start,
-            Math.max(start, lastRemote.getOrDefault(each, -1L) + 1),
-            localStarts.getOrDefault(each, start),
-            ends.getOrDefault(each, start)));
+            new Status(
+                each,
+                start,
+                Math.max(start, lastRemote.getOrDefault(each, -1L) + 1),
+                localStarts.getOrDefault(each, start),
+                ends.getOrDefault(each, start),
+                failures.get(each))));
     return ExitCode.OK;
   }
 
@@ -76,32 +82,47 @@ final class TierStatus extends AdminCommand {
     return entry != null && Boolean.parseBoolean(entry.value());
   }
 
-  private void print(
-      TopicPartition partition, long start, long remoteEnd, long localStart, long end) {
+  private void print(Status status) {
     if (json.wanted()) {
-      console.json(
-          Json.object(
-              "topic",
-              partition.topic(),
-              "partition",
-              partition.partition(),
-              "start",
-              start,
-              "remote_end",
-              remoteEnd,
-              "local_start",
-              localStart,
-              "end",
-              end));
+      console.json(status.toJson());
     } else {
-      console.line(
-          partition
-              + "  remote "
-              + StoredPartition.range(start, remoteEnd)
-              + "  local "
-              + StoredPartition.range(localStart, end)
-              + "  not yet copied "
-              + Math.max(0, end - remoteEnd));
+      console.line(status.line());
+    }
+  }
+
+  /// @param failure what the leader cannot do with the store; null where none is known
+  private record Status(
+      TopicPartition partition,
+      long start,
+      long remoteEnd,
+      long localStart,
+      long end,
+      @Nullable String failure) {
+
+    Map<String, Object> toJson() {
+      Map<String, Object> object =
+          Json.object(
+              "topic", partition.topic(),
+              "partition", partition.partition(),
+              "start", start,
+              "remote_end", remoteEnd,
+              "local_start", localStart,
+              "end", end);
+      if (failure != null) {
+        object.put("failure", failure);
+      }
+      return object;
+    }
+
+    String line() {
+      return partition
+          + "  remote "
+          + StoredPartition.range(start, remoteEnd)
+          + "  local "
+          + StoredPartition.range(localStart, end)
+          + "  not yet copied "
+          + Math.max(0, end - remoteEnd)
+          + (failure == null ? "" : "  the leader " + failure);
     }
   }
 }

@@ -7,6 +7,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.ClientUtils;
@@ -60,6 +62,22 @@ public final class BrokerClient implements AutoCloseable {
             new DefaultHostResolver(),
             null,
             null);
+  }
+
+  /// These brokers, asked through this client.
+  public Brokers to(List<Node> brokers) {
+    return new Brokers() {
+      @Override
+      public <R extends AbstractResponse> Map<Integer, R> ask(
+          IntFunction<AbstractRequest.Builder<?>> request, Class<R> type)
+          throws IOException, InterruptedException {
+        Map<Node, AbstractRequest.Builder<?>> requests = new HashMap<>();
+        brokers.forEach(broker -> requests.put(broker, request.apply(broker.id())));
+        Map<Integer, R> answers = new TreeMap<>();
+        BrokerClient.this.ask(requests, type).forEach((at, answer) -> answers.put(at.id(), answer));
+        return answers;
+      }
+    };
   }
 
   /// @return answers of the brokers that gave one in time

@@ -9,7 +9,6 @@ import io.millrace.console.health.StoredRecords;
 import io.millrace.console.report.Reports;
 import io.millrace.console.report.TrafficReport;
 import io.millrace.server.NodeView;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +49,7 @@ public final class Cluster {
     this.node = node;
     this.clients = clients;
     this.disks = new Kept<>(5_000, new Disks(clients)::ask);
-    this.stored =
-        new Kept<>(10_000, () -> new StoredRecords(reports.tiered(), reports.unrepaired()));
+    this.stored = new Kept<>(10_000, () -> StoredRecords.ask(reports));
     this.whole = Kept.ofAllTopics(node, 2_000, () -> diagnose(_ -> true));
     Traffic all = new Traffic();
     this.traffic =
@@ -120,9 +118,8 @@ public final class Cluster {
     ImageFacts facts = ImageFacts.of(image.cluster(), topics(), listener, disks.get(), seen);
     Diagnosis found =
         Diagnosis.of(facts, quorum.get().orElse(null), minInSync(image, facts.topics().keySet()));
-    List<Problem> problems = new ArrayList<>(found.problems());
-    problems.addAll(stored.get().problems(seen));
-    return found.with(problems.isEmpty() ? hot(seen) : problems);
+    Diagnosis all = found.with(stored.get().problems(seen));
+    return all.problems().isEmpty() ? all.with(hot(seen)) : all;
   }
 
   private List<Problem> hot(Predicate<String> seen) throws InterruptedException {

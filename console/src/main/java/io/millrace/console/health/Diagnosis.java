@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,13 @@ public record Diagnosis(
     Set<TopicPartition> unwritable,
     Set<TopicPartition> unreadable,
     List<Problem> problems) {
-  private static final Set<String> CHRONIC = Set.of("disk_scarce", "clock", "hot_partition");
+  private static final Set<String> CHRONIC =
+      Set.of(
+          "disk_scarce",
+          "clock",
+          "hot_partition",
+          StoredRecords.STORE_FAILS,
+          StoredRecords.CORRUPT);
 
   /// Judges a cluster.
   ///
@@ -49,9 +56,10 @@ public record Diagnosis(
     return directories.values().stream().anyMatch(DiskHealth::isFull);
   }
 
-  /// The same with other problems.
-  public Diagnosis with(List<Problem> others) {
-    return new Diagnosis(partitions, unwritable, unreadable, others);
+  /// The same with further warnings.
+  public Diagnosis with(List<Problem> warnings) {
+    List<Problem> all = Stream.concat(problems.stream(), warnings.stream()).toList();
+    return new Diagnosis(partitions, unwritable, unreadable, all);
   }
 
   /// Whether everybody can write and read, and still can after the next election.
@@ -60,7 +68,8 @@ public record Diagnosis(
   }
 
   /// Whether, beyond that, every broker and voter is there and every replica in sync. A disk that
-  /// fills up, a wrong clock or a hot partition is no reason to stop a rolling restart.
+  /// fills up, a wrong clock, a hot partition or a fault of old records is no reason to stop a
+  /// rolling restart.
   public boolean whole() {
     return problems.stream().allMatch(problem -> CHRONIC.contains(problem.kind()));
   }

@@ -1,13 +1,16 @@
 package io.millrace.console.health;
 
+import io.millrace.console.report.Reports;
 import io.millrace.console.report.TieredPartition;
 import io.millrace.replication.repair.Unrepaired;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// What brokers report of old records, on their disks and in remote storage. Kafka's APIs tell
@@ -19,6 +22,25 @@ public record StoredRecords(
     Map<Integer, List<TieredPartition>> tiered, Map<Integer, List<Unrepaired>> corrupt) {
 
   static final String STORE_FAILS = "store_failing";
+  static final String CORRUPT = "corrupt_records";
+
+  /// Where nobody tells.
+  public static final StoredRecords UNKNOWN = new StoredRecords(Map.of(), Map.of());
+
+  /// Blocks.
+  public static StoredRecords ask(Reports reports) throws InterruptedException {
+    return new StoredRecords(reports.tiered(), reports.unrepaired());
+  }
+
+  /// What the leaders of tiered partitions cannot do with the store, and why.
+  public Map<TopicPartition, String> storeFailures() {
+    Map<TopicPartition, String> failures = new LinkedHashMap<>();
+    tiered.values().stream()
+        .flatMap(Collection::stream)
+        .filter(partition -> !partition.failure().isEmpty())
+        .forEach(partition -> failures.put(partition.id(), partition.failure()));
+    return failures;
+  }
 
   /// Null for a topic that is not tiered.
   public @Nullable Long remoteBytes(String topic) {
@@ -40,12 +62,8 @@ public record StoredRecords(
         problems.add(ofDisk(broker, ranges));
       }
     });
-    List<TieredPartition> failing =
-        tiered.values().stream()
-            .flatMap(Collection::stream)
-            .filter(partition -> !partition.failure().isEmpty())
-            .filter(partition -> seen.test(partition.id().topic()))
-            .toList();
+    Map<TopicPartition, String> failing = storeFailures();
+    failing.keySet().removeIf(partition -> !seen.test(partition.topic()));
     if (!failing.isEmpty()) {
       problems.add(ofStore(failing));
     }
@@ -69,26 +87,26 @@ public record StoredRecords(
         worst.lost()
             ? "restore the bytes that the broker's log names, or delete the records by millrace topic trim"
             : "start the brokers of the other replicas";
-    return Problem.warning("corrupt_records", text, remedy)
+    return Problem.warning(CORRUPT, text, remedy)
         .on(ranges.stream().map(Unrepaired::partition).distinct().toList())
         .at(List.of(broker));
   }
 
   /// One problem for all, since partitions mostly fail together with their store.
-  private static Problem ofStore(List<TieredPartition> failing) {
-    TieredPartition first = failing.getFirst();
+  private static Problem ofStore(Map<TopicPartition, String> failing) {
+    Map.Entry<TopicPartition, String> first = failing.entrySet().iterator().next();
     String text =
         String.format(
             Locale.ROOT,
             "tiered storage fails for %,d %s. The leader of %s %s",
             failing.size(),
             failing.size() == 1 ? "partition" : "partitions",
-            first.id(),
-            first.failure());
+            first.getKey(),
+            first.getValue());
     return Problem.warning(
             STORE_FAILS,
             text,
             "check the store: without it disks fill, and old records cannot be read")
-        .on(failing.stream().map(TieredPartition::id).toList());
+        .on(failing.keySet());
   }
 }

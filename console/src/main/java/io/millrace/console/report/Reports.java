@@ -1,6 +1,6 @@
 package io.millrace.console.report;
 
-import io.millrace.console.access.NodeClients;
+import io.millrace.console.access.Brokers;
 import io.millrace.replication.repair.Unrepaired;
 import java.io.IOException;
 import java.util.List;
@@ -14,16 +14,16 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks all running brokers for their reports. Results are by the broker's id. A broker that does
-/// not answer, or is too old to know reports, is missing. Any thread that may block.
+/// Asks brokers for their reports. Results are by the broker's id. A broker that does not answer,
+/// or is too old to know reports, is missing. Any thread that may block.
 public final class Reports {
 
   private static final Logger LOG = LoggerFactory.getLogger(Reports.class);
 
-  private final NodeClients clients;
+  private final Brokers brokers;
 
-  public Reports(NodeClients clients) {
-    this.clients = clients;
+  public Reports(Brokers brokers) {
+    this.brokers = brokers;
   }
 
   public Map<Integer, TrafficReport> traffic() throws InterruptedException {
@@ -69,12 +69,9 @@ public final class Reports {
     Map<Integer, T> found = new TreeMap<>();
     try {
       Map<Integer, DescribeConfigsResponse> answers =
-          clients
-              .forReports()
-              .ask(
-                  broker ->
-                      new DescribeConfigsRequest.Builder(report.request(arguments.apply(broker))),
-                  DescribeConfigsResponse.class);
+          brokers.ask(
+              broker -> new DescribeConfigsRequest.Builder(report.request(arguments.apply(broker))),
+              DescribeConfigsResponse.class);
       answers.forEach((broker, answer) -> {
         for (var result : answer.data().results()) {
           if (result.errorCode() == Errors.NONE.code()) {
@@ -85,7 +82,7 @@ public final class Reports {
         }
       });
     } catch (IOException e) {
-      LOG.warn("The console gets no reports: {}", e.getMessage());
+      LOG.warn("The brokers give no reports: {}", e.getMessage());
     }
     return found;
   }

@@ -48,7 +48,7 @@ class GroupWatchTest {
       member.subscribe(List.of(ORDERS.topic()));
       assertThat(member.poll(Duration.ofMinutes(1))).isNotEmpty();
       member.commitSync(at(2));
-      Reports reports = new Reports(clients);
+      Reports reports = new Reports(clients.forReports());
 
       assertThat(new GroupWatch(node.view(), clients, reports).views().values())
           .extracting(GroupView::row)
@@ -68,7 +68,10 @@ class GroupWatchTest {
       clients.admin().alterConsumerGroupOffsets(RESTING, at(0)).all().get();
       clients.admin().deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(2))).all().get();
 
-      assertThat(new GroupWatch(node.view(), clients, new Reports(clients)).views().values())
+      assertThat(
+              new GroupWatch(node.view(), clients, new Reports(clients.forReports()))
+                  .views()
+                  .values())
           .extracting(GroupView::row)
           .singleElement()
           .satisfies(row -> {
