@@ -40,7 +40,8 @@ public interface DiskFile {
     return 0;
   }
 
-  /// As [#writeBack()], for a range. The caller needs no reference: a released file is left alone.
+  /// As [#writeBack()], for a range; its last piece may be left to the next range. The caller needs
+  /// no reference: a released file is left alone.
   default void writeBack(long start, long end) throws IOException {}
 
   /// Begins [#writeBack(long, long)] and does not wait, so that the device has several ranges to

@@ -116,7 +116,7 @@ final class DirectoryDuties {
   }
 
   private void flushDue(Runnable done) {
-    owner.directories().forEach(directory -> owner.backlog(directory).startWorker());
+    owner.directories().forEach(directory -> owner.backlog(directory).wake());
     long now = world.clock().wallMs();
     // One for all logs, which are asked in turn: this runs every second.
     boolean[] due = new boolean[2];

@@ -89,8 +89,11 @@ public final class LogDirectories {
       journals.put(
           directory,
           new DirectoryJournal(world, directory, config.journal().bytes(), this, flushes));
+      String thread = "write-back-" + directories.indexOf(directory);
       backlogs.put(
-          directory, new Backlog(directory.path(), dirtyShare, world.workers(), world.clock()));
+          directory,
+          new Backlog(
+              directory.path(), dirtyShare, () -> world.backgroundLoop(thread), world.clock()));
     }
     this.duties = new DirectoryDuties(world, config, this, checkpoints, removal);
     this.scrubber =

@@ -21,7 +21,7 @@ record Brake(double nanosPerByte, long longestWaitNanos) {
   /// Null where the backlog is harmless.
   ///
   /// @param fill the backlog's share of its limit
-  /// @param ageNanos of the oldest piece: about the time that the device needs for all
+  /// @param ageNanos of the oldest range: about the time that the device needs for all
   static @Nullable Brake at(double fill, long ageNanos) {
     if (fill <= BEGIN) {
       return null;

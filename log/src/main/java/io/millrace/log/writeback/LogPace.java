@@ -10,7 +10,7 @@ public final class LogPace {
   /// Null for a log outside of `log.dirs`, and for a copy that is on its way between two of them.
   private @Nullable Backlog backlog;
 
-  /// Appended since the last piece or flush.
+  /// Appended since the last report or flush.
   private long unreportedBytes;
 
   /// When the appends so far would be done at the [Brake]'s rate, where [#waitNanos] is not 0.
@@ -29,7 +29,7 @@ public final class LogPace {
       return;
     }
     unreportedBytes += bytes;
-    if (unreportedBytes >= shared.pieceBytes()) {
+    if (unreportedBytes >= shared.reportedBytes()) {
       shared.add(file, Math.max(0, end - unreportedBytes), end);
       unreportedBytes = 0;
     }

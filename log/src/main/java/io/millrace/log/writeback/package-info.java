@@ -1,8 +1,8 @@
 /// How appended records reach the device before a flush asks for them.
 ///
-/// Each log reports its appends in pieces ([LogPace]). A worker hands the pieces of a directory to
-/// the device ([Backlog]). Where the device falls behind, the busiest logs tell their writers to
-/// wait. Else the kernel would stop the thread that writes, and with it every client of that loop.
+/// Each log reports its appends ([LogPace]). A thread hands those of a directory to the device
+/// ([Backlog]). Where the device falls behind, the busiest logs tell their writers to wait. Else
+/// the kernel would stop the thread that writes, and with it every client of that loop.
 ///
 /// Nothing here makes a record durable.
 @NullMarked

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import org.junit.jupiter.api.Test;
 
-/// Who waits, and for how long, when a device is behind. The test plays the worker.
+/// Who waits, and for how long, when a device is behind. The test plays the thread.
 class BacklogTest {
 
   private static final int MIB = 1 << 20;
@@ -20,7 +20,7 @@ class BacklogTest {
   private final VirtualNode node = world.node("node");
   private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
   private final Backlog backlog =
-      new Backlog(Path.of("/"), () -> 100L * MIB, jobs::add, node.clock());
+      new Backlog(Path.of("/"), () -> 100L * MIB, () -> jobs::add, node.clock());
   private final DiskFile file = node.disk().open(Path.of("/segment"));
   private final LogPace busy = joined();
 
@@ -34,13 +34,13 @@ class BacklogTest {
     append(busy, 24, MIB);
     assertThat(jobs).isEmpty();
 
-    backlog.startWorker();
+    backlog.wake();
     workUntilIdle();
     assertThat(backlog.bytes()).isZero();
   }
 
   @Test
-  void aLongerOneStartsOneWorkerAtOnceAndHoldsNobody() {
+  void aLongerOneWakesTheThreadAtOnceAndHoldsNobody() {
     append(busy, 75, MIB);
 
     assertThat(jobs).hasSize(1);

@@ -295,7 +295,8 @@ public final class NioFile implements DiskFile {
 
   @Override
   public void writeBack(long start, long end) throws IOException {
-    unlessReleased(open -> handOver(open, start, end));
+    // The last piece may still take appends. The next range begins in it.
+    unlessReleased(open -> handOver(open, start, end - end % PIECE_BYTES));
   }
 
   @Override
