@@ -75,10 +75,7 @@ final class BrokerHealth {
             Problem.warning(
                     "broker_silent",
                     named(List.of(node.id())) + " does not answer this machine",
-                    quorum == null
-                        ? "start it"
-                        : "the controller hears it: is its advertised.listeners an address that"
-                            + " clients reach?")
+                    remedyForSilent(node.id()))
                 .at(List.of(node.id())));
       }
     }
@@ -87,6 +84,15 @@ final class BrokerHealth {
       addClock(found, quorum);
     }
     return found;
+  }
+
+  private String remedyForSilent(int broker) {
+    if (quorum == null) {
+      return "start it";
+    }
+    return quorum.silentMs(broker) > SILENT_VOTER_MS
+        ? "the controller does not hear it either: is it frozen, or cut off?"
+        : "the controller hears it: is its advertised.listeners an address that clients reach?";
   }
 
   /// Since when the controller has not heard of it, where it can tell.

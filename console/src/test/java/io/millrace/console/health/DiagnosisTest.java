@@ -64,6 +64,16 @@ class DiagnosisTest {
   }
 
   @Test
+  void aSilentBrokersAddressIsSuspectedOnlyWhileTheControllerHearsIt() {
+    directories.remove(3);
+    partition(1, 1, 2, 3);
+    assertThat(judge().problems().getFirst().remedy()).contains("advertised.listeners");
+
+    voterLastFetchMs = NOW_MS - 7_000;
+    assertThat(judge().problems().getFirst().remedy()).contains("frozen");
+  }
+
+  @Test
   void fewerInSyncThanTheMinimumRefuseWrites() {
     partition(1, 1);
 
