@@ -9,6 +9,7 @@ import io.millrace.server.metrics.MetricSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,11 +35,8 @@ public final class DiskFigures implements MetricSource {
   @Override
   public void write(Exposition out) {
     List<Room> rooms = new ArrayList<>();
-    out.family(
-        "millrace_log_directory_online", Kind.GAUGE, "Whether a directory of log.dirs is in use.");
     for (LogDirectory directory : directories.directories()) {
       String path = directory.path().toString();
-      out.sample(directory.isOnline() ? 1 : 0, "directory", path);
       if (directory.isOnline()) {
         try {
           rooms.add(
@@ -49,7 +47,21 @@ public final class DiskFigures implements MetricSource {
         }
       }
     }
-    writeBacklogs(out);
+    ofEach(
+        out,
+        "millrace_log_directory_online",
+        "Whether a directory of log.dirs is in use.",
+        directory -> directory.isOnline() ? 1 : 0);
+    ofEach(
+        out,
+        "millrace_log_directory_backlog_bytes",
+        "Bytes of busy partitions that its disk has not taken yet.",
+        directory -> directories.backlog(directory).bytes());
+    ofEach(
+        out,
+        "millrace_log_directory_behind",
+        "Whether its disk is so far behind that the busiest partitions are slowed down.",
+        directory -> directories.backlog(directory).isBraking() ? 1 : 0);
     out.family("millrace_log_directory_free_bytes", Kind.GAUGE, "Bytes that its volume has left.");
     rooms.forEach(room -> out.sample(room.freeBytes(), "directory", room.path()));
     out.family("millrace_log_directory_total_bytes", Kind.GAUGE, "Bytes of its volume.");
@@ -62,21 +74,11 @@ public final class DiskFigures implements MetricSource {
         room -> out.sample(room.freeBytes() < FULL_BYTES ? 1 : 0, "directory", room.path()));
   }
 
-  private void writeBacklogs(Exposition out) {
-    out.family(
-        "millrace_log_directory_backlog_bytes",
-        Kind.GAUGE,
-        "Bytes of busy partitions that its disk has not taken yet.");
+  private void ofEach(
+      Exposition out, String name, String help, ToLongFunction<LogDirectory> figure) {
+    out.family(name, Kind.GAUGE, help);
     for (LogDirectory directory : directories.directories()) {
-      out.sample(directories.backlog(directory).bytes(), "directory", directory.path().toString());
-    }
-    out.family(
-        "millrace_log_directory_behind",
-        Kind.GAUGE,
-        "Whether its disk is so far behind that the busiest partitions are slowed down.");
-    for (LogDirectory directory : directories.directories()) {
-      boolean behind = directories.backlog(directory).isBraking();
-      out.sample(behind ? 1 : 0, "directory", directory.path().toString());
+      out.sample(figure.applyAsLong(directory), "directory", directory.path().toString());
     }
   }
 }
