@@ -24,6 +24,9 @@ public abstract class AdminCommand implements Callable<Integer> {
   @Mixin protected ClientOptions client = new ClientOptions();
   @Mixin protected JsonOption json = new JsonOption();
 
+  /// What the [Admin] of [#run] was made with, for further clients.
+  protected Map<String, Object> clientConfig = Map.of();
+
   /// What the progress line says; any thread.
   protected volatile String progress = "";
 
@@ -35,10 +38,10 @@ public abstract class AdminCommand implements Callable<Integer> {
   public final Integer call() {
     check();
     Logging.forCommand(console.err());
-    Map<String, Object> config = client.connect();
+    clientConfig = client.connect();
     progress = "waiting for " + client.bootstrap();
     try (var _ = Progress.show(console, () -> progress);
-        Admin admin = Admin.create(config)) {
+        Admin admin = Admin.create(clientConfig)) {
       return run(admin);
     } catch (KafkaException e) {
       throw Failures.of(client.bootstrap(), e);

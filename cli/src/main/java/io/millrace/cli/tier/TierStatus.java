@@ -49,7 +49,7 @@ final class TierStatus extends AdminCommand {
     var localStarts = GroupOffsets.list(admin, partitions, OffsetSpec.earliestLocal());
     var lastRemote = GroupOffsets.list(admin, partitions, OffsetSpec.latestTiered());
     var ends = GroupOffsets.list(admin, partitions, OffsetSpec.latest());
-    var failures = StoredQuestion.ask(admin, client.connect(), _ -> true).storeFailures();
+    var failures = StoredQuestion.ask(admin, clientConfig, _ -> true).storeFailures();
     starts.forEach((each, start) ->
         print(
             new Status(
