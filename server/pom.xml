@@ -17,9 +17,8 @@
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-coordination</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-tiering</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-network</artifactId></dependency>
     <dependency><groupId>org.apache.datasketches</groupId><artifactId>datasketches-java</artifactId></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
-    <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -1,8 +1,8 @@
 package io.millrace.server;
 
 import io.millrace.metadata.image.ImageListener;
+import io.millrace.network.request.connection.ApiTable;
 import io.millrace.server.metrics.MetricSource;
-import io.millrace.server.request.connection.ApiTable;
 import java.util.List;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;

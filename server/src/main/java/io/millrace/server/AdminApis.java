@@ -1,6 +1,9 @@
 package io.millrace.server;
 
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.Clock;
+import io.millrace.security.Authorization;
 import io.millrace.server.api.ApiVersionsHandler;
 import io.millrace.server.api.ClusterView;
 import io.millrace.server.api.Forwarder;
@@ -21,9 +24,6 @@ import io.millrace.server.api.security.DescribeScramHandler;
 import io.millrace.server.api.security.SaslHandlers;
 import io.millrace.server.api.security.TokenHandlers;
 import io.millrace.server.config.ConfigView;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.connection.ApiTable;
-import io.millrace.server.security.Authorization;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

@@ -1,14 +1,14 @@
 package io.millrace.server;
 
+import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.network.request.connection.ApiTable;
+import io.millrace.network.request.connection.ListenerSettings;
+import io.millrace.network.request.connection.RequestPath;
 import io.millrace.runtime.Network;
 import io.millrace.runtime.World;
+import io.millrace.security.SignInObserver;
 import io.millrace.server.config.Listener;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.request.Request.ListenerRole;
-import io.millrace.server.request.connection.ApiTable;
-import io.millrace.server.request.connection.ListenerSettings;
-import io.millrace.server.request.connection.RequestPath;
-import io.millrace.server.security.SignInObserver;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,10 @@
 package io.millrace.server;
 
 import io.millrace.metadata.image.ImageListener;
+import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.network.request.connection.RequestPath;
+import io.millrace.network.request.gate.ConnectionLimits;
+import io.millrace.network.request.gate.ConnectionLimits.OfListener;
 import io.millrace.runtime.OpenFileShares;
 import io.millrace.runtime.World;
 import io.millrace.server.config.ConfigView;
@@ -8,10 +12,6 @@ import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.Listener;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.SocketLimits;
-import io.millrace.server.request.Request.ListenerRole;
-import io.millrace.server.request.connection.RequestPath;
-import io.millrace.server.request.gate.ConnectionLimits;
-import io.millrace.server.request.gate.ConnectionLimits.OfListener;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;

@@ -1,16 +1,16 @@
 package io.millrace.server;
 
 import io.millrace.metadata.peer.Peers;
+import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.World;
+import io.millrace.security.Authorization;
+import io.millrace.security.SignInObserver;
 import io.millrace.server.audit.AuditLog;
 import io.millrace.server.audit.AuditTopic;
 import io.millrace.server.config.AuditSettings;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.metrics.Exposition.Kind;
 import io.millrace.server.metrics.MetricSource;
-import io.millrace.server.request.connection.ApiTable;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.SignInObserver;
 import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;

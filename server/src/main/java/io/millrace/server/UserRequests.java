@@ -1,15 +1,15 @@
 package io.millrace.server;
 
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.ClientConnection;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.network.request.Responder;
+import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.ClientConnection;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Request.ListenerRole;
-import io.millrace.server.request.Responder;
-import io.millrace.server.request.connection.ApiTable;
-import io.millrace.server.security.Caller;
-import io.millrace.server.security.ClientIdentity;
+import io.millrace.security.Caller;
+import io.millrace.security.ClientIdentity;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;

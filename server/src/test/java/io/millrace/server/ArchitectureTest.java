@@ -26,7 +26,16 @@ class ArchitectureTest {
       describe(
           "are core",
           type ->
-              isIn(type, "log", "metadata", "replication", "coordination", "tiering", "server")
+              isIn(
+                      type,
+                      "log",
+                      "metadata",
+                      "security",
+                      "network",
+                      "replication",
+                      "coordination",
+                      "tiering",
+                      "server")
                   && !isIn(type, "tiering.store.real")
                   && !type.getName().startsWith("io.millrace.server.Node$")
                   && !type.getName().equals("io.millrace.server.Node"));

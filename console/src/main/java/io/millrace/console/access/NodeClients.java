@@ -1,7 +1,7 @@
 package io.millrace.console.access;
 
+import io.millrace.security.NodeCredentials;
 import io.millrace.server.NodeView;
-import io.millrace.server.security.NodeCredentials;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.millrace.console.access;
 
 import io.millrace.console.call.Visitor.Rights;
+import io.millrace.security.Authorization.Refusal;
+import io.millrace.security.Caller;
 import io.millrace.server.NodeView;
-import io.millrace.server.security.Authorization.Refusal;
-import io.millrace.server.security.Caller;
 import java.net.InetAddress;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.network.ClientInformation;

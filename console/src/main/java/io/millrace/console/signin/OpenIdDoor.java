@@ -2,8 +2,8 @@ package io.millrace.console.signin;
 
 import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.Visitor;
-import io.millrace.server.security.RefusedSignIn;
-import io.millrace.server.security.SignInObserver;
+import io.millrace.security.RefusedSignIn;
+import io.millrace.security.SignInObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.concurrent.Semaphore;

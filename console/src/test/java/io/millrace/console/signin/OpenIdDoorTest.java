@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.Visitor;
-import io.millrace.server.security.SignInObserver;
+import io.millrace.security.SignInObserver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.Visitor;
-import io.millrace.server.security.SignInObserver;
+import io.millrace.security.SignInObserver;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.millrace.export.telemetry;
 
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.network.request.connection.ApiTable;
 import io.millrace.server.Addition;
 import io.millrace.server.metrics.MetricSource;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.request.connection.ApiTable;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;

@@ -1,8 +1,8 @@
 package io.millrace.server.api;
 
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Answers an API with what the active controller says: the broker adds nothing to it.

@@ -1,8 +1,8 @@
 package io.millrace.server.api;
 
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;

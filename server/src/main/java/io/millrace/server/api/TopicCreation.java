@@ -1,9 +1,9 @@
 package io.millrace.server.api;
 
+import io.millrace.network.limits.KeyCollisions;
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.network.request.Request;
 import io.millrace.server.config.ConfigView;
-import io.millrace.server.limits.KeyCollisions;
-import io.millrace.server.request.ErrorResponses;
-import io.millrace.server.request.Request;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -10,10 +10,10 @@
 /// | `transaction` | transactions and producer ids |
 /// | `controller` | what only the active controller can decide |
 ///
-/// A handler reads the published image ([ClusterView]), asks
-/// [io.millrace.server.security.Authorization] before it tells or does anything, and hands changes
-/// of the cluster to the controller through a [Forwarder]. It never waits: a response that takes
-/// time is given to the [io.millrace.server.request.Responder] later.
+/// A handler reads the published image ([ClusterView]), asks [io.millrace.security.Authorization]
+/// before it tells or does anything, and hands changes of the cluster to the controller through a
+/// [Forwarder]. It never waits: a response that takes time is given to the
+/// [io.millrace.network.request.Responder] later.
 ///
 /// Called on connection loops. Keeps no state but what the class names.
 @NullMarked

@@ -1,6 +1,6 @@
 package io.millrace.server.audit;
 
-import io.millrace.server.security.Caller;
+import io.millrace.security.Caller;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.Locale;

@@ -1,14 +1,14 @@
 package io.millrace.server.audit;
 
+import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
+import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
+import io.millrace.security.RefusedSignIn;
+import io.millrace.security.Repeats;
+import io.millrace.security.SignInObserver;
 import io.millrace.server.config.AuditSettings;
-import io.millrace.server.request.connection.ApiTable;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Caller;
-import io.millrace.server.security.RefusedSignIn;
-import io.millrace.server.security.Repeats;
-import io.millrace.server.security.SignInObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

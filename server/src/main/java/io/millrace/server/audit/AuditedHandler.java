@@ -1,8 +1,8 @@
 package io.millrace.server.audit;
 
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiMessage;

@@ -1,7 +1,7 @@
 package io.millrace.server.audit;
 
-import io.millrace.server.security.Caller;
-import io.millrace.server.security.Repeats;
+import io.millrace.security.Caller;
+import io.millrace.security.Repeats;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.millrace.server.config;
 
-import io.millrace.server.request.Request.ListenerRole;
+import io.millrace.network.request.Request.ListenerRole;
 import java.net.InetSocketAddress;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;

@@ -1,8 +1,8 @@
 package io.millrace.server.config;
 
 import io.millrace.metadata.peer.PeerCredentials;
-import io.millrace.server.request.Request.ListenerRole;
-import io.millrace.server.security.NodeCredentials;
+import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.security.NodeCredentials;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.millrace.server.config;
 
-import io.millrace.server.request.Request.ListenerRole;
+import io.millrace.network.request.Request.ListenerRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

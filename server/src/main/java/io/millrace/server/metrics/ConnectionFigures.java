@@ -1,12 +1,12 @@
 package io.millrace.server.metrics;
 
+import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.network.request.connection.Pause;
+import io.millrace.network.request.connection.RequestPath;
+import io.millrace.network.request.traffic.ConnectionCounts;
+import io.millrace.network.request.traffic.ConnectionCounts.OfListener;
 import io.millrace.runtime.Clock;
 import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.request.Request.ListenerRole;
-import io.millrace.server.request.connection.Pause;
-import io.millrace.server.request.connection.RequestPath;
-import io.millrace.server.request.traffic.ConnectionCounts;
-import io.millrace.server.request.traffic.ConnectionCounts.OfListener;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;

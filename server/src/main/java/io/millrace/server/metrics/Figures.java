@@ -1,7 +1,7 @@
 package io.millrace.server.metrics;
 
+import io.millrace.network.request.connection.RequestPath;
 import io.millrace.runtime.World;
-import io.millrace.server.request.connection.RequestPath;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

@@ -1,9 +1,9 @@
 package io.millrace.server.metrics;
 
-import io.millrace.server.request.connection.LoopContext;
-import io.millrace.server.request.connection.Pause;
-import io.millrace.server.request.traffic.ConnectionCounts;
-import io.millrace.server.request.traffic.LoopTraffic;
+import io.millrace.network.request.connection.LoopContext;
+import io.millrace.network.request.connection.Pause;
+import io.millrace.network.request.traffic.ConnectionCounts;
+import io.millrace.network.request.traffic.LoopTraffic;
 import java.util.List;
 import java.util.function.Consumer;
 

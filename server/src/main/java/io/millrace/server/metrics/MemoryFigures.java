@@ -1,8 +1,8 @@
 package io.millrace.server.metrics;
 
+import io.millrace.network.request.memory.MemoryUse;
+import io.millrace.network.request.traffic.RequestCounters;
 import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.request.memory.MemoryUse;
-import io.millrace.server.request.traffic.RequestCounters;
 
 /// The memory that clients cause: Kafka's `kafka.network:type=SocketServer,name=MemoryPool…` for
 /// requests, and what Kafka does not bound.

@@ -1,11 +1,11 @@
 package io.millrace.server.metrics;
 
+import io.millrace.network.request.traffic.ApiTraffic;
+import io.millrace.network.request.traffic.LoopTraffic;
+import io.millrace.network.request.traffic.RequestCounters;
+import io.millrace.network.request.traffic.TimeCounts;
 import io.millrace.runtime.Invariant;
 import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.request.traffic.ApiTraffic;
-import io.millrace.server.request.traffic.LoopTraffic;
-import io.millrace.server.request.traffic.RequestCounters;
-import io.millrace.server.request.traffic.TimeCounts;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.millrace.server.metrics;
 
+import io.millrace.network.request.traffic.ApiTraffic;
+import io.millrace.network.request.traffic.LoopTraffic;
+import io.millrace.network.request.traffic.TimeCounts;
 import io.millrace.runtime.Clock;
 import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.request.traffic.ApiTraffic;
-import io.millrace.server.request.traffic.LoopTraffic;
-import io.millrace.server.request.traffic.TimeCounts;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,8 +2,8 @@ package io.millrace.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.request.Request.ListenerRole;
-import io.millrace.server.request.connection.ApiCaller;
+import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.network.request.connection.ApiCaller;
 import java.util.List;
 import org.apache.kafka.clients.admin.EndpointType;
 import org.apache.kafka.common.Uuid;

@@ -2,8 +2,8 @@ package io.millrace.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.request.connection.ApiCaller;
-import io.millrace.server.request.connection.ApiTable;
+import io.millrace.network.request.connection.ApiCaller;
+import io.millrace.network.request.connection.ApiTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -2,8 +2,8 @@ package io.millrace.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.request.connection.ApiCaller;
-import io.millrace.server.security.Rights;
+import io.millrace.network.request.connection.ApiCaller;
+import io.millrace.security.Rights;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,10 @@
 package io.millrace.server.api;
 
 import io.millrace.metadata.controller.Reassignments;
+import io.millrace.network.quota.ClientQuotas;
+import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.Clock;
+import io.millrace.security.Authorization;
 import io.millrace.server.AdminApis;
 import io.millrace.server.api.config.BrokerLoggers;
 import io.millrace.server.api.config.Loggers;
@@ -13,9 +16,6 @@ import io.millrace.server.api.controller.LocalRoute;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.InvalidConfiguration;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.quota.ClientQuotas;
-import io.millrace.server.request.connection.ApiTable;
-import io.millrace.server.security.Authorization;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

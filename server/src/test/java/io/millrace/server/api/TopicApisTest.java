@@ -3,8 +3,8 @@ package io.millrace.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
-import io.millrace.server.request.connection.ApiCaller;
-import io.millrace.server.security.Authorization;
+import io.millrace.network.request.connection.ApiCaller;
+import io.millrace.security.Authorization;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.millrace.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.network.quota.ClientQuotas;
+import io.millrace.network.request.connection.RequestPath;
+import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.quota.ClientQuotas;
-import io.millrace.server.request.connection.RequestPath;
-import io.millrace.server.request.gate.ConnectionGate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -1,10 +1,10 @@
 package io.millrace.simulation.bucket;
 
+import io.millrace.network.request.connection.Answer;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ObjectStore;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
-import io.millrace.server.request.connection.Answer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.benchmark.wire.FetchFrame;
-import io.millrace.server.request.wire.WireReader;
+import io.millrace.network.request.wire.WireReader;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;

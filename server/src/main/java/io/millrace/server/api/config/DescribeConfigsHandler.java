@@ -1,15 +1,15 @@
 package io.millrace.server.api.config;
 
 import io.millrace.metadata.controller.OutdatedSettings;
+import io.millrace.network.limits.AnswerMeter;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.security.Authorization;
 import io.millrace.server.api.ClusterView;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.EffectiveConfig;
-import io.millrace.server.limits.AnswerMeter;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.ErrorResponses;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.millrace.server.api.config;
 
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.security.Authorization;
 import io.millrace.server.api.ClusterView;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 

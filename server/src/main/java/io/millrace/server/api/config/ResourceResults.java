@@ -1,8 +1,8 @@
 package io.millrace.server.api.config;
 
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import io.millrace.server.api.Forwarder;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;

@@ -1,15 +1,15 @@
 package io.millrace.server.api.config;
 
+import io.millrace.network.limits.AnswerMeter;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.security.Authorization;
+import io.millrace.security.Authorization.Refusal;
 import io.millrace.server.api.ClusterView;
 import io.millrace.server.hot.HotPartitions;
 import io.millrace.server.hot.TopicTraffic;
 import io.millrace.server.hot.TrafficQuestion;
-import io.millrace.server.limits.AnswerMeter;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Authorization.Refusal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.millrace.server.api.controller;
 
-import io.millrace.server.request.Request;
-import io.millrace.server.security.Authorization;
+import io.millrace.network.request.Request;
+import io.millrace.security.Authorization;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.network.request.Request;
+import io.millrace.security.Authorization;
 import io.millrace.server.api.config.BrokerLoggers;
-import io.millrace.server.request.Request;
-import io.millrace.server.security.Authorization;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;
 import java.util.HashSet;

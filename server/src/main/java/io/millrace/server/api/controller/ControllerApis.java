@@ -1,7 +1,7 @@
 package io.millrace.server.api.controller;
 
-import io.millrace.server.request.connection.ApiTable;
-import io.millrace.server.security.Authorization;
+import io.millrace.network.request.connection.ApiTable;
+import io.millrace.security.Authorization;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 

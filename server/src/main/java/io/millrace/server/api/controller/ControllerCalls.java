@@ -2,13 +2,13 @@ package io.millrace.server.api.controller;
 
 import io.millrace.metadata.controller.LocalController;
 import io.millrace.metadata.controller.Reassignments;
+import io.millrace.network.quota.ClientQuotas;
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.network.request.Request;
 import io.millrace.runtime.Clock;
+import io.millrace.security.Authorization;
 import io.millrace.server.api.config.BrokerLoggers;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.quota.ClientQuotas;
-import io.millrace.server.request.ErrorResponses;
-import io.millrace.server.request.Request;
-import io.millrace.server.security.Authorization;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.network.quota.ClientQuotas;
+import io.millrace.network.request.Request;
 import io.millrace.runtime.Clock;
-import io.millrace.server.quota.ClientQuotas;
-import io.millrace.server.request.Request;
 import java.util.OptionalLong;
 import org.apache.kafka.controller.ControllerRequestContext;
 

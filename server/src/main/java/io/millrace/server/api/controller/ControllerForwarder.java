@@ -1,11 +1,11 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.network.request.Request;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
 import io.millrace.server.api.Forwarder;
-import io.millrace.server.request.ErrorResponses;
-import io.millrace.server.request.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.errors.NotControllerException;

@@ -1,6 +1,6 @@
 package io.millrace.server.api.controller;
 
-import io.millrace.server.request.Request;
+import io.millrace.network.request.Request;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 

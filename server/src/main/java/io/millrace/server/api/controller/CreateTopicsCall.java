@@ -2,9 +2,9 @@ package io.millrace.server.api.controller;
 
 import io.millrace.metadata.broker.ProducerIds;
 import io.millrace.metadata.controller.TopicOrigin;
-import io.millrace.server.request.Request;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Authorization.Refusal;
+import io.millrace.network.request.Request;
+import io.millrace.security.Authorization;
+import io.millrace.security.Authorization.Refusal;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

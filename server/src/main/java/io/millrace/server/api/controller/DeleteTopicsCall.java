@@ -1,8 +1,8 @@
 package io.millrace.server.api.controller;
 
-import io.millrace.server.request.Request;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Authorization.Refusal;
+import io.millrace.network.request.Request;
+import io.millrace.security.Authorization;
+import io.millrace.security.Authorization.Refusal;
 import io.millrace.tiering.catalog.Catalog;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package io.millrace.server.api.controller;
 
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.ErrorResponses;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.security.Authorization;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.NotControllerException;

@@ -2,10 +2,10 @@ package io.millrace.server.api.controller;
 
 import io.millrace.metadata.peer.MalformedResponseException;
 import io.millrace.metadata.peer.ResponseHandler;
-import io.millrace.server.limits.HeapShares;
-import io.millrace.server.limits.RequestMeter;
-import io.millrace.server.request.Request;
-import io.millrace.server.security.Caller;
+import io.millrace.network.limits.HeapShares;
+import io.millrace.network.limits.RequestMeter;
+import io.millrace.network.request.Request;
+import io.millrace.security.Caller;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.BufferUnderflowException;

@@ -1,8 +1,8 @@
 package io.millrace.server.api.controller;
 
-import io.millrace.server.quota.ClientQuotas;
-import io.millrace.server.quota.Usage;
-import io.millrace.server.request.Request;
+import io.millrace.network.quota.ClientQuotas;
+import io.millrace.network.quota.Usage;
+import io.millrace.network.request.Request;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;

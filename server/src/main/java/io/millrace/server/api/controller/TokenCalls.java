@@ -1,8 +1,8 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.network.request.Request;
+import io.millrace.security.Authorization;
 import io.millrace.server.api.security.TokenRequests;
-import io.millrace.server.request.Request;
-import io.millrace.server.security.Authorization;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package io.millrace.server.api.data;
 
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Caller;
+import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;

@@ -1,11 +1,11 @@
 package io.millrace.server.api.data;
 
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import io.millrace.replication.Partitions;
 import io.millrace.runtime.Workers;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
+import io.millrace.security.Authorization;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

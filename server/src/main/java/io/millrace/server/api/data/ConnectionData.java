@@ -1,8 +1,8 @@
 package io.millrace.server.api.data;
 
+import io.millrace.network.request.connection.WireConnection;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
-import io.millrace.server.request.connection.WireConnection;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.Uuid;

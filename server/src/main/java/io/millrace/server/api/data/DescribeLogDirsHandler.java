@@ -1,15 +1,15 @@
 package io.millrace.server.api.data;
 
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.move.DirectoryMoves;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.Workers;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
+import io.millrace.security.Authorization;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,15 +1,15 @@
 package io.millrace.server.api.data;
 
 import io.millrace.log.producer.ActiveProducer;
+import io.millrace.network.limits.AnswerMeter;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionQuery;
-import io.millrace.server.limits.AnswerMeter;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Caller;
+import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;

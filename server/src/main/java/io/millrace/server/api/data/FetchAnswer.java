@@ -1,5 +1,9 @@
 package io.millrace.server.api.data;
 
+import io.millrace.network.request.connection.Answer;
+import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.WireHeader;
+import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
@@ -12,12 +16,8 @@ import io.millrace.replication.waiting.ProgressWatcher;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.Timer;
-import io.millrace.server.request.connection.Answer;
-import io.millrace.server.request.connection.WireConnection;
-import io.millrace.server.request.connection.WireHeader;
-import io.millrace.server.request.traffic.LoopTraffic;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Caller;
+import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;

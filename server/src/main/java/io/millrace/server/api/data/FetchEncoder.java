@@ -1,12 +1,12 @@
 package io.millrace.server.api.data;
 
-import static io.millrace.server.request.wire.WireWriter.length;
-import static io.millrace.server.request.wire.WireWriter.sizeOfLength;
-import static io.millrace.server.request.wire.WireWriter.sizeOfString;
-import static io.millrace.server.request.wire.WireWriter.sizeOfUnsignedVarint;
-import static io.millrace.server.request.wire.WireWriter.string;
-import static io.millrace.server.request.wire.WireWriter.unsignedVarint;
-import static io.millrace.server.request.wire.WireWriter.uuid;
+import static io.millrace.network.request.wire.WireWriter.length;
+import static io.millrace.network.request.wire.WireWriter.sizeOfLength;
+import static io.millrace.network.request.wire.WireWriter.sizeOfString;
+import static io.millrace.network.request.wire.WireWriter.sizeOfUnsignedVarint;
+import static io.millrace.network.request.wire.WireWriter.string;
+import static io.millrace.network.request.wire.WireWriter.unsignedVarint;
+import static io.millrace.network.request.wire.WireWriter.uuid;
 
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.AbortedTransaction;

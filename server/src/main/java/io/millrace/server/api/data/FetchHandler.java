@@ -1,11 +1,11 @@
 package io.millrace.server.api.data;
 
+import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.WireHandler;
+import io.millrace.network.request.connection.WireHeader;
+import io.millrace.network.request.wire.WireReader;
 import io.millrace.replication.session.FetchSessions;
-import io.millrace.server.request.connection.WireConnection;
-import io.millrace.server.request.connection.WireHandler;
-import io.millrace.server.request.connection.WireHeader;
-import io.millrace.server.request.wire.WireReader;
-import io.millrace.server.security.Authorization;
+import io.millrace.security.Authorization;
 import java.util.function.IntSupplier;
 
 /// Fetch, versions 4 to 18, with incremental sessions (KIP-227) and long polling: records leave as

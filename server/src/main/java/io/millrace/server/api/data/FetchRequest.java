@@ -1,7 +1,7 @@
 package io.millrace.server.api.data;
 
+import io.millrace.network.request.wire.WireReader;
 import io.millrace.replication.session.FetchPartition;
-import io.millrace.server.request.wire.WireReader;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

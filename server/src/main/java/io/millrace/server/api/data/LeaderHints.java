@@ -1,13 +1,13 @@
 package io.millrace.server.api.data;
 
-import static io.millrace.server.request.wire.WireWriter.length;
-import static io.millrace.server.request.wire.WireWriter.nullableString;
-import static io.millrace.server.request.wire.WireWriter.sizeOfLength;
-import static io.millrace.server.request.wire.WireWriter.sizeOfNullableString;
-import static io.millrace.server.request.wire.WireWriter.sizeOfString;
-import static io.millrace.server.request.wire.WireWriter.sizeOfUnsignedVarint;
-import static io.millrace.server.request.wire.WireWriter.string;
-import static io.millrace.server.request.wire.WireWriter.unsignedVarint;
+import static io.millrace.network.request.wire.WireWriter.length;
+import static io.millrace.network.request.wire.WireWriter.nullableString;
+import static io.millrace.network.request.wire.WireWriter.sizeOfLength;
+import static io.millrace.network.request.wire.WireWriter.sizeOfNullableString;
+import static io.millrace.network.request.wire.WireWriter.sizeOfString;
+import static io.millrace.network.request.wire.WireWriter.sizeOfUnsignedVarint;
+import static io.millrace.network.request.wire.WireWriter.string;
+import static io.millrace.network.request.wire.WireWriter.unsignedVarint;
 
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;

@@ -1,12 +1,12 @@
 package io.millrace.server.api.data;
 
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Caller;
+import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

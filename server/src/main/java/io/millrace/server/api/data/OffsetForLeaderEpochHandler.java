@@ -1,14 +1,14 @@
 package io.millrace.server.api.data;
 
 import io.millrace.log.epoch.EpochEnd;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionQuery;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Authorization.Refusal;
+import io.millrace.security.Authorization;
+import io.millrace.security.Authorization.Refusal;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;

@@ -1,22 +1,22 @@
 package io.millrace.server.api.data;
 
-import static io.millrace.server.request.wire.WireWriter.length;
-import static io.millrace.server.request.wire.WireWriter.nullableString;
-import static io.millrace.server.request.wire.WireWriter.sizeOfLength;
-import static io.millrace.server.request.wire.WireWriter.sizeOfNullableString;
-import static io.millrace.server.request.wire.WireWriter.sizeOfString;
-import static io.millrace.server.request.wire.WireWriter.string;
-import static io.millrace.server.request.wire.WireWriter.uuid;
+import static io.millrace.network.request.wire.WireWriter.length;
+import static io.millrace.network.request.wire.WireWriter.nullableString;
+import static io.millrace.network.request.wire.WireWriter.sizeOfLength;
+import static io.millrace.network.request.wire.WireWriter.sizeOfNullableString;
+import static io.millrace.network.request.wire.WireWriter.sizeOfString;
+import static io.millrace.network.request.wire.WireWriter.string;
+import static io.millrace.network.request.wire.WireWriter.uuid;
 
 import io.millrace.log.append.RecordError;
+import io.millrace.network.request.connection.Answer;
+import io.millrace.network.request.connection.WireConnection;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.AppendAnswer;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.waiting.AckWaiter;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.Timer;
-import io.millrace.server.request.connection.Answer;
-import io.millrace.server.request.connection.WireConnection;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

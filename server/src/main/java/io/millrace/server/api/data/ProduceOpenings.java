@@ -2,11 +2,11 @@ package io.millrace.server.api.data;
 
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.BatchOpening;
+import io.millrace.network.request.connection.Pause;
+import io.millrace.network.request.connection.WireConnection;
 import io.millrace.replication.partition.AppendAnswer;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Workers;
-import io.millrace.server.request.connection.Pause;
-import io.millrace.server.request.connection.WireConnection;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
 

@@ -2,12 +2,12 @@ package io.millrace.server.api.data;
 
 import io.millrace.coordination.shard.TransactionVerifier;
 import io.millrace.log.format.BatchHeader;
+import io.millrace.network.request.connection.Pause;
+import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.wire.WireReader;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.Verification;
-import io.millrace.server.request.connection.Pause;
-import io.millrace.server.request.connection.WireConnection;
-import io.millrace.server.request.wire.WireReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package io.millrace.server.api.data;
 
+import io.millrace.network.request.Responder;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionQuery;
@@ -7,7 +8,6 @@ import io.millrace.replication.waiting.ProgressWatcher;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Mailbox;
 import io.millrace.runtime.Timer;
-import io.millrace.server.request.Responder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,7 +1,7 @@
 package io.millrace.server.api.data;
 
+import io.millrace.network.request.Responder;
 import io.millrace.runtime.EventLoop;
-import io.millrace.server.request.Responder;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiMessage;

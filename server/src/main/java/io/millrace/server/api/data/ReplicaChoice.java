@@ -1,7 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.replication.partition.Partition;
-import io.millrace.server.security.Caller;
+import io.millrace.security.Caller;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;

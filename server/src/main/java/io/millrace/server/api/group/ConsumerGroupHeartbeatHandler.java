@@ -1,9 +1,9 @@
 package io.millrace.server.api.group;
 
-import io.millrace.server.limits.ClientPatterns;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
+import io.millrace.network.limits.ClientPatterns;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;

@@ -1,9 +1,9 @@
 package io.millrace.server.api.group;
 
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import io.millrace.server.api.TopicCreation;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -1,11 +1,11 @@
 package io.millrace.server.api.group;
 
+import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.Clock;
+import io.millrace.security.Authorization;
 import io.millrace.server.api.ClusterView;
 import io.millrace.server.api.Forwarder;
 import io.millrace.server.api.TopicCreation;
-import io.millrace.server.request.connection.ApiTable;
-import io.millrace.server.security.Authorization;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;

@@ -1,11 +1,11 @@
 package io.millrace.server.api.group;
 
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.security.Authorization;
+import io.millrace.security.Authorization.Refusal;
 import io.millrace.server.api.ClusterView;
-import io.millrace.server.request.ErrorResponses;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Authorization.Refusal;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;

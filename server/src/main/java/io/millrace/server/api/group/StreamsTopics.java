@@ -1,10 +1,10 @@
 package io.millrace.server.api.group;
 
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.network.request.Request;
 import io.millrace.runtime.Clock;
 import io.millrace.server.api.Forwarder;
 import io.millrace.server.api.TopicCreation;
-import io.millrace.server.request.ErrorResponses;
-import io.millrace.server.request.Request;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.millrace.server.api.metadata;
 
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.network.request.Responder;
+import io.millrace.security.Authorization;
 import io.millrace.server.api.ClusterView;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Request.ListenerRole;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
 import java.util.function.IntSupplier;
 import org.apache.kafka.clients.admin.EndpointType;
 import org.apache.kafka.common.acl.AclOperation;

@@ -1,12 +1,12 @@
 package io.millrace.server.api.metadata;
 
+import io.millrace.network.limits.KeyCollisions;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.security.Authorization;
+import io.millrace.security.Authorization.Refusal;
 import io.millrace.server.api.ClusterView;
-import io.millrace.server.limits.KeyCollisions;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Authorization.Refusal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

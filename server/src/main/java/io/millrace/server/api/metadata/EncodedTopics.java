@@ -1,10 +1,10 @@
 package io.millrace.server.api.metadata;
 
-import static io.millrace.server.request.wire.WireWriter.length;
-import static io.millrace.server.request.wire.WireWriter.sizeOfLength;
-import static io.millrace.server.request.wire.WireWriter.sizeOfUnsignedVarint;
-import static io.millrace.server.request.wire.WireWriter.unsignedVarint;
-import static io.millrace.server.request.wire.WireWriter.uuid;
+import static io.millrace.network.request.wire.WireWriter.length;
+import static io.millrace.network.request.wire.WireWriter.sizeOfLength;
+import static io.millrace.network.request.wire.WireWriter.sizeOfUnsignedVarint;
+import static io.millrace.network.request.wire.WireWriter.unsignedVarint;
+import static io.millrace.network.request.wire.WireWriter.uuid;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

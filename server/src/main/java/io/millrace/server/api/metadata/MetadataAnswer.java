@@ -1,9 +1,9 @@
 package io.millrace.server.api.metadata;
 
-import static io.millrace.server.request.wire.WireWriter.sizeOfLength;
-import static io.millrace.server.request.wire.WireWriter.sizeOfString;
+import static io.millrace.network.request.wire.WireWriter.sizeOfLength;
+import static io.millrace.network.request.wire.WireWriter.sizeOfString;
 
-import io.millrace.server.request.PreparedResponse;
+import io.millrace.network.request.PreparedResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

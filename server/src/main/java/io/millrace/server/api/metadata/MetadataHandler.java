@@ -1,13 +1,13 @@
 package io.millrace.server.api.metadata;
 
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.security.Authorization;
+import io.millrace.security.Authorization.Refusal;
 import io.millrace.server.api.ClusterView;
 import io.millrace.server.api.TopicCreation;
 import io.millrace.server.config.ConfigView;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Authorization.Refusal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package io.millrace.server.api.metadata;
 
-import io.millrace.server.request.wire.MalformedRequestException;
-import io.millrace.server.request.wire.WireReader;
+import io.millrace.network.request.wire.MalformedRequestException;
+import io.millrace.network.request.wire.WireReader;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.millrace.server.api.metadata;
 
-import static io.millrace.server.request.wire.WireWriter.length;
-import static io.millrace.server.request.wire.WireWriter.sizeOfLength;
+import static io.millrace.network.request.wire.WireWriter.length;
+import static io.millrace.network.request.wire.WireWriter.sizeOfLength;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package io.millrace.server.api.security;
 
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.FailedSignIn;
 import io.millrace.runtime.Clock;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.FailedSignIn;
-import io.millrace.server.security.SaslSession;
-import io.millrace.server.security.SaslSession.Verdict;
+import io.millrace.security.SaslSession;
+import io.millrace.security.SaslSession.Verdict;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;

@@ -1,8 +1,8 @@
 package io.millrace.server.api.security;
 
-import io.millrace.server.request.Request;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Caller;
+import io.millrace.network.request.Request;
+import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
 import java.util.Objects;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;

@@ -1,7 +1,7 @@
 /// The APIs of sign-in and rights: SASL, delegation tokens, and descriptions of ACLs and SCRAM
 /// users.
 ///
-/// What they ask is decided in [io.millrace.server.security].
+/// What they ask is decided in [io.millrace.security].
 @NullMarked
 package io.millrace.server.api.security;
 

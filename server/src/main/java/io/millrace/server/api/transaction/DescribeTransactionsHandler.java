@@ -1,9 +1,9 @@
 package io.millrace.server.api.transaction;
 
 import io.millrace.coordination.transaction.TransactionView;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

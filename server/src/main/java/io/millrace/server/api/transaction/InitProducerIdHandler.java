@@ -1,12 +1,12 @@
 package io.millrace.server.api.transaction;
 
 import io.millrace.coordination.transaction.ProducerIdentity;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Authorization.Refusal;
-import io.millrace.server.security.Caller;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.security.Authorization;
+import io.millrace.security.Authorization.Refusal;
+import io.millrace.security.Caller;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;

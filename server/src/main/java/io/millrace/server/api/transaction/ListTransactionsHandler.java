@@ -1,12 +1,12 @@
 package io.millrace.server.api.transaction;
 
 import io.millrace.coordination.transaction.TransactionView;
+import io.millrace.network.limits.PatternSearch;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
 import io.millrace.runtime.Workers;
-import io.millrace.server.limits.PatternSearch;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.ErrorResponses;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

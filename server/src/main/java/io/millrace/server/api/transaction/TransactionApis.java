@@ -1,7 +1,7 @@
 package io.millrace.server.api.transaction;
 
+import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.Workers;
-import io.millrace.server.request.connection.ApiTable;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Fills a broker's table with the APIs of this package.

@@ -1,10 +1,10 @@
 package io.millrace.server.api.transaction;
 
 import io.millrace.coordination.transaction.MarkerWriter.Marker;
-import io.millrace.server.request.ApiHandler;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.security.Authorization.Refusal;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.security.Authorization.Refusal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

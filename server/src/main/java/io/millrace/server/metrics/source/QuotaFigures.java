@@ -1,11 +1,11 @@
 package io.millrace.server.metrics.source;
 
+import io.millrace.network.quota.ClientQuotas;
+import io.millrace.network.quota.Usage.Reading;
 import io.millrace.server.metrics.Exposition;
 import io.millrace.server.metrics.Exposition.Kind;
 import io.millrace.server.metrics.MetricSource;
 import io.millrace.server.metrics.Names;
-import io.millrace.server.quota.ClientQuotas;
-import io.millrace.server.quota.Usage.Reading;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

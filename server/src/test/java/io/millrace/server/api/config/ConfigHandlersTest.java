@@ -2,9 +2,9 @@ package io.millrace.server.api.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.network.request.connection.ApiCaller;
+import io.millrace.security.Authorization;
 import io.millrace.server.api.TestCluster;
-import io.millrace.server.request.connection.ApiCaller;
-import io.millrace.server.security.Authorization;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;

@@ -3,15 +3,15 @@ package io.millrace.server.api.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.controller.Reassignments;
+import io.millrace.network.quota.ClientQuotas;
+import io.millrace.network.request.connection.ApiCaller;
 import io.millrace.runtime.Clock;
+import io.millrace.security.Authorization;
 import io.millrace.server.api.Forwarder;
 import io.millrace.server.api.config.BrokerLoggers;
 import io.millrace.server.api.config.Loggers;
 import io.millrace.server.config.InvalidConfiguration;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.quota.ClientQuotas;
-import io.millrace.server.request.connection.ApiCaller;
-import io.millrace.server.security.Authorization;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

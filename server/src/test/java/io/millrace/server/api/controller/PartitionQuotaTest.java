@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.network.quota.ClientQuotas;
+import io.millrace.network.quota.QuotaImages;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.connection.ApiCaller;
 import io.millrace.runtime.Clock;
-import io.millrace.server.quota.ClientQuotas;
-import io.millrace.server.quota.QuotaImages;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.connection.ApiCaller;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;

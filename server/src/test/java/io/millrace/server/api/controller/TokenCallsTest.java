@@ -2,11 +2,11 @@ package io.millrace.server.api.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.network.quota.ClientQuotas;
+import io.millrace.network.request.connection.ApiCaller;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.virtual.VirtualWorld;
-import io.millrace.server.quota.ClientQuotas;
-import io.millrace.server.request.connection.ApiCaller;
-import io.millrace.server.security.Authorization;
+import io.millrace.security.Authorization;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;

@@ -2,8 +2,8 @@ package io.millrace.server.api.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Caller;
+import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.millrace.server.api.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Rights;
+import io.millrace.security.Authorization;
+import io.millrace.security.Rights;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

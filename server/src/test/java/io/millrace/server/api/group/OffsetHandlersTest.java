@@ -2,7 +2,7 @@ package io.millrace.server.api.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.security.Rights;
+import io.millrace.security.Rights;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,11 +2,11 @@ package io.millrace.server.api.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.network.request.connection.ApiCaller;
+import io.millrace.security.Authorization;
+import io.millrace.security.Rights;
 import io.millrace.server.api.TestCluster;
-import io.millrace.server.request.Request.ListenerRole;
-import io.millrace.server.request.connection.ApiCaller;
-import io.millrace.server.security.Authorization;
-import io.millrace.server.security.Rights;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

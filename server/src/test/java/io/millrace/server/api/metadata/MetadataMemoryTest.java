@@ -3,12 +3,12 @@ package io.millrace.server.api.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.network.request.connection.ApiCaller;
+import io.millrace.security.Authorization;
 import io.millrace.server.api.TestCluster;
 import io.millrace.server.api.TopicCreation;
-import io.millrace.server.request.Request;
-import io.millrace.server.request.Responder;
-import io.millrace.server.request.connection.ApiCaller;
-import io.millrace.server.security.Authorization;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,0 +1,22 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.millrace</groupId>
+    <artifactId>millrace</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>millrace-network</artifactId>
+  <name>Millrace :: network</name>
+  <description>Client connections: framing, request memory, limits and quotas.</description>
+  <properties>
+    <forbidden.apis.skip>false</forbidden.apis.skip>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-admin</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-security</artifactId></dependency>
+    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
+  </dependencies>
+</project>

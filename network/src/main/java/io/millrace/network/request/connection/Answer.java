@@ -1,0 +1,112 @@
+package io.millrace.network.request.connection;
+
+import io.millrace.runtime.Connection;
+
+/// One request's place in the order of its connection's answers. Belongs to the connection's loop.
+public abstract class Answer {
+
+  private boolean ready;
+  private short api;
+  private long begunNanos;
+  private long heldNanos;
+
+  /// Notes whose answer it is, for the figures.
+  final void begin(short forApi, long nowNanos) {
+    api = forApi;
+    begunNanos = nowNanos;
+    heldNanos = 0;
+  }
+
+  /// The step in which the request came ends, and there is no answer yet.
+  ///
+  /// @return whether that is news
+  final boolean hold(long nowNanos) {
+    if (heldNanos > 0) {
+      return false;
+    }
+    heldNanos = Math.max(1, nowNanos - begunNanos);
+    return true;
+  }
+
+  /// What had passed by then; 0 where the request was answered within its step.
+  final long heldNanos() {
+    return heldNanos;
+  }
+
+  /// What the request's time counts for: an API's id, or [LoopTraffic#FOLLOWER_FETCH].
+  protected short countedAs() {
+    return api;
+  }
+
+  final short api() {
+    return api;
+  }
+
+  final long begunNanos() {
+    return begunNanos;
+  }
+
+  /// Whether it can be sent.
+  final boolean isReady() {
+    return ready;
+  }
+
+  /// For subclasses that are used again.
+  protected final void reset() {
+    ready = false;
+  }
+
+  final void markReady() {
+    ready = true;
+  }
+
+  /// How long the frame will be, where it may be more than [Connection#HIGH_MARK]; asked when it
+  /// can be sent.
+  protected int encodedBytes() {
+    return 0;
+  }
+
+  /// There is no memory to encode it in. An answer that can be made again forgets what it has, is
+  /// no longer ready, and is told by [#again].
+  protected void postpone() {}
+
+  /// Whether it waits for [#again].
+  protected boolean isPostponed() {
+    return false;
+  }
+
+  /// There is memory now.
+  protected void again() {}
+
+  /// Bytes of records for a client, which count against its quota. Asked when it can be sent.
+  protected long fetchedBytes() {
+    return 0;
+  }
+
+  /// The client has to wait for these bytes: it is sent an answer without them, and asks again.
+  protected void withhold() {}
+
+  /// How long the controller has the client wait, in milliseconds.
+  protected int demandedThrottleMs() {
+    return 0;
+  }
+
+  /// Whether the request's time counts for nobody: other nodes ask for what the cluster needs.
+  protected boolean isExempt() {
+    return false;
+  }
+
+  /// Encodes the whole frame, length prefix included, to the connection's output. Called once, when
+  /// all earlier answers have been encoded.
+  ///
+  /// @param throttleMs how long the client is to send nothing, for the response to say
+  protected abstract void encode(Connection out, int throttleMs);
+
+  /// The connection is gone or will not send this: gives back what the answer holds (file slices,
+  /// places in waiting lists). Called at most once, instead of [#encode].
+  protected abstract void discard();
+
+  /// The client has sent another request, which cannot start before this one is answered: an answer
+  /// that only waits for more to say may end its wait.
+  protected void onSuccessor() {}
+}

@@ -1,0 +1,198 @@
+package io.millrace.network.request.connection;
+
+import io.millrace.network.request.memory.MemoryShare;
+import io.millrace.network.request.memory.MemoryShare.Claim;
+import io.millrace.network.request.memory.MemoryShares;
+import io.millrace.network.request.memory.Pace;
+import io.millrace.runtime.Connection;
+
+/// What one connection has of the node's [MemoryShares], and what it waits for. Belongs to its
+/// loop. Small requests and answers ask nobody: the loop only adds up what its connections hold
+/// ([MemoryWatch]).
+final class ConnectionMemory {
+
+  /// Requests of which no more has arrived ask for nothing.
+  static final int FREE_BYTES = 64 * 1024;
+
+  /// The first buffer of a large request, which connections have anyway.
+  private static final int FIRST_BYTES = 256 * 1024;
+
+  private final WireConnection connection;
+  private final RequestPath path;
+
+  /// Changes when the client signs in, while the connection has nothing of either.
+  private MemoryShare requests;
+
+  private final MemoryShare heap;
+  private final Claim ofRequests;
+  private final Claim ofHeap;
+
+  /// Whether [#ofRequests] has something.
+  private boolean holdsRequest;
+
+  /// Heap that was granted after a wait and is not used yet.
+  private long heapGranted;
+
+  private long heapWanted;
+
+  private final Pace pace = new Pace();
+
+  /// Requests and answers that were finished.
+  private int turns;
+
+  /// What the request that is being received lacks.
+  private int missing;
+
+  /// What the loop's sum has of this connection.
+  private long counted;
+
+  ConnectionMemory(WireConnection connection, RequestPath path) {
+    this.connection = connection;
+    this.path = path;
+    requests = path.requestMemory();
+    heap = path.heapMemory();
+    ofRequests = new Claim(this::onGranted);
+    ofHeap = new Claim(this::onGranted);
+  }
+
+  /// How large the buffer of an unfinished request may become: what it is long, or a quarter of
+  /// that, or a quarter of a quarter, as far as it is more than what has arrived. 0 where the
+  /// connection has to wait for it.
+  int room(int frameBytes, int have) {
+    missing = frameBytes - have;
+    if (frameBytes <= FIRST_BYTES || have <= FREE_BYTES) {
+      return Math.min(frameBytes, FIRST_BYTES);
+    }
+    if (ofRequests.held() == 0 && !ofRequests.waits()) {
+      requests = connection.isOfStranger() ? path.strangerMemory() : path.requestMemory();
+    }
+    int room = frameBytes;
+    while (room / 4 > have && room / 4 >= FIRST_BYTES) {
+      room /= 4;
+    }
+    boolean taken = requests.take(ofRequests, room, frameBytes);
+    holdsRequest |= taken;
+    return taken ? room : 0;
+  }
+
+  /// Whether a whole request may be copied to the heap and decoded there; if not, the connection
+  /// waits.
+  boolean mayDecode(int requestBytes) {
+    return requestBytes <= FREE_BYTES || takeHeap((long) requestBytes * MemoryShares.DECODED);
+  }
+
+  /// Whether a large answer may be encoded; if not, the connection waits.
+  ///
+  /// @param isLast whether the connection has nothing else on the heap: its request has been
+  ///   handled
+  boolean mayEncode(int answerBytes, boolean isLast) {
+    if (isLast && heapGranted == 0) {
+      answersTaken();
+    }
+    return takeHeap(answerBytes);
+  }
+
+  private boolean takeHeap(long bytes) {
+    if (ofHeap.waits()) {
+      return false;
+    }
+    if (heapGranted >= bytes) {
+      heapGranted = 0;
+      return true;
+    }
+    long all = ofHeap.held() + bytes;
+    heapWanted = bytes;
+    return heap.take(ofHeap, all, all);
+  }
+
+  /// What the connection has waited for is there. Any thread.
+  private void onGranted(Claim claim) {
+    connection
+        .context()
+        .mailbox()
+        .post(() -> {
+          if (!connection.isClosed()) {
+            take(claim);
+            connection.responses().onMemory();
+            connection.pauses().review();
+          }
+        });
+  }
+
+  private void take(Claim claim) {
+    claim.goOn();
+    if (claim == ofRequests) {
+      holdsRequest = true;
+    } else {
+      heapGranted = heapWanted;
+    }
+  }
+
+  /// Whether the connection had better read nothing, since it could not take it in.
+  boolean isWaiting() {
+    return ofRequests.waits() || ofHeap.waits();
+  }
+
+  /// A request was received whole and handled.
+  void requestHandled() {
+    missing = 0;
+    if (holdsRequest) {
+      holdsRequest = false;
+      turns++;
+      requests.release(ofRequests);
+    }
+  }
+
+  /// Nothing is being handled, and of the answers little is left.
+  void answersTaken() {
+    if (!ofHeap.waits() && ofHeap.held() > 0) {
+      turns++;
+      heapGranted = 0;
+      heap.release(ofHeap);
+    }
+  }
+
+  void close() {
+    requests.release(ofRequests);
+    heap.release(ofHeap);
+  }
+
+  /// Tells the loop how much memory the connection holds.
+  void recount() {
+    Connection transport = connection.transport();
+    if (connection.responses().isEmpty() && transport.queuedBytes() <= Connection.HIGH_MARK / 2) {
+      answersTaken();
+    }
+    // Large requests have a share of their own.
+    long held = holdsRequest || connection.isClosed() ? 0 : transport.heldBytes();
+    long more = held - counted;
+    counted = held;
+    if (more != 0) {
+      connection.context().memory().add(more);
+    }
+  }
+
+  /// What the loop's sum has of this connection.
+  long counted() {
+    return counted;
+  }
+
+  /// Whether others wait for memory because of a client that does not go on.
+  ///
+  /// @param sinceNanos when they began to wait
+  boolean isTooSlow(long nowNanos, long sinceNanos) {
+    long queuedBytes = connection.transport().queuedBytes();
+    boolean reading = connection.pauses().isEmpty();
+    long holds = 0;
+    if (!isWaiting()) {
+      holds += requests.isShort() ? ofRequests.held() : 0;
+      holds += heap.isShort() ? ofHeap.held() : 0;
+    }
+    boolean isItsTurn = queuedBytes > 0 || (reading && missing > 0);
+    if (holds == 0 || !isItsTurn) {
+      pace.rest(nowNanos);
+      return false;
+    }
+    return pace.isTooSlow(nowNanos, sinceNanos, turns, missing + queuedBytes, holds + missing);
+  }
+}

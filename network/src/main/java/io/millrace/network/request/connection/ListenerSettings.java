@@ -1,0 +1,24 @@
+package io.millrace.network.request.connection;
+
+import io.millrace.network.request.Request;
+import io.millrace.security.Authentication;
+import io.millrace.security.SaslListener;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+
+/// One listener as its connections see it.
+///
+/// @param authentication says who its clients are
+/// @param sasl how clients sign in; null where they need not
+/// @param maxRequestBytes `socket.request.max.bytes`: longer frames close the connection
+/// @param maxIdleMs `connections.max.idle.ms`: silence after which a connection is closed; 0 or
+///   less for never
+public record ListenerSettings(
+    ListenerName name,
+    SecurityProtocol protocol,
+    Request.ListenerRole role,
+    Authentication authentication,
+    @Nullable SaslListener sasl,
+    int maxRequestBytes,
+    long maxIdleMs) {}

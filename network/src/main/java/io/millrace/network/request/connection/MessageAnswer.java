@@ -1,0 +1,294 @@
+package io.millrace.network.request.connection;
+
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.network.request.PreparedResponse;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.network.request.message.AnswerErrors;
+import io.millrace.network.request.message.ReadOnlyApis;
+import io.millrace.network.request.message.ThrottleTimes;
+import io.millrace.network.request.traffic.LoopTraffic;
+import io.millrace.runtime.Connection;
+import io.millrace.runtime.Faults;
+import io.millrace.runtime.Invariant;
+import java.nio.ByteBuffer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The answer to an API that goes through Kafka's message classes.
+final class MessageAnswer extends Answer implements Responder {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MessageAnswer.class);
+
+  private static final short FIRST_ADDED_BY_BROKERS = 4;
+
+  /// Bytes that a loop encodes in a fraction of a millisecond.
+  private static final int ENCODED_ON_LOOP = 16 * 1024;
+
+  private final WireConnection connection;
+  private final Request request;
+  private final Supplier<AbstractRequest> decoder;
+  private @Nullable AbstractRequest parsed;
+
+  /// What answers the request; null where it was refused before it was decoded.
+  private final @Nullable ApiHandler<ApiMessage> handler;
+
+  private @Nullable ApiMessage response;
+  private boolean answered;
+  private boolean postponed;
+
+  // The answer's size, and what Kafka's classes keep from measuring it for writing it.
+  private final ResponseHeaderData header;
+  private ObjectSerializationCache cache = new ObjectSerializationCache();
+  private int size;
+
+  /// The whole response with its length, where another thread has made a large one.
+  private byte @Nullable [] encoded;
+
+  MessageAnswer(
+      WireConnection connection,
+      Request request,
+      Supplier<AbstractRequest> decoder,
+      @Nullable ApiHandler<ApiMessage> handler) {
+    this.handler = handler;
+    this.header = new ResponseHeaderData().setCorrelationId(request.header().correlationId());
+    this.connection = connection;
+    this.request = request;
+    this.decoder = decoder;
+  }
+
+  @Override
+  public void respond(ApiMessage message) {
+    if (connection.loop().inLoop()) {
+      accept(message);
+      return;
+    }
+    // A large response is encoded here: the loop has other connections to serve.
+    ObjectSerializationCache measured = new ObjectSerializationCache();
+    int bytes = sizeOf(message, measured);
+    boolean takesLong = bytes > ENCODED_ON_LOOP && !(message instanceof PreparedResponse);
+    byte[] ahead = takesLong ? encoded(message, measured, bytes) : null;
+    connection
+        .context()
+        .mailbox()
+        .post(() -> {
+          if (!answered) {
+            cache = measured;
+            size = bytes;
+            encoded = ahead;
+          }
+          accept(message);
+        });
+  }
+
+  private byte[] encoded(ApiMessage message, ObjectSerializationCache measured, int bytes) {
+    ByteBuffer buffer = ByteBuffer.allocate(bytes);
+    write(message, measured, buffer);
+    return buffer.array();
+  }
+
+  /// Where the failure is a broken invariant, the loop throws it and the node ends.
+  @Override
+  public void fail(Throwable cause) {
+    onLoop(() -> {
+      Faults.contain(cause);
+      connection.context().traffic().onFailure(request.api().id);
+      ApiMessage message = failure(cause);
+      if (message == null) {
+        connection
+            .context()
+            .warn(
+                LOG,
+                "{} from {} failed and has no answer for that: closing",
+                request.api(),
+                request.peer(),
+                cause);
+        connection.close();
+      } else {
+        accept(message);
+      }
+    });
+  }
+
+  private @Nullable ApiMessage failure(Throwable thrown) {
+    Throwable cause = ErrorResponses.unwrap(thrown);
+    if (!(cause instanceof org.apache.kafka.common.errors.ApiException)) {
+      connection.context().counters().onHandlerFault();
+      LOG.error("{} v{} from {} failed", request.api(), request.version(), request.peer(), cause);
+    }
+    try {
+      AbstractResponse error = parsed().getErrorResponse(0, cause);
+      return error == null ? null : error.data();
+    } catch (RuntimeException e) {
+      // Some of Kafka's classes cannot refuse what they can read, such as a null list.
+      LOG.debug("no error answer for {} v{}", request.api(), request.version(), e);
+      return null;
+    }
+  }
+
+  private void onLoop(Runnable step) {
+    if (connection.loop().inLoop()) {
+      step.run();
+    } else {
+      connection.context().mailbox().post(step);
+    }
+  }
+
+  private void accept(ApiMessage message) {
+    if (answered) {
+      LOG.error("second answer to {} v{} dropped", request.api(), request.version());
+      return;
+    }
+    answered = true;
+    response = message;
+    connection.responses().ready(this);
+  }
+
+  /// Reads the request's body. Fails where it breaks the protocol.
+  void decode() {
+    parsed = decoder.get();
+  }
+
+  private AbstractRequest parsed() {
+    return Invariant.present(parsed, "decoded request");
+  }
+
+  /// Does both on another thread than the loop.
+  void decodeAndHandle() {
+    try {
+      decode();
+    } catch (RuntimeException | Error e) {
+      onLoop(() -> {
+        Faults.contain(e);
+        connection.closeMalformed(request.api() + " cannot be decoded: " + e);
+      });
+      return;
+    }
+    handle();
+  }
+
+  /// Calls the handler. What it throws before answering is a failure.
+  void handle() {
+    try {
+      Invariant.present(handler, "handler").handle(request, parsed().data(), this);
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
+  }
+
+  /// Of the Fetch requests only those of the quorum are decoded.
+  @Override
+  protected short countedAs() {
+    return request.api() == ApiKeys.FETCH ? LoopTraffic.FOLLOWER_FETCH : super.countedAs();
+  }
+
+  @Override
+  protected int encodedBytes() {
+    if (size == 0) {
+      size = sizeOf(message(), cache);
+    }
+    return size;
+  }
+
+  private int sizeOf(ApiMessage message, ObjectSerializationCache sizes) {
+    return 4 + header.size(sizes, headerVersion()) + message.size(sizes, request.version());
+  }
+
+  private ApiMessage message() {
+    ApiMessage message = response;
+    if (message == null) {
+      throw new IllegalStateException("not answered");
+    }
+    return message;
+  }
+
+  private short headerVersion() {
+    return request.api().responseHeaderVersion(request.version());
+  }
+
+  /// A large answer takes several times its bytes as objects. Where nothing was changed to make it,
+  /// it is cheaper to ask again.
+  @Override
+  protected void postpone() {
+    if (handler != null && ReadOnlyApis.contains(request.api())) {
+      reset();
+      response = null;
+      answered = false;
+      size = 0;
+      encoded = null;
+      cache = new ObjectSerializationCache();
+      postponed = true;
+    }
+  }
+
+  @Override
+  protected boolean isPostponed() {
+    return postponed;
+  }
+
+  @Override
+  protected void again() {
+    postponed = false;
+    handle();
+  }
+
+  private void write(ApiMessage message, ObjectSerializationCache sizes, ByteBuffer buffer) {
+    buffer.putInt(buffer.remaining() - 4);
+    ByteBufferAccessor writable = new ByteBufferAccessor(buffer);
+    header.write(writable, sizes, headerVersion());
+    message.write(writable, sizes, request.version());
+  }
+
+  @Override
+  protected int demandedThrottleMs() {
+    return request.api() == ApiKeys.CREATE_TOPICS
+            || request.api() == ApiKeys.DELETE_TOPICS
+            || request.api() == ApiKeys.CREATE_PARTITIONS
+        ? ThrottleTimes.get(message())
+        : 0;
+  }
+
+  /// Of the Fetch requests only those of the quorum are decoded. AddPartitionsToTxn of the newer
+  /// versions comes from brokers, for transactions of others.
+  @Override
+  protected boolean isExempt() {
+    return request.api().clusterAction
+        || request.api() == ApiKeys.FETCH
+        || (request.api() == ApiKeys.ADD_PARTITIONS_TO_TXN
+            && request.version() >= FIRST_ADDED_BY_BROKERS)
+        || request.api() == ApiKeys.UPDATE_RAFT_VOTER;
+  }
+
+  @Override
+  protected void encode(Connection out, int throttleMs) {
+    if (throttleMs > 0) {
+      ThrottleTimes.set(message(), throttleMs);
+    }
+    AnswerErrors.count(countedAs(), message(), connection.context().traffic());
+    ByteBuffer buffer = out.reserve(encodedBytes());
+    byte[] ahead = encoded;
+    if (ahead != null && throttleMs == 0) {
+      buffer.put(ahead);
+    } else {
+      write(message(), cache, buffer);
+    }
+    if (buffer.hasRemaining()) {
+      throw new IllegalStateException(
+          request.api() + " answer: " + buffer.remaining() + " bytes short of its size");
+    }
+    out.commit();
+  }
+
+  @Override
+  protected void discard() {}
+}

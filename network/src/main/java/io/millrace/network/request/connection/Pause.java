@@ -1,0 +1,40 @@
+package io.millrace.network.request.connection;
+
+/// Why nothing is read from a connection.
+public enum Pause {
+  /// A limit of connections is reached.
+  NOT_ADMITTED,
+
+  /// The node is not ready for requests of this listener.
+  NOT_SERVING,
+
+  /// The next request, or a response, needs memory that other connections hold.
+  MEMORY,
+
+  /// The client does not read its responses.
+  UNREAD_RESPONSES,
+
+  /// The client has used up its quota.
+  THROTTLED,
+
+  /// The next request starts when earlier ones are answered.
+  UNANSWERED_REQUESTS,
+
+  /// A request needs metadata that this broker will have in a moment.
+  METADATA,
+
+  /// A transaction's coordinator is asked before a batch is taken.
+  COORDINATOR,
+
+  /// A worker decompresses a batch before it is taken.
+  DECOMPRESSION;
+
+  /// Whether the connection waits with a request that a handler has seen, and will see again.
+  boolean holdsRequest() {
+    return switch (this) {
+      case METADATA, COORDINATOR, DECOMPRESSION -> true;
+      case NOT_ADMITTED, NOT_SERVING, MEMORY, UNREAD_RESPONSES, THROTTLED, UNANSWERED_REQUESTS ->
+          false;
+    };
+  }
+}

@@ -1,0 +1,213 @@
+package io.millrace.network.request.connection;
+
+import io.millrace.network.quota.ClientQuotas;
+import io.millrace.network.request.FailedSignIn;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.gate.ConnectionGate;
+import io.millrace.network.request.memory.MemoryShare;
+import io.millrace.network.request.memory.MemoryShares;
+import io.millrace.network.request.memory.MemoryUse;
+import io.millrace.network.request.traffic.RequestCounters;
+import io.millrace.runtime.Clock;
+import io.millrace.runtime.ConnectionHandler;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.World;
+import io.millrace.security.RefusedSignIn;
+import io.millrace.security.Repeats;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/// What all connections of a node share: the loops' contexts, limits and counters. Makes the
+/// [ConnectionHandler]s that listeners hand to the network.
+public final class RequestPath {
+
+  private final Clock clock;
+  private final List<LoopContext> contexts = new ArrayList<>();
+  private final ConnectionGate brokerGate;
+  private final ConnectionGate controllerGate;
+  private final ClientQuotas quotas;
+  private final MemoryShares shares;
+  private final MemoryShare requestMemory;
+  private final MemoryShare strangerMemory;
+  private final MemoryShare heapMemory;
+  private final RequestCounters counters = new RequestCounters();
+  private final Repeats<RefusedSignIn> refusals;
+  private final AtomicLong connectionIds = new AtomicLong();
+  private volatile boolean serving;
+  private volatile boolean servingControllers;
+
+  /// @param brokerGate lets in what comes to the broker's listeners
+  /// @param controllerGate the same for the controller's, which are counted apart
+  /// @param quotas of clients
+  /// @param queuedMaxRequestBytes `queued.max.request.bytes`, -1 for no bound
+  public RequestPath(
+      World world,
+      ConnectionGate brokerGate,
+      ConnectionGate controllerGate,
+      ClientQuotas quotas,
+      long queuedMaxRequestBytes) {
+    this(
+        world,
+        brokerGate,
+        controllerGate,
+        quotas,
+        MemoryShares.of(world.memory(), queuedMaxRequestBytes, world.loops().size()));
+  }
+
+  RequestPath(
+      World world,
+      ConnectionGate brokerGate,
+      ConnectionGate controllerGate,
+      ClientQuotas quotas,
+      MemoryShares shares) {
+    this.clock = world.clock();
+    this.brokerGate = brokerGate;
+    this.controllerGate = controllerGate;
+    this.quotas = quotas;
+    this.shares = shares;
+    this.requestMemory = new MemoryShare(shares.requestBytes());
+    this.strangerMemory = new MemoryShare(shares.strangerBytes());
+    this.heapMemory = new MemoryShare(shares.heapBytes());
+    this.refusals = new Repeats<>(world.loops().getFirst(), FailedSignIn::logRepeated);
+    for (EventLoop loop : world.loops()) {
+      contexts.add(new LoopContext(loop, clock, this));
+    }
+  }
+
+  /// A handler for one accepted connection.
+  ///
+  /// @param apis asked when the first request comes, which is not before [#serve]
+  public ConnectionHandler accept(ListenerSettings listener, Supplier<ApiTable> apis) {
+    return new WireConnection(this, listener, apis);
+  }
+
+  /// The context of one of the world's loops.
+  public LoopContext context(EventLoop loop) {
+    for (LoopContext context : contexts) {
+      if (context.loop() == loop) {
+        return context;
+      }
+    }
+    throw new IllegalArgumentException("not a connection loop: " + loop.name());
+  }
+
+  public List<LoopContext> contexts() {
+    return contexts;
+  }
+
+  /// From now on requests of the listeners of this role are read. Until then their connections are
+  /// accepted and kept waiting, so that a client that comes early is answered as soon as the node
+  /// can. Any thread.
+  public void serve(Request.ListenerRole role) {
+    switch (role) {
+      case BROKER -> serving = true;
+      case CONTROLLER -> servingControllers = true;
+    }
+    for (LoopContext context : contexts) {
+      context.mailbox().post(context::resumeAll);
+    }
+  }
+
+  /// Closes the connections that came in by listeners of this role. Any thread.
+  public void close(Request.ListenerRole role) {
+    for (LoopContext context : contexts) {
+      context.mailbox().post(() -> context.closeAll(role));
+    }
+  }
+
+  boolean isServing(Request.ListenerRole role) {
+    return switch (role) {
+      case BROKER -> serving;
+      case CONTROLLER -> servingControllers;
+    };
+  }
+
+  Clock clock() {
+    return clock;
+  }
+
+  /// What lets in the connections of the listeners of a role.
+  public ConnectionGate gate(Request.ListenerRole role) {
+    return switch (role) {
+      case BROKER -> brokerGate;
+      case CONTROLLER -> controllerGate;
+    };
+  }
+
+  /// Closes the connections that were idle longest while there are more than allowed. Any thread.
+  public void shed(Request.ListenerRole role) {
+    for (LoopContext context : contexts) {
+      context.mailbox().post(() -> context.shed(role, gate(role)));
+    }
+  }
+
+  /// Closes connections that nobody has signed in on, while others wait for their place. Any
+  /// thread.
+  void makeRoom(Request.ListenerRole role) {
+    for (LoopContext context : contexts) {
+      context.mailbox().post(() -> context.strangers().makeRoom(gate(role)));
+    }
+  }
+
+  /// What counts for which client, and what was used of it.
+  public ClientQuotas quotas() {
+    return quotas;
+  }
+
+  MemoryShares shares() {
+    return shares;
+  }
+
+  /// For large requests that are being received.
+  MemoryShare requestMemory() {
+    return requestMemory;
+  }
+
+  /// The same for clients that have not signed in, so that they use up nobody's.
+  MemoryShare strangerMemory() {
+    return strangerMemory;
+  }
+
+  /// For decoded requests and large answers.
+  MemoryShare heapMemory() {
+    return heapMemory;
+  }
+
+  /// @param connectionBytes the sum of [LoopContext#heldBytes]
+  public MemoryUse memoryUse(long connectionBytes) {
+    return new MemoryUse(
+        requestMemory.used(),
+        requestMemory.limit(),
+        heapMemory.used(),
+        heapMemory.limit(),
+        requestMemory.waiting() + heapMemory.waiting(),
+        connectionBytes,
+        shares.loopBytes() * contexts.size());
+  }
+
+  boolean isMemoryShort() {
+    return requestMemory.isShort() || strangerMemory.isShort() || heapMemory.isShort();
+  }
+
+  /// Somebody waits for memory: those that have it are to go on. Any thread.
+  void watchMemory() {
+    for (LoopContext context : contexts) {
+      context.mailbox().post(context.memory()::start);
+    }
+  }
+
+  /// Which clients that could not sign in the log has told of.
+  Repeats<RefusedSignIn> refusals() {
+    return refusals;
+  }
+
+  public RequestCounters counters() {
+    return counters;
+  }
+
+  long nextConnectionId() {
+    return connectionIds.getAndIncrement();
+  }
+}

@@ -1,0 +1,189 @@
+package io.millrace.network.request.connection;
+
+import io.millrace.network.request.message.Overlap;
+import io.millrace.runtime.Connection;
+import io.millrace.runtime.DirectMemoryFullException;
+import io.millrace.runtime.Faults;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One connection's responses in the order of its requests. Each is encoded when it can be sent,
+/// all earlier ones are encoded, and there is memory for it. Belongs to the connection's loop.
+public final class ResponseQueue {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ResponseQueue.class);
+
+  /// Bytes that the client has not read, above which no further request is taken.
+  static final int MAX_UNREAD_BYTES = 1 << 20;
+
+  /// Requests that wait for their response, above which no further one is taken.
+  static final int MAX_PENDING = 512;
+
+  private final WireConnection owner;
+  private final RequestPath path;
+  private final ConnectionMemory memory;
+  private final ArrayDeque<Answer> pending = new ArrayDeque<>();
+
+  /// Whether the running step is the connection's own, which flushes at its end.
+  private boolean receiving;
+
+  private boolean flushQueued;
+
+  private short current;
+
+  ResponseQueue(WireConnection owner, RequestPath path, ConnectionMemory memory) {
+    this.owner = owner;
+    this.path = path;
+    this.memory = memory;
+  }
+
+  int size() {
+    return pending.size();
+  }
+
+  boolean isEmpty() {
+    return pending.isEmpty();
+  }
+
+  /// A request of this API is handled from now on.
+  void onRequest(short api) {
+    current = api;
+  }
+
+  /// Gives the response to the request that is being handled the next place.
+  public void add(Answer answer) {
+    answer.begin(current, owner.activity().lastNanos());
+    pending.add(answer);
+  }
+
+  /// Whether the client reads too little of what it is sent.
+  boolean isUnread() {
+    return owner.transport().queuedBytes() > MAX_UNREAD_BYTES;
+  }
+
+  /// Whether a request of this API may start before all earlier ones are answered.
+  boolean mayStart(short api) {
+    Answer last = pending.peekLast();
+    return last == null || (pending.size() < MAX_PENDING && Overlap.mayStart(api, last.api()));
+  }
+
+  /// The same for some API.
+  boolean mayStartAny() {
+    Answer last = pending.peekLast();
+    return last == null || (pending.size() < MAX_PENDING && Overlap.isPossible(last.api()));
+  }
+
+  /// A request has come that cannot start before the last one is answered.
+  void onSuccessor() {
+    Answer last = pending.peekLast();
+    if (last != null) {
+      last.onSuccessor();
+    }
+  }
+
+  /// The connection begins, or ends, a step that it flushes by itself.
+  void setReceiving(boolean now) {
+    receiving = now;
+    if (!now && !pending.isEmpty()) {
+      hold();
+    }
+  }
+
+  /// Notes for the figures when the last requests began to wait.
+  private void hold() {
+    long now = path.clock().nanos();
+    Iterator<Answer> newest = pending.descendingIterator();
+    while (newest.hasNext() && newest.next().hold(now)) {
+      // Earlier ones were noted in their own steps.
+    }
+  }
+
+  /// A response that was added can be sent. On the loop.
+  public void ready(Answer answer) {
+    if (owner.isClosed()) {
+      answer.discard();
+      return;
+    }
+    answer.markReady();
+    if (pending.peek() == answer && encodeReady()) {
+      flushSoon();
+    }
+  }
+
+  /// There is memory that a response may have waited for.
+  void onMemory() {
+    Answer head = pending.peek();
+    if (head != null && head.isPostponed()) {
+      head.again();
+    } else if (encodeReady()) {
+      flushSoon();
+    }
+  }
+
+  private void flushSoon() {
+    if (!receiving && !flushQueued && !owner.isClosed()) {
+      flushQueued = true;
+      owner.context().flushLater(owner);
+    }
+  }
+
+  /// The flush that was asked for has come.
+  void flushed() {
+    flushQueued = false;
+  }
+
+  private boolean encodeReady() {
+    boolean some = false;
+    Answer head;
+    while ((head = pending.peek()) != null && head.isReady()) {
+      if (!encode(head, owner.transport())) {
+        return some;
+      }
+      some = true;
+    }
+    return some;
+  }
+
+  /// A response that cannot be encoded costs its connection: those behind it could not be told
+  /// apart from it.
+  private boolean encode(Answer answer, Connection out) {
+    try {
+      int bytes = answer.encodedBytes();
+      if (bytes > Connection.HIGH_MARK && !memory.mayEncode(bytes, isLast(out))) {
+        answer.postpone();
+        path.watchMemory();
+        return false;
+      }
+      pending.poll();
+      owner
+          .context()
+          .traffic()
+          .onAnswer(answer.countedAs(), answer.begunNanos(), answer.heldNanos());
+      answer.encode(out, owner.throttle().onAnswer(answer));
+      return true;
+    } catch (DirectMemoryFullException e) {
+      path.counters().onClosedForMemory(1);
+      owner.context().warn(LOG, "closing {}: {}", owner.id(), e.getMessage());
+    } catch (RuntimeException | Error e) {
+      Faults.contain(e);
+      path.counters().onHandlerFault();
+      LOG.error("a response to {} cannot be encoded: closing", owner.id(), e);
+    }
+    owner.close();
+    return false;
+  }
+
+  private boolean isLast(Connection out) {
+    return pending.size() == 1 && out.queuedBytes() <= Connection.HIGH_MARK / 2;
+  }
+
+  /// The connection is gone.
+  void discard() {
+    for (@Nullable Answer answer = pending.poll(); answer != null; answer = pending.poll()) {
+      answer.discard();
+    }
+  }
+}

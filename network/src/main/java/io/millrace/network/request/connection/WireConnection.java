@@ -1,0 +1,311 @@
+package io.millrace.network.request.connection;
+
+import io.millrace.network.request.ClientConnection;
+import io.millrace.runtime.Connection;
+import io.millrace.runtime.ConnectionHandler;
+import io.millrace.runtime.DirectMemoryFullException;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Invariant;
+import io.millrace.runtime.ReceiveBuffer;
+import io.millrace.security.ClientIdentity;
+import io.millrace.security.RefusedSignIn;
+import io.millrace.security.SaslListener;
+import io.millrace.security.SaslSession;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One client's connection, from its beginning to its end. [Admission] lets it in, [FrameCutter]
+/// takes its requests, [ResponseQueue] sends the responses, and [ReadPauses] says why nothing is
+/// read.
+///
+/// Invariants:
+/// 1. Responses leave in the order of their requests.
+/// 2. A request starts only when all earlier ones are answered, except where [Overlap] allows it.
+/// 3. While more than [ResponseQueue#MAX_UNREAD_BYTES] wait for the client to read them, or
+///    [ResponseQueue#MAX_PENDING] requests for their response, no further request is read.
+/// 4. The receive buffer grows with what has arrived, not with what a frame's header promises.
+/// 5. What a large request or response needs is taken from the node's
+///    [io.millrace.network.request.memory.MemoryShares] before; the connection waits for it while
+///    it holds no more than it has got.
+public final class WireConnection implements ConnectionHandler, ClientConnection {
+
+  private static final Logger LOG = LoggerFactory.getLogger(WireConnection.class);
+
+  private final RequestPath path;
+  private final ListenerSettings listener;
+  private final Admission admission;
+  private final Activity activity;
+  private final SignInDeadline deadline;
+  private final ConnectionMemory memory;
+  private final Runnable recount;
+  private final ResponseQueue responses;
+  private final ReadPauses pauses;
+  private final Throttle throttle;
+  private final FrameCutter frames;
+  private Connection connection = NotOpen.INSTANCE;
+  private @Nullable LoopContext context;
+  private @Nullable ClientIdentity identity;
+  private @Nullable SaslSession sasl;
+  private String id = "";
+  private boolean closed;
+  private @Nullable Object attachment;
+  private @Nullable Runnable whenClosed;
+
+  WireConnection(RequestPath path, ListenerSettings listener, Supplier<ApiTable> apis) {
+    this.path = path;
+    this.listener = listener;
+    this.admission = new Admission(this, path);
+    this.activity = new Activity(this, path.clock());
+    this.deadline = new SignInDeadline(this);
+    this.memory = new ConnectionMemory(this, path);
+    this.recount = memory::recount;
+    this.responses = new ResponseQueue(this, path, memory);
+    this.pauses = new ReadPauses(this, path, memory, responses);
+    this.throttle = new Throttle(this, path.quotas());
+    this.frames = new FrameCutter(this, path, new Dispatcher(this, path, listener, apis));
+  }
+
+  @Override
+  public void onOpen(Connection opened) {
+    connection = opened;
+    context = path.context(opened.loop());
+    activity.note();
+    id = text(opened.local()) + "-" + text(opened.remote()) + "-" + path.nextConnectionId();
+    context().opened(this, Math.max(1, listener.maxIdleMs() / 4) * 1_000_000L);
+    deadline.begin();
+    admission.arrive();
+  }
+
+  private static String text(InetSocketAddress address) {
+    return address.getAddress().getHostAddress() + ":" + address.getPort();
+  }
+
+  /// Certificates are known when the first bytes come.
+  private boolean authenticate() {
+    try {
+      KafkaPrincipal principal =
+          listener.authentication().principal(connection.tls(), peer(), listener.name().value());
+      ClientIdentity client =
+          new ClientIdentity(principal, listener.name(), listener.protocol(), peer());
+      identity = client;
+      SaslListener signsIn = listener.sasl();
+      if (signsIn != null) {
+        sasl = new SaslSession(signsIn, listener.authentication(), client, connection.tls());
+      }
+      return true;
+    } catch (KafkaException e) {
+      context().warn(LOG, "closing {}: {}", id, e.getMessage());
+      close();
+      return false;
+    }
+  }
+
+  @Override
+  public int onReceive(ReceiveBuffer in) {
+    responses.setReceiving(true);
+    context().enter();
+    activity.note();
+    try {
+      return identity != null || authenticate() ? frames.cut(in) : 0;
+    } finally {
+      responses.setReceiving(false);
+    }
+  }
+
+  @Override
+  public void onReceiveComplete() {
+    if (!closed) {
+      connection.flushSoon(recount);
+    }
+    context().leave();
+  }
+
+  /// The end of a step in which responses were encoded.
+  void flush() {
+    responses.flushed();
+    if (!closed) {
+      connection.flush();
+      onWritable();
+    }
+  }
+
+  @Override
+  public void onWritable() {
+    memory.recount();
+    pauses.review();
+  }
+
+  /// Closes a connection whose client does not follow the protocol.
+  void closeMalformed(@Nullable String what) {
+    path.counters().onMalformed();
+    context().warn(LOG, "closing {} ({}): {}", id, identity().software(), what);
+    close();
+  }
+
+  /// Closes without answering what is pending. Responses that have been given already leave, as far
+  /// as the kernel takes them at once. On the loop.
+  @Override
+  public void close() {
+    if (!closed) {
+      connection.flush();
+      connection.close();
+      cleanUp();
+    }
+  }
+
+  @Override
+  public void onClose(@Nullable Throwable cause) {
+    if (cause instanceof DirectMemoryFullException) {
+      path.counters().onClosedForMemory(1);
+      context().warn(LOG, "closing {}: {}", id, cause.getMessage());
+    } else if (cause instanceof SSLException) {
+      String reason = "TLS has failed: " + cause.getMessage();
+      if (refused(reason)) {
+        context().warn(LOG, "closing {}: {}", id, reason);
+      }
+    } else if (cause != null) {
+      LOG.debug("{} is gone", id, cause);
+    }
+    cleanUp();
+  }
+
+  private void cleanUp() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    if (whenClosed != null) {
+      whenClosed.run();
+    }
+    deadline.cancel();
+    responses.discard();
+    throttle.close();
+    memory.close();
+    if (context != null) {
+      memory.recount();
+      context.closed(this);
+      admission.leave();
+    }
+  }
+
+  /// Where wire handlers leave their responses.
+  public ResponseQueue responses() {
+    return responses;
+  }
+
+  /// How wire handlers have a request wait.
+  public ReadPauses pauses() {
+    return pauses;
+  }
+
+  /// Holds the client to its quotas.
+  public Throttle throttle() {
+    return throttle;
+  }
+
+  Admission admission() {
+    return admission;
+  }
+
+  Activity activity() {
+    return activity;
+  }
+
+  ConnectionMemory memory() {
+    return memory;
+  }
+
+  /// Whether the client has yet to say who it is, where it must.
+  boolean isOfStranger() {
+    return sasl == null
+        ? identity == null && listener.protocol() != SecurityProtocol.PLAINTEXT
+        : !sasl.hasSignedIn();
+  }
+
+  Connection transport() {
+    return connection;
+  }
+
+  /// The context of the connection's loop.
+  public LoopContext context() {
+    return Invariant.present(context, "open connection");
+  }
+
+  /// What a wire handler keeps with the connection (caches, objects it uses again); null at first.
+  public @Nullable Object attachment() {
+    return attachment;
+  }
+
+  public void attach(Object kept) {
+    attachment = kept;
+  }
+
+  public boolean isClosed() {
+    return closed;
+  }
+
+  public InetAddress peer() {
+    return connection.remote().getAddress();
+  }
+
+  public ListenerSettings listener() {
+    return listener;
+  }
+
+  @Override
+  public EventLoop loop() {
+    return connection.loop();
+  }
+
+  @Override
+  public Runnable counted(Runnable step) {
+    return throttle.counted(step);
+  }
+
+  @Override
+  public void whenClosed(Runnable step) {
+    if (closed) {
+      step.run();
+    } else {
+      whenClosed = step;
+    }
+  }
+
+  @Override
+  public String id() {
+    return id;
+  }
+
+  @Override
+  public boolean refused(String reason) {
+    String user = sasl == null ? null : sasl.triedUser();
+    RefusedSignIn refusal = new RefusedSignIn(peer(), listener.name().value(), user, reason);
+    listener.authentication().refused(refusal);
+    return path.refusals().isNew(refusal.ofAnyUser());
+  }
+
+  @Override
+  public @Nullable SaslSession sasl() {
+    return sasl;
+  }
+
+  /// What the client says that it is, as far as it has said so.
+  ClientInformation software() {
+    ClientIdentity known = identity;
+    return known == null ? ClientInformation.EMPTY : known.software();
+  }
+
+  @Override
+  public ClientIdentity identity() {
+    return Invariant.present(identity, "identity");
+  }
+}

@@ -1,0 +1,6 @@
+/// What the request path must know of each API, and Kafka's message classes do not tell in one way:
+/// errors, throttle times, and which requests may overlap.
+@NullMarked
+package io.millrace.network.request.message;
+
+import org.jspecify.annotations.NullMarked;

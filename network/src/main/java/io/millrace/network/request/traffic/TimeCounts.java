@@ -1,0 +1,96 @@
+package io.millrace.network.request.traffic;
+
+/// How many took how long: counts in cells that are an eighth of a doubling wide, so that a
+/// quantile is right within an eighth. The unit is the caller's; requests are counted in
+/// microseconds. One thread.
+public final class TimeCounts {
+
+  /// Doublings. Number `i` holds what is less than `2^i`, the last one the rest.
+  public static final int DOUBLINGS = 25;
+
+  private static final int PARTS = 8;
+  private static final int LAST = DOUBLINGS * PARTS - 1;
+
+  private final long[] cells = new long[DOUBLINGS * PARTS];
+
+  void add(long value) {
+    cells[cellOf(value)]++;
+  }
+
+  static int cellOf(long value) {
+    int doubling = 64 - Long.numberOfLeadingZeros(value);
+    if (doubling >= DOUBLINGS) {
+      return LAST;
+    }
+    int part = doubling >= 4 ? (int) (value >>> (doubling - 4)) : (int) (value << (4 - doubling));
+    return doubling * PARTS + (part & (PARTS - 1));
+  }
+
+  /// Where the values of a cell begin.
+  private static double from(int cell) {
+    return cell < PARTS ? 0 : Math.scalb((double) PARTS + cell % PARTS, cell / PARTS - 4);
+  }
+
+  void add(TimeCounts other) {
+    for (int i = 0; i < cells.length; i++) {
+      cells[i] += other.cells[i];
+    }
+  }
+
+  /// What has come since `earlier`, which this has grown from.
+  public TimeCounts since(TimeCounts earlier) {
+    TimeCounts since = new TimeCounts();
+    for (int i = 0; i < cells.length; i++) {
+      since.cells[i] = Math.max(0, cells[i] - earlier.cells[i]);
+    }
+    return since;
+  }
+
+  /// The sum of both.
+  public TimeCounts plus(TimeCounts other) {
+    TimeCounts sum = new TimeCounts();
+    sum.add(this);
+    sum.add(other);
+    return sum;
+  }
+
+  /// The same with `more` values of zero.
+  public TimeCounts withZeros(long more) {
+    TimeCounts sum = new TimeCounts();
+    sum.add(this);
+    sum.cells[0] += more;
+    return sum;
+  }
+
+  /// Values of one of the [#DOUBLINGS].
+  public long of(int doubling) {
+    long sum = 0;
+    for (int part = 0; part < PARTS; part++) {
+      sum += cells[doubling * PARTS + part];
+    }
+    return sum;
+  }
+
+  public long count() {
+    long sum = 0;
+    for (long cell : cells) {
+      sum += cell;
+    }
+    return sum;
+  }
+
+  /// The value below which this share of all lies, 0 where there are none.
+  public double quantile(double share) {
+    double rank = share * count();
+    double below = 0;
+    for (int i = 0; i < cells.length; i++) {
+      if (cells[i] > 0 && below + cells[i] >= rank) {
+        double from = from(i);
+        double to = i == LAST ? from : i < PARTS ? from : from(i + 1);
+        return from + (to - from) * (rank - below) / cells[i];
+      }
+      below += cells[i];
+    }
+    return 0;
+  }
+}

@@ -1,6 +1,0 @@
-/// What the request path must know of each API, and Kafka's message classes do not tell in one way:
-/// errors, throttle times, and which requests may overlap.
-@NullMarked
-package io.millrace.server.request.message;
-
-import org.jspecify.annotations.NullMarked;

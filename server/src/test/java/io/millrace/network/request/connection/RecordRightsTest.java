@@ -1,0 +1,297 @@
+package io.millrace.network.request.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.LogEnvironment;
+import io.millrace.log.LogReports;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.directory.LogDirectoriesConfig;
+import io.millrace.metadata.peer.Peers;
+import io.millrace.network.request.connection.WireStage.Client;
+import io.millrace.replication.Partitions;
+import io.millrace.replication.limits.ReplicationSettings;
+import io.millrace.replication.report.ControllerReports;
+import io.millrace.replication.session.FetchSessions;
+import io.millrace.replication.state.TopicSettings;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.virtual.VirtualNode;
+import io.millrace.security.Authorization;
+import io.millrace.security.Rights;
+import io.millrace.server.api.data.AlterReplicaLogDirsHandler;
+import io.millrace.server.api.data.ClusterTopics;
+import io.millrace.server.api.data.DeleteRecordsHandler;
+import io.millrace.server.api.data.DescribeLogDirsHandler;
+import io.millrace.server.api.data.DescribeProducersHandler;
+import io.millrace.server.api.data.FetchHandler;
+import io.millrace.server.api.data.ListOffsetsHandler;
+import io.millrace.server.api.data.OffsetForLeaderEpochHandler;
+import io.millrace.server.api.data.ProduceHandler;
+import io.millrace.server.api.data.ProduceVerification;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ResponseHeader;
+import org.apache.kafka.image.MetadataImage;
+import org.junit.jupiter.api.Test;
+
+/// Which rights the APIs of records ask for, and how they refuse. The topic does not exist, which a
+/// client without rights does not learn.
+class RecordRightsTest {
+
+  private static final String TOPIC = "salaries";
+  private static final int PORT = 9093;
+
+  private final WireStage stage = new WireStage(1, ApiTable.builder().build());
+  private final List<String> asked = new ArrayList<>();
+  private boolean allowed;
+
+  private final Authorization authorization =
+      Rights.of((operation, type, name) -> {
+        asked.add(operation + " " + type + " " + name);
+        return allowed;
+      });
+
+  private final Client client;
+
+  RecordRightsTest() throws IOException {
+    stage.listen(new ListenerName("RECORDS"), PORT, table(stage.server));
+    client = stage.connect("client", PORT);
+  }
+
+  private ApiTable table(VirtualNode node) throws IOException {
+    Path directory = Path.of("/data");
+    node.disk().createDirectories(directory);
+    node.disk()
+        .replace(
+            directory.resolve("meta.properties"),
+            ("version=1\nnode.id=1\ndirectory.id=" + new Uuid(3, 4) + "\n")
+                .getBytes(StandardCharsets.UTF_8));
+    EventLoop loop = node.loops().getFirst();
+    Partitions partitions =
+        new Partitions(
+            1,
+            LogDirectories.open(
+                node, new LogDirectoriesConfig(List.of(directory), 1), (_, _) -> {}),
+            new LogEnvironment(node, LogReports.NONE),
+            (_, _) -> new TopicSettings(LogConfig.DEFAULTS, 1),
+            ReplicationSettings.DEFAULTS,
+            new Peers(node, "PLAINTEXT"),
+            () -> 1,
+            new ControllerReports(1, () -> 1, (_, _, _, _) -> {}, loop),
+            loop,
+            loop,
+            _ -> {},
+            List.of());
+    ClusterTopics topics = new ClusterTopics(partitions, () -> MetadataImage.EMPTY);
+    FetchSessions sessions =
+        new FetchSessions(node.clock(), 10, 10, 1, node.entropy().stream("fetch-sessions"));
+    ProduceVerification verification =
+        new ProduceVerification((_, _, _, _, _, then) -> then.accept(Map.of()), () -> true);
+    return ApiTable.builder()
+        .serveWire(
+            ApiKeys.PRODUCE,
+            new ProduceHandler(topics, authorization, verification, node.workers()))
+        .serveWire(ApiKeys.FETCH, new FetchHandler(topics, authorization, sessions, () -> 1 << 20))
+        .serve(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(topics, authorization, Runnable::run))
+        .serve(
+            ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(topics, authorization))
+        .serve(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(topics, authorization))
+        .serve(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(topics, authorization))
+        .serve(
+            ApiKeys.ALTER_REPLICA_LOG_DIRS,
+            new AlterReplicaLogDirsHandler(partitions, authorization, node.workers()))
+        .serve(
+            ApiKeys.DESCRIBE_LOG_DIRS,
+            new DescribeLogDirsHandler(
+                partitions, authorization, List::of, node.disk(), node.workers()))
+        .build();
+  }
+
+  /// Asks without and with all rights.
+  private void check(
+      ApiKeys api,
+      int version,
+      ApiMessage body,
+      Errors refusal,
+      Errors otherwise,
+      String... needs) {
+    allowed = false;
+    assertThat(errors(api, version, body)).as("%s without rights", api).containsOnlyKeys(refusal);
+    assertThat(asked).as("%s asks for", api).containsExactly(needs);
+    allowed = true;
+    assertThat(errors(api, version, body)).as("%s with rights", api).containsOnlyKeys(otherwise);
+    asked.clear();
+  }
+
+  private Map<Errors, Integer> errors(ApiKeys api, int version, ApiMessage body) {
+    int before = client.frames.size();
+    client.send(WireStage.frame(api, version, before, body));
+    stage.until(() -> client.frames.size() > before);
+    ByteBuffer answer = client.frames.getLast().duplicate();
+    ResponseHeader.parse(answer, api.responseHeaderVersion((short) version));
+    Map<Errors, Integer> errors =
+        AbstractResponse.parseResponse(api, new ByteBufferAccessor(answer), (short) version)
+            .errorCounts();
+    // A fetch has an error of its session, too.
+    return errors.size() == 1 ? errors : without(errors, Errors.NONE);
+  }
+
+  private static Map<Errors, Integer> without(Map<Errors, Integer> errors, Errors left) {
+    Map<Errors, Integer> others = new EnumMap<>(errors);
+    others.remove(left);
+    return others;
+  }
+
+  @Test
+  void writingNeedsWrite() {
+    ProduceRequestData body = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(1_000);
+    body.topicData()
+        .add(
+            new TopicProduceData()
+                .setName(TOPIC)
+                .setPartitionData(
+                    List.of(new PartitionProduceData().setRecords(MemoryRecords.EMPTY))));
+    check(
+        ApiKeys.PRODUCE,
+        9,
+        body,
+        Errors.TOPIC_AUTHORIZATION_FAILED,
+        Errors.UNKNOWN_TOPIC_OR_PARTITION,
+        "WRITE TOPIC salaries");
+  }
+
+  private static FetchRequestData fetch(int replica) {
+    return new FetchRequestData()
+        .setReplicaId(replica)
+        .setTopics(
+            List.of(
+                new FetchTopic()
+                    .setTopic(TOPIC)
+                    .setPartitions(List.of(new FetchPartition().setPartitionMaxBytes(1)))));
+  }
+
+  @Test
+  void readingNeedsReadAndFollowingTheRightOfBrokers() {
+    Errors unknown = Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    Errors refused = Errors.TOPIC_AUTHORIZATION_FAILED;
+    check(ApiKeys.FETCH, 6, fetch(-1), refused, unknown, "READ TOPIC salaries");
+    check(ApiKeys.FETCH, 6, fetch(2), refused, unknown, "CLUSTER_ACTION CLUSTER kafka-cluster");
+  }
+
+  @Test
+  void offsetsAndEpochsNeedDescribe() {
+    check(
+        ApiKeys.LIST_OFFSETS,
+        5,
+        new ListOffsetsRequestData()
+            .setReplicaId(-1)
+            .setTopics(
+                List.of(
+                    new ListOffsetsTopic()
+                        .setName(TOPIC)
+                        .setPartitions(List.of(new ListOffsetsPartition().setTimestamp(-1))))),
+        Errors.TOPIC_AUTHORIZATION_FAILED,
+        Errors.UNKNOWN_TOPIC_OR_PARTITION,
+        "DESCRIBE TOPIC salaries");
+    OffsetForLeaderEpochRequestData epochs = new OffsetForLeaderEpochRequestData();
+    epochs
+        .topics()
+        .add(
+            new OffsetForLeaderTopic()
+                .setTopic(TOPIC)
+                .setPartitions(List.of(new OffsetForLeaderPartition())));
+    check(
+        ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+        3,
+        epochs,
+        Errors.TOPIC_AUTHORIZATION_FAILED,
+        Errors.UNKNOWN_TOPIC_OR_PARTITION,
+        "CLUSTER_ACTION CLUSTER kafka-cluster",
+        "DESCRIBE TOPIC salaries");
+  }
+
+  @Test
+  void deletingRecordsNeedsDeleteAndProducersNeedRead() {
+    check(
+        ApiKeys.DELETE_RECORDS,
+        1,
+        new DeleteRecordsRequestData()
+            .setTopics(
+                List.of(
+                    new DeleteRecordsTopic()
+                        .setName(TOPIC)
+                        .setPartitions(List.of(new DeleteRecordsPartition())))),
+        Errors.TOPIC_AUTHORIZATION_FAILED,
+        Errors.UNKNOWN_TOPIC_OR_PARTITION,
+        "DELETE TOPIC salaries");
+    check(
+        ApiKeys.DESCRIBE_PRODUCERS,
+        0,
+        new DescribeProducersRequestData()
+            .setTopics(
+                new DescribeProducersRequestData.TopicRequestCollection(
+                    List.of(
+                        new DescribeProducersRequestData.TopicRequest()
+                            .setName(TOPIC)
+                            .setPartitionIndexes(List.of(0))))),
+        Errors.TOPIC_AUTHORIZATION_FAILED,
+        Errors.UNKNOWN_TOPIC_OR_PARTITION,
+        "READ TOPIC salaries");
+  }
+
+  @Test
+  void logDirectoriesNeedRightsOnTheCluster() {
+    AlterReplicaLogDirsRequestData move = new AlterReplicaLogDirsRequestData();
+    AlterReplicaLogDir directory = new AlterReplicaLogDir().setPath("/elsewhere");
+    directory.topics().add(new AlterReplicaLogDirTopic().setName(TOPIC).setPartitions(List.of(0)));
+    move.dirs().add(directory);
+    check(
+        ApiKeys.ALTER_REPLICA_LOG_DIRS,
+        1,
+        move,
+        Errors.CLUSTER_AUTHORIZATION_FAILED,
+        Errors.LOG_DIR_NOT_FOUND,
+        "ALTER CLUSTER kafka-cluster");
+    check(
+        ApiKeys.DESCRIBE_LOG_DIRS,
+        3,
+        new DescribeLogDirsRequestData().setTopics(null),
+        Errors.CLUSTER_AUTHORIZATION_FAILED,
+        Errors.NONE,
+        "DESCRIBE CLUSTER kafka-cluster");
+  }
+}
