@@ -15,8 +15,9 @@
     <jmh>-f 1 -wi 3 -i 5 -w 1 -r 1</jmh>
   </properties>
   <dependencies>
-    <!-- Its bad input (io.millrace.server.fuzz); the tests measure hot paths alone. -->
+    <!-- The tests measure hot paths alone. -->
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-server</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-fuzz</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

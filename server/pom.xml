@@ -20,5 +20,6 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-network</artifactId></dependency>
     <dependency><groupId>org.apache.datasketches</groupId><artifactId>datasketches-java</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-fuzz</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -20,6 +20,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-server</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-fuzz</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><scope>test</scope></dependency>
   </dependencies>
   <profiles>

@@ -45,5 +45,10 @@
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
     </dependencySet>
+    <dependencySet>
+      <outputDirectory>lib/tools</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>provided</scope>
+    </dependencySet>
   </dependencySets>
 </component>

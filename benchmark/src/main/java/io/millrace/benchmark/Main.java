@@ -1,6 +1,6 @@
 package io.millrace.benchmark;
 
-import io.millrace.benchmark.page.Page;
+import io.millrace.admin.plot.Page;
 import io.millrace.benchmark.report.HtmlReport;
 import io.millrace.benchmark.report.Json;
 import io.millrace.benchmark.report.KnownRatios;

@@ -1,8 +1,7 @@
 package io.millrace.cli;
 
-import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.ToolProcess;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -29,22 +28,11 @@ final class Bench implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(JVM_FLAGS);
+    List<String> flags = new ArrayList<>(JVM_FLAGS);
     String launcher = System.getProperty("millrace.launcher");
     if (launcher != null) {
-      command.add("-Dmillrace.command=" + launcher);
+      flags.add("-Dmillrace.command=" + launcher);
     }
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), PROGRAM));
-    command.addAll(arguments);
-    Process program = new ProcessBuilder(command).inheritIO().start();
-    try {
-      return program.waitFor();
-    } catch (InterruptedException e) {
-      program.destroy();
-      Thread.currentThread().interrupt();
-      return ExitCode.FAILED;
-    }
+    return ToolProcess.run(flags, PROGRAM, arguments);
   }
 }

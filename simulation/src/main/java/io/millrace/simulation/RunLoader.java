@@ -21,9 +21,9 @@ import java.util.Map;
 /// big table with such keys is slow, so the simulator keeps none.
 public final class RunLoader {
 
-  /// What the JVM has to be started with. The build's tests have them from their `pom.xml`.
-  public static final List<String> JVM_FLAGS =
-      List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2");
+  /// What the JVM has to be started with. The build's tests have them from their `pom.xml`. A
+  /// constant, so that the command can use it without loading this class.
+  public static final String JVM_FLAGS = "-XX:+UnlockExperimentalVMOptions -XX:hashCode=2";
 
   /// Of a failure's stack, so many lines are told: the first ones that are ours.
   private static final int OUR_FRAMES = 12;

@@ -32,7 +32,7 @@ class DeterminismTest {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.addAll(RunLoader.JVM_FLAGS);
+    command.addAll(List.of(RunLoader.JVM_FLAGS.split(" ")));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.addAll(List.of(SimulationRun.class.getName(), Long.toString(seed), SCENARIO));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

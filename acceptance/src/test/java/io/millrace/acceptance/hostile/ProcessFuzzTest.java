@@ -57,6 +57,8 @@ class ProcessFuzzTest {
         new ArrayList<>(List.of("" + port, "" + seed, "" + PER_SECOND, "" + requests));
     arguments.addAll(topics);
     return Program.ofJava(
-        Millrace.libraries().resolve("*").toString(), PROGRAM, arguments.toArray(String[]::new));
+        Millrace.libraries().resolve("*") + ":" + Millrace.libraries().resolve("tools/*"),
+        PROGRAM,
+        arguments.toArray(String[]::new));
   }
 }

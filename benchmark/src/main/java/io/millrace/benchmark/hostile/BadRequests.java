@@ -1,9 +1,9 @@
 package io.millrace.benchmark.hostile;
 
 import io.millrace.benchmark.wire.Frames;
-import io.millrace.server.fuzz.Mutation;
-import io.millrace.server.fuzz.OverstatedBatch;
-import io.millrace.server.fuzz.RequestShapes;
+import io.millrace.fuzz.Mutation;
+import io.millrace.fuzz.OverstatedBatch;
+import io.millrace.fuzz.RequestShapes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

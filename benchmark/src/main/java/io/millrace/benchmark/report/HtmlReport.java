@@ -1,8 +1,8 @@
 package io.millrace.benchmark.report;
 
-import io.millrace.benchmark.page.Balance;
-import io.millrace.benchmark.page.Html;
-import io.millrace.benchmark.page.Page;
+import io.millrace.admin.plot.Balance;
+import io.millrace.admin.plot.Html;
+import io.millrace.admin.plot.Page;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;

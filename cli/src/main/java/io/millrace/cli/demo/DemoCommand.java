@@ -1,6 +1,6 @@
 package io.millrace.cli.demo;
 
-import io.millrace.benchmark.page.Page;
+import io.millrace.admin.plot.Page;
 import io.millrace.cli.cluster.LocalCluster;
 import io.millrace.cli.cluster.NodeFigures;
 import io.millrace.cli.command.CommandFailure;

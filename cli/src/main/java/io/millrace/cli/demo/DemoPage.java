@@ -1,8 +1,8 @@
 package io.millrace.cli.demo;
 
-import io.millrace.benchmark.page.Html;
-import io.millrace.benchmark.page.Page;
-import io.millrace.benchmark.page.TimePlot;
+import io.millrace.admin.plot.Html;
+import io.millrace.admin.plot.Page;
+import io.millrace.admin.plot.TimePlot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

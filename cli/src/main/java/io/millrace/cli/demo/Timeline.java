@@ -1,6 +1,6 @@
 package io.millrace.cli.demo;
 
-import io.millrace.benchmark.page.TimePlot;
+import io.millrace.admin.plot.TimePlot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

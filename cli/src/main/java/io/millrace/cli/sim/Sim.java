@@ -1,6 +1,6 @@
 package io.millrace.cli.sim;
 
-import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.ToolProcess;
 import io.millrace.simulation.RunLoader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,38 +48,20 @@ public final class Sim implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(JVM_FLAGS);
-    command.addAll(RunLoader.JVM_FLAGS);
+    List<String> flags = new ArrayList<>(JVM_FLAGS);
+    flags.addAll(List.of(RunLoader.JVM_FLAGS.split(" ")));
     if (Files.isReadable(HUGE_PAGES) && Files.readString(HUGE_PAGES).contains("[madvise]")) {
-      command.add("-XX:+UseTransparentHugePages");
+      flags.add("-XX:+UseTransparentHugePages");
     }
     if (arguments.stream().anyMatch(each -> each.equals("--seed") || each.startsWith("--seed="))) {
-      command.add(QUICK_COMPILER);
+      flags.add(QUICK_COMPILER);
     }
     for (String name : List.of("millrace.tty", "log.level", "log.config")) {
       String value = System.getProperty(name);
       if (value != null) {
-        command.add("-D" + name + "=" + value);
+        flags.add("-D" + name + "=" + value);
       }
     }
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), SimMain.class.getName()));
-    command.addAll(arguments);
-    // A terminal's Ctrl-C reaches both processes, a SIGTERM only this one. Before the other starts,
-    // so that there is no moment without.
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroy),
-                "end-simulator"));
-    Process program = new ProcessBuilder(command).inheritIO().start();
-    try {
-      return program.waitFor();
-    } catch (InterruptedException e) {
-      program.destroy();
-      Thread.currentThread().interrupt();
-      return ExitCode.FAILED;
-    }
+    return ToolProcess.run(flags, "io.millrace.cli.sim.SimMain", arguments);
   }
 }

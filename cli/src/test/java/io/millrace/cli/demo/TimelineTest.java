@@ -2,7 +2,7 @@ package io.millrace.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.benchmark.page.TimePlot;
+import io.millrace.admin.plot.TimePlot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.millrace.network.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.millrace.server.fuzz.RequestShapes;
+import io.millrace.fuzz.RequestShapes;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -3,6 +3,8 @@ package io.millrace.server.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.millrace.fuzz.Mutation;
+import io.millrace.fuzz.RequestShapes;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.connection.ApiTable;

@@ -2,6 +2,8 @@ package io.millrace.server.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.fuzz.Mutation;
+import io.millrace.fuzz.RequestShapes;
 import io.millrace.server.fuzz.FuzzClient.Outcome;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;

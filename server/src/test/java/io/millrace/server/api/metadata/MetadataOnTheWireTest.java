@@ -2,7 +2,7 @@ package io.millrace.server.api.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.fuzz.Mutation;
+import io.millrace.fuzz.Mutation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

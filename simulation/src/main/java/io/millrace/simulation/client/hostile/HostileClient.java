@@ -1,10 +1,10 @@
 package io.millrace.simulation.client.hostile;
 
+import io.millrace.fuzz.BatchShapes;
+import io.millrace.fuzz.Mutation;
+import io.millrace.fuzz.RequestShapes;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
-import io.millrace.server.fuzz.BatchShapes;
-import io.millrace.server.fuzz.Mutation;
-import io.millrace.server.fuzz.RequestShapes;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.RestlessClient;
 import java.nio.ByteBuffer;

@@ -6,6 +6,6 @@
 /// Tests, `millrace sim` and `millrace bench` send it; no node uses this package.
 /// `docs/decisions/0008-bad-input.md` says why the mutations are our own.
 @NullMarked
-package io.millrace.server.fuzz;
+package io.millrace.fuzz;
 
 import org.jspecify.annotations.NullMarked;

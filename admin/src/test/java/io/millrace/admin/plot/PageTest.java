@@ -1,4 +1,4 @@
-package io.millrace.benchmark.page;
+package io.millrace.admin.plot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

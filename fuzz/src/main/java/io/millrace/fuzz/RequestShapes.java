@@ -1,4 +1,4 @@
-package io.millrace.server.fuzz;
+package io.millrace.fuzz;
 
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;

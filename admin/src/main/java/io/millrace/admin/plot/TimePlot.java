@@ -1,4 +1,4 @@
-package io.millrace.benchmark.page;
+package io.millrace.admin.plot;
 
 import java.util.ArrayList;
 import java.util.List;
