@@ -377,6 +377,10 @@ public final class NodeAssembly {
     return served == null ? List.of() : served.fetchSessions().places();
   }
 
+  boolean hasLostController() {
+    return Invariant.present(quorum, "quorum").raft().hasLostLeader();
+  }
+
   String clusterId() {
     return clusterId;
   }

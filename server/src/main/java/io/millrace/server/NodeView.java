@@ -46,6 +46,11 @@ public final class NodeView {
     return assembly.settings();
   }
 
+  /// Whether this node has had no contact with an active controller for several seconds.
+  public boolean hasLostController() {
+    return assembly.hasLostController();
+  }
+
   public String clusterId() {
     return assembly.clusterId();
   }

@@ -1,15 +1,20 @@
 package io.millrace.cli.health;
 
+import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.health.HealthSnapshot;
+import io.millrace.admin.health.Observation;
+import io.millrace.admin.health.Observations;
+import io.millrace.admin.health.QuorumStatus;
+import io.millrace.admin.health.QuorumView;
+import io.millrace.admin.health.StoredRecords;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.reassign.ObservedCluster;
-import io.millrace.console.health.Diagnosis;
-import io.millrace.console.health.HotHealth;
-import io.millrace.console.health.Problem;
-import io.millrace.console.health.QuorumView;
 import io.millrace.metadata.balance.ByteCount;
+import io.millrace.server.hot.advice.HotHealth;
+import io.millrace.server.hot.advice.HotReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,7 +22,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -29,7 +35,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /// How a cluster is at one moment, as its brokers say: who is there, who leads, what lacks replicas
 /// or a leader, and how much is still to be copied.
@@ -51,6 +56,7 @@ public record ClusterHealth(
     Diagnosis diagnosis) {
 
   private static final int SHOWN = 20;
+  private static final int HOT_TIMEOUT_MS = 3_000;
 
   /// A frozen broker takes connections. After this time the client asks another.
   private static final int REQUEST_TIMEOUT_MS = 4_000;
@@ -93,13 +99,21 @@ public record ClusterHealth(
   /// Looks at as much as the user may see.
   public static Look look(Admin admin) {
     try {
-      return judge(admin);
+      return judge(admin, _ -> Observation.unknown("run millrace health"));
     } catch (CommandFailure e) {
       if (!(e.getCause() instanceof AuthorizationException)) {
         throw e;
       }
       ObservedCluster cluster = ObservedCluster.ofBrokers(admin);
-      return new Look(cluster, of(cluster, null, Map.of()), false);
+      String reason = "requires DESCRIBE on the cluster";
+      var snapshot =
+          new HealthSnapshot(
+              cluster,
+              new QuorumStatus.Unknown(reason),
+              Map.of(),
+              Observation.unknown(reason),
+              Observation.unknown(reason));
+      return new Look(cluster, of(cluster, snapshot), false);
     }
   }
 
@@ -119,15 +133,15 @@ public record ClusterHealth(
     try (Admin admin = Admin.create(impatient(config))) {
       var soon = new DescribeClusterOptions().timeoutMs(2 * REQUEST_TIMEOUT_MS);
       Failures.await("cluster", admin.describeCluster(soon).clusterId());
-      Look look = judge(admin);
+      Function<IntPredicate, Observation<StoredRecords>> stored =
+          brokers -> StoredQuestion.ask(admin, config, brokers);
+      Look look = judge(admin, stored);
       // A broker that has just died is in the metadata still, and the controller may have lost its
       // quorum unawares. By now both are known.
       if (look.health.hasQuorum() && look.health.diagnosis().hasSilentBroker()) {
-        look = judge(admin);
+        look = judge(admin, stored);
       }
-      Set<Integer> answering = look.cluster.directories().keySet();
-      return look.health.with(
-          StoredQuestion.ask(admin, config, answering::contains).problems(_ -> true));
+      return look.health;
     } catch (KafkaException e) {
       throw Failures.of(servers, e);
     } catch (CommandFailure e) {
@@ -146,18 +160,25 @@ public record ClusterHealth(
     return Math.min(Integer.parseInt(one.toString()), Integer.parseInt(other.toString()));
   }
 
-  private static Look judge(Admin admin) {
-    QuorumView quorum = QuorumQuestion.ask(admin);
+  private static Look judge(
+      Admin admin, Function<IntPredicate, Observation<StoredRecords>> stored) {
+    QuorumStatus quorum = QuorumQuestion.ask(admin);
+    boolean active = quorum.active().isPresent();
     ObservedCluster cluster =
-        quorum == null ? ObservedCluster.ofBrokers(admin) : ObservedCluster.ofAnswering(admin);
-    ClusterHealth health = of(cluster, quorum, MinInSync.of(admin, cluster, quorum == null));
-    // Who is in trouble has other worries, and maybe a broker that would be waited for.
-    boolean fine = health.diagnosis.problems().isEmpty();
-    return new Look(cluster, fine ? health.with(HotHealth.problems(admin)) : health, true);
+        active ? ObservedCluster.ofAnswering(admin) : ObservedCluster.ofBrokers(admin);
+    var hot = HotReport.ofAll(admin, HOT_TIMEOUT_MS);
+    var snapshot =
+        new HealthSnapshot(
+            cluster,
+            quorum,
+            MinInSync.of(admin, cluster, !active),
+            stored.apply(cluster.directories()::containsKey),
+            Observations.await(hot).map(HotHealth::problems));
+    return new Look(cluster, of(cluster, snapshot), true);
   }
 
-  static ClusterHealth of(
-      ObservedCluster cluster, @Nullable QuorumView quorum, Map<String, Integer> minInSync) {
+  private static ClusterHealth of(ObservedCluster cluster, HealthSnapshot snapshot) {
+    QuorumView quorum = snapshot.quorum().active().orElse(null);
     List<Trouble> troubled = new ArrayList<>();
     Map<Integer, Tally> tallies = new LinkedHashMap<>();
     cluster.brokers().keySet().forEach(id -> tallies.put(id, new Tally()));
@@ -185,19 +206,7 @@ public record ClusterHealth(
         partitions,
         cluster.moving().size(),
         troubled,
-        Diagnosis.of(cluster, quorum, minInSync));
-  }
-
-  private ClusterHealth with(List<Problem> problems) {
-    return new ClusterHealth(
-        controller,
-        controllerEpoch,
-        voters,
-        brokers,
-        partitions,
-        reassigning,
-        troubled,
-        diagnosis.with(problems));
+        Diagnosis.of(snapshot));
   }
 
   private static final class Tally {

@@ -1,5 +1,6 @@
 package io.millrace.cli.health;
 
+import io.millrace.admin.health.Diagnosis;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
@@ -8,7 +9,6 @@ import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
 import io.millrace.cli.command.Progress;
 import io.millrace.cli.reassign.Reassignment;
-import io.millrace.console.health.Diagnosis;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

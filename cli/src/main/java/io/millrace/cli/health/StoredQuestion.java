@@ -1,7 +1,8 @@
 package io.millrace.cli.health;
 
+import io.millrace.admin.health.Observation;
+import io.millrace.admin.health.StoredRecords;
 import io.millrace.console.access.BrokerClient;
-import io.millrace.console.health.StoredRecords;
 import io.millrace.console.report.Reports;
 import java.util.List;
 import java.util.Map;
@@ -27,25 +28,26 @@ public final class StoredQuestion {
   ///
   /// @param config that `admin` was made with
   /// @param wanted by the broker's id
-  public static StoredRecords ask(Admin admin, Map<String, Object> config, IntPredicate wanted) {
+  public static Observation<StoredRecords> ask(
+      Admin admin, Map<String, Object> config, IntPredicate wanted) {
     var options =
         new DescribeClusterOptions().includeAuthorizedOperations(true).timeoutMs(PATIENCE_MS);
     try {
       DescribeClusterResult cluster = admin.describeCluster(options);
       Set<AclOperation> rights = cluster.authorizedOperations().get();
       if (rights == null || !rights.contains(AclOperation.CLUSTER_ACTION)) {
-        return StoredRecords.UNKNOWN;
+        return Observation.unknown("requires CLUSTER_ACTION on the cluster");
       }
       List<Node> brokers =
           cluster.nodes().get().stream().filter(broker -> wanted.test(broker.id())).toList();
       try (BrokerClient client = new BrokerClient(config, PATIENCE_MS)) {
-        return StoredRecords.ask(new Reports(client.to(brokers)));
+        return Observation.of(new Reports(client.to(brokers)).stored());
       }
     } catch (ExecutionException | KafkaException _) {
-      return StoredRecords.UNKNOWN;
+      return Observation.unknown("the brokers did not respond");
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      return StoredRecords.UNKNOWN;
+      return Observation.unknown("interrupted");
     }
   }
 }

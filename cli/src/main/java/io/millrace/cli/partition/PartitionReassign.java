@@ -1,5 +1,6 @@
 package io.millrace.cli.partition;
 
+import io.millrace.admin.replica.ReplicationFactor;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.reassign.ObservedCluster;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,6 +41,12 @@ public final class PartitionReassign extends PlannedCommand {
       description = "The JSON that kafka-reassign-partitions takes, instead of names and replicas.")
   @Nullable Path file;
 
+  @Option(
+      names = "--replication-factor",
+      paramLabel = "N",
+      description = "Add replicas until each partition has N, spread over racks and brokers.")
+  @Nullable Integer factor;
+
   public PartitionReassign(Console console) {
     super(console);
   }
@@ -50,9 +58,10 @@ public final class PartitionReassign extends PlannedCommand {
 
   @Override
   protected int run(Admin admin) {
-    if ((file == null) == replicas.isEmpty() || (file == null) == partitions.isEmpty()) {
+    int modes = (file == null ? 0 : 1) + (factor == null ? 0 : 1) + (replicas.isEmpty() ? 0 : 1);
+    if (modes != 1 || (file == null) == partitions.isEmpty()) {
       throw CommandFailure.usage(
-          "either partitions and --replicas, or --file",
+          "either partitions and --replicas or --replication-factor, or --file",
           "for example: partition reassign orders:0 --replicas 2,3,1");
     }
     ObservedCluster cluster = ObservedCluster.of(admin);
@@ -62,10 +71,23 @@ public final class PartitionReassign extends PlannedCommand {
       target
           .keySet()
           .forEach(each -> cluster.partitions(List.of(each.topic() + ":" + each.partition())));
+    } else if (factor != null) {
+      target.putAll(raise(cluster, factor));
     } else {
       cluster.partitions(partitions).forEach(partition -> target.put(partition, replicas));
     }
     target.values().forEach(ids -> ids.forEach(cluster::broker));
     return finish(admin, ManualPlan.of(cluster, target));
+  }
+
+  private Map<TopicPartition, List<Integer>> raise(ObservedCluster cluster, int wanted) {
+    Map<TopicPartition, List<Integer>> current = new LinkedHashMap<>();
+    cluster.partitions(partitions).forEach(it -> current.put(it, cluster.replicasToBe(it)));
+    try {
+      return ReplicationFactor.raise(cluster, current, wanted);
+    } catch (InvalidReplicationFactorException e) {
+      throw CommandFailure.usage(
+          String.valueOf(e.getMessage()), "choose another factor, or name brokers with --replicas");
+    }
   }
 }

@@ -1,11 +1,11 @@
 package io.millrace.cli.quorum;
 
+import io.millrace.admin.health.QuorumView;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
-import io.millrace.console.health.QuorumView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package io.millrace.cli.reassign;
 
+import io.millrace.admin.health.ClusterFacts;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
-import io.millrace.console.health.ClusterFacts;
 import io.millrace.metadata.balance.Layout;
 import io.millrace.metadata.balance.Layout.Broker;
 import io.millrace.metadata.balance.Layout.Placement;
@@ -157,11 +157,6 @@ public record ObservedCluster(
       throw CommandFailure.usage("there is no broker " + id, "brokers here: " + brokers.keySet());
     }
     return node;
-  }
-
-  public boolean isCordoned(int broker) {
-    Map<String, LogDirDescription> dirs = directories.getOrDefault(broker, Map.of());
-    return !dirs.isEmpty() && dirs.values().stream().allMatch(LogDirDescription::isCordoned);
   }
 
   /// What of it the balancer wants to know.

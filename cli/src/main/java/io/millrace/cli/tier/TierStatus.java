@@ -1,5 +1,6 @@
 package io.millrace.cli.tier;
 
+import io.millrace.admin.health.StoredRecords;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.client.GroupOffsets;
@@ -49,7 +50,11 @@ final class TierStatus extends AdminCommand {
     var localStarts = GroupOffsets.list(admin, partitions, OffsetSpec.earliestLocal());
     var lastRemote = GroupOffsets.list(admin, partitions, OffsetSpec.latestTiered());
     var ends = GroupOffsets.list(admin, partitions, OffsetSpec.latest());
-    var failures = StoredQuestion.ask(admin, clientConfig, _ -> true).storeFailures();
+    var failures =
+        StoredQuestion.ask(admin, clientConfig, _ -> true)
+            .known()
+            .map(StoredRecords::storeFailures)
+            .orElse(Map.of());
     starts.forEach((each, start) ->
         print(
             new Status(

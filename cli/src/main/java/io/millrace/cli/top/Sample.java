@@ -1,11 +1,11 @@
 package io.millrace.cli.top;
 
+import io.millrace.admin.health.Diagnosis;
 import io.millrace.cli.client.PartitionOffsets;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.group.GroupProgress;
 import io.millrace.cli.health.ClusterHealth;
 import io.millrace.cli.reassign.ObservedCluster;
-import io.millrace.console.health.Diagnosis;
 import io.millrace.metadata.balance.Volume;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,8 +2,9 @@ package io.millrace.cli.top;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.console.health.Diagnosis;
-import io.millrace.console.health.Problem;
+import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.health.Problem;
+import io.millrace.admin.health.ProblemKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class PageTest {
-  private static final Diagnosis FINE = new Diagnosis(9, Set.of(), Set.of(), List.of());
+  private static final Diagnosis FINE = new Diagnosis(9, Set.of(), Set.of(), List.of(), List.of());
 
   private final View view = new View();
 
@@ -66,12 +67,12 @@ class PageTest {
             Set.of(),
             List.of(
                 new Problem(
-                    true,
-                    "broker_gone",
+                    ProblemKind.LEADER_SILENT,
                     "broker 2 is gone",
                     "start it",
                     List.of(partition),
-                    List.of(2))));
+                    List.of(2))),
+            List.of());
     List<String> plain = new Page(80, 24, Page.Look.BOLD).lines("b", figures(ill), view, "");
     List<String> coloured = new Page(80, 24, Page.Look.COLOURED).lines("b", figures(ill), view, "");
 

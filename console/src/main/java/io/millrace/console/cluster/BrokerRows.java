@@ -1,12 +1,12 @@
 package io.millrace.console.cluster;
 
+import io.millrace.admin.health.QuorumView;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.Routes;
 import io.millrace.console.cluster.BrokerRow.Disk;
 import io.millrace.console.figures.Cluster;
 import io.millrace.console.figures.Rates;
 import io.millrace.console.figures.TopicShapes.Tally;
-import io.millrace.console.health.QuorumView;
 import io.millrace.server.NodeView;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.millrace.console.cluster;
 
+import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.health.Problem;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.figures.Cluster;
@@ -7,8 +9,6 @@ import io.millrace.console.figures.Flow;
 import io.millrace.console.figures.Traffic;
 import io.millrace.console.group.GroupCalls;
 import io.millrace.console.group.GroupRow;
-import io.millrace.console.health.Diagnosis;
-import io.millrace.console.health.Problem;
 import io.millrace.server.NodeView;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The call `overview`: is anything wrong, since when, and what to do.
@@ -67,6 +68,9 @@ final class Overview implements CallHandler {
       if (sight.problem(problem)) {
         troubles.add(trouble(problem));
       }
+    }
+    if (sight.cluster() && !diagnosis.skipped().isEmpty()) {
+      troubles.add(skipped(diagnosis.skipped()));
     }
     boolean complete = groups.areKnownWithin(PATIENCE);
     List<GroupRow> slow =
@@ -124,15 +128,25 @@ final class Overview implements CallHandler {
 
   private Trouble trouble(Problem problem) {
     return new Trouble(
-        problem.blocking() ? "bad" : "warn",
+        problem.kind().isError() ? "bad" : "warn",
         sentence(problem.text()),
         cluster.since(problem).orElse(null),
         sentence(problem.remedy()),
         problem.partitions().isEmpty() ? "/brokers" : "/topics?only=trouble");
   }
 
+  private static Trouble skipped(List<Diagnosis.Skipped> checks) {
+    String reasons =
+        checks.stream()
+            .map(it -> sentence(it.check().replace('_', ' ') + ": " + it.reason()))
+            .collect(Collectors.joining(" "));
+    return new Trouble("warn", "Some health checks were skipped.", null, reasons, "/brokers");
+  }
+
+  /// A trailing command gets no period, so that it can be copied.
   private static String sentence(String text) {
-    return text.isEmpty() ? "" : Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
+    String end = text.contains(": millrace ") ? "" : ".";
+    return text.isEmpty() ? "" : Character.toUpperCase(text.charAt(0)) + text.substring(1) + end;
   }
 
   private static Trouble trouble(GroupRow group) {

@@ -1,7 +1,7 @@
 package io.millrace.console.cluster;
 
+import io.millrace.admin.health.Problem;
 import io.millrace.console.call.Visitor;
-import io.millrace.console.health.Problem;
 import io.millrace.server.NodeView;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;
@@ -22,7 +22,7 @@ record Sight(Visitor visitor, boolean everything) {
 
   /// Of a diagnosis of the visitor's topics.
   boolean problem(Problem problem) {
-    return !problem.isOfMachines() || cluster();
+    return !problem.kind().requiresClusterDescribe() || cluster();
   }
 
   /// Whether disks, controllers and changes are told of.

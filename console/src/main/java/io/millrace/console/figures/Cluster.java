@@ -1,14 +1,19 @@
 package io.millrace.console.figures;
 
+import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.health.HealthSnapshot;
+import io.millrace.admin.health.Observation;
+import io.millrace.admin.health.Observations;
+import io.millrace.admin.health.Problem;
+import io.millrace.admin.health.QuorumStatus;
+import io.millrace.admin.health.QuorumView;
+import io.millrace.admin.health.StoredRecords;
 import io.millrace.console.access.NodeClients;
-import io.millrace.console.health.Diagnosis;
-import io.millrace.console.health.HotHealth;
-import io.millrace.console.health.Problem;
-import io.millrace.console.health.QuorumView;
-import io.millrace.console.health.StoredRecords;
 import io.millrace.console.report.Reports;
 import io.millrace.console.report.TrafficReport;
 import io.millrace.server.NodeView;
+import io.millrace.server.hot.advice.HotHealth;
+import io.millrace.server.hot.advice.HotReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +37,14 @@ public final class Cluster {
 
   private final NodeView node;
   private final NodeClients clients;
-  private final Kept<Optional<QuorumView>> quorum = new Kept<>(2_000, this::askQuorum);
+  private final Kept<QuorumStatus> quorum = new Kept<>(2_000, this::askQuorum);
   private final Kept<Map<Integer, Map<String, LogDirDescription>>> disks;
-  private final Kept<List<Problem>> hot =
-      new Kept<>(20_000, () -> HotHealth.problemsWithoutKeys(admin()));
+  private final Kept<Observation<List<Problem>>> hot =
+      new Kept<>(
+          20_000,
+          () ->
+              Observations.await(HotReport.ofAll(admin(), TIMEOUT_MS))
+                  .map(HotHealth::problemsWithoutKeys));
   private final Kept<StoredRecords> stored;
   private final Kept<Diagnosis> whole;
 
@@ -49,7 +58,7 @@ public final class Cluster {
     this.node = node;
     this.clients = clients;
     this.disks = new Kept<>(5_000, new Disks(clients)::ask);
-    this.stored = new Kept<>(10_000, () -> StoredRecords.ask(reports));
+    this.stored = new Kept<>(10_000, reports::stored);
     this.whole = Kept.ofAllTopics(node, 2_000, () -> diagnose(_ -> true));
     Traffic all = new Traffic();
     this.traffic =
@@ -88,9 +97,9 @@ public final class Cluster {
     return clients.admin();
   }
 
-  /// Empty where no controller is active.
+  /// Empty unless an active controller has responded.
   public Optional<QuorumView> quorum() throws InterruptedException {
-    return quorum.get();
+    return quorum.get().active();
   }
 
   /// By broker and path, of the brokers that answer.
@@ -116,14 +125,17 @@ public final class Cluster {
     MetadataImage image = node.image();
     String listener = node.config().listeners().interBroker().value();
     ImageFacts facts = ImageFacts.of(image.cluster(), topics(), listener, disks.get(), seen);
-    Diagnosis found =
-        Diagnosis.of(facts, quorum.get().orElse(null), minInSync(image, facts.topics().keySet()));
-    Diagnosis all = found.with(stored.get().problems(seen));
-    return all.problems().isEmpty() ? all.with(hot(seen)) : all;
+    return Diagnosis.of(
+        new HealthSnapshot(
+            facts,
+            quorum.get(),
+            minInSync(image, facts.topics().keySet()),
+            Observation.of(stored.get().restrictedTo(seen)),
+            hot.get().map(all -> visible(all, seen))));
   }
 
-  private List<Problem> hot(Predicate<String> seen) throws InterruptedException {
-    return hot.get().stream()
+  private static List<Problem> visible(List<Problem> problems, Predicate<String> seen) {
+    return problems.stream()
         .filter(problem -> problem.partitions().stream().allMatch(it -> seen.test(it.topic())))
         .toList();
   }
@@ -162,7 +174,7 @@ public final class Cluster {
     return Optional.ofNullable(since.get(identity(problem)));
   }
 
-  private Optional<QuorumView> askQuorum() throws InterruptedException {
+  private QuorumStatus askQuorum() throws InterruptedException {
     long askedMs = System.currentTimeMillis();
     try {
       QuorumInfo info =
@@ -171,9 +183,11 @@ public final class Cluster {
               .describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(TIMEOUT_MS))
               .quorumInfo()
               .get();
-      return Optional.of(QuorumView.of(info, askedMs, System.currentTimeMillis()));
+      return new QuorumStatus.Active(QuorumView.of(info, askedMs, System.currentTimeMillis()));
     } catch (ExecutionException _) {
-      return Optional.empty();
+      return node.hasLostController()
+          ? new QuorumStatus.NoLeader()
+          : new QuorumStatus.Unknown("the request to the controller failed or timed out");
     }
   }
 }

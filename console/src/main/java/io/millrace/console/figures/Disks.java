@@ -1,7 +1,7 @@
 package io.millrace.console.figures;
 
+import io.millrace.admin.health.Diagnosis;
 import io.millrace.console.access.NodeClients;
-import io.millrace.console.health.Diagnosis;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,7 +59,8 @@ final class Disks {
               Errors.forCode(directory.errorCode()).exception(),
               Map.of(),
               directory.totalBytes(),
-              directory.usableBytes()));
+              directory.usableBytes(),
+              directory.isCordoned()));
     }
     return byPath;
   }

@@ -1,7 +1,8 @@
 package io.millrace.console.figures;
 
-import io.millrace.console.health.ClusterFacts;
-import io.millrace.console.health.Diagnosis;
+import io.millrace.admin.health.ClusterFacts;
+import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.health.InternalTopicHealth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -47,7 +48,7 @@ record ImageFacts(
     for (TopicShapes.Shape shape : shapes.byName()) {
       if (seen.test(shape.name())) {
         count += shape.partitions();
-        if (!(brokersAreWell && shape.isWhole())) {
+        if (!(brokersAreWell && shape.isWhole()) || InternalTopicHealth.isInternal(shape.name())) {
           topics.put(shape.name(), describe(shapes.source().getTopic(shape.name()), brokers, gone));
         }
       }

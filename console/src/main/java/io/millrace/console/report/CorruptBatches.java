@@ -1,5 +1,6 @@
 package io.millrace.console.report;
 
+import io.millrace.admin.report.CorruptRange;
 import io.millrace.replication.repair.Unrepaired;
 import io.millrace.server.NodeView;
 import java.util.stream.Collectors;
@@ -31,9 +32,9 @@ final class CorruptBatches {
         String.valueOf(range.lost()));
   }
 
-  static Unrepaired parse(String line) {
+  static CorruptRange parse(String line) {
     Words words = new Words(line);
-    return new Unrepaired(
+    return new CorruptRange(
         new TopicPartition(words.text(), words.smallNumber()),
         words.number(),
         words.number(),

@@ -111,7 +111,7 @@ public final class Reporter implements Addition {
               .map(ReaderPlace::line)
               .collect(Collectors.joining("\n"));
       case GROUPS -> CoordinatedGroup.linesOf(node);
-      case TIERED -> TieredPartition.linesOf(node);
+      case TIERED -> TieredLines.linesOf(node);
       case CORRUPT -> CorruptBatches.linesOf(node);
       case CHANGES -> {
         String file = AuditSettings.of(node.config().values().originals()).file();

@@ -1,7 +1,9 @@
 package io.millrace.console.report;
 
+import io.millrace.admin.health.StoredRecords;
+import io.millrace.admin.report.CorruptRange;
+import io.millrace.admin.report.TieredPartition;
 import io.millrace.console.access.Brokers;
-import io.millrace.replication.repair.Unrepaired;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -45,12 +47,16 @@ public final class Reports {
         Report.GROUPS, _ -> List.of(), text -> text.lines().map(CoordinatedGroup::parse).toList());
   }
 
-  public Map<Integer, List<TieredPartition>> tiered() throws InterruptedException {
-    return ask(
-        Report.TIERED, _ -> List.of(), text -> text.lines().map(TieredPartition::parse).toList());
+  public StoredRecords stored() throws InterruptedException {
+    return new StoredRecords(tiered(), unrepaired());
   }
 
-  public Map<Integer, List<Unrepaired>> unrepaired() throws InterruptedException {
+  private Map<Integer, List<TieredPartition>> tiered() throws InterruptedException {
+    return ask(
+        Report.TIERED, _ -> List.of(), text -> text.lines().map(TieredLines::parse).toList());
+  }
+
+  private Map<Integer, List<CorruptRange>> unrepaired() throws InterruptedException {
     return ask(
         Report.CORRUPT, _ -> List.of(), text -> text.lines().map(CorruptBatches::parse).toList());
   }

@@ -2,6 +2,7 @@ package io.millrace.console.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.admin.report.TieredPartition;
 import io.millrace.console.report.TrafficReport.Counts;
 import io.millrace.console.report.TrafficReport.Sample;
 import java.io.IOException;
@@ -42,9 +43,9 @@ class ReportTest {
     for (String failure : List.of("", "<Error>\n 503 slow down, 100%")) {
       var partition = new TieredPartition(new TopicPartition("orders", 3), 4_711, failure);
 
-      assertThat(partition.line()).hasLineCount(1);
-      assertThat(TieredPartition.parse(partition.line())).isEqualTo(partition);
-      assertThat(TieredPartition.parse(partition.line() + " more")).isEqualTo(partition);
+      assertThat(TieredLines.line(partition)).hasLineCount(1);
+      assertThat(TieredLines.parse(TieredLines.line(partition))).isEqualTo(partition);
+      assertThat(TieredLines.parse(TieredLines.line(partition) + " more")).isEqualTo(partition);
     }
   }
 

@@ -17,7 +17,7 @@ final class FollowWatch {
 
   private final Clock clock;
   private @Nullable Long heardNanos;
-  private boolean lags;
+  private volatile boolean lags;
 
   FollowWatch(Clock clock) {
     this.clock = clock;
@@ -54,5 +54,10 @@ final class FollowWatch {
           (now - heardNanos) / 1_000_000,
           highWatermark.orElse(0));
     }
+  }
+
+  /// Any thread.
+  boolean lags() {
+    return lags;
   }
 }

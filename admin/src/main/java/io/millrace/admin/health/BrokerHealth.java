@@ -1,4 +1,4 @@
-package io.millrace.console.health;
+package io.millrace.admin.health;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,9 +19,30 @@ final class BrokerHealth {
   private final ClusterFacts cluster;
   private final @Nullable QuorumView quorum;
 
-  BrokerHealth(ClusterFacts cluster, @Nullable QuorumView quorum) {
-    this.cluster = cluster;
-    this.quorum = quorum;
+  BrokerHealth(HealthSnapshot snapshot) {
+    this.cluster = snapshot.cluster();
+    this.quorum = snapshot.quorum().active().orElse(null);
+  }
+
+  static void check(HealthSnapshot snapshot, Findings findings) {
+    switch (snapshot.quorum()) {
+      case QuorumStatus.Active _ -> {}
+      case QuorumStatus.NoLeader _ ->
+          findings.add(
+              Problem.of(
+                  ProblemKind.NO_CONTROLLER,
+                  "no controller is active: no leader is elected, and no topic is made or changed",
+                  "start the controllers that are down: more than half of the voters must run"));
+      case QuorumStatus.Unknown(String reason) -> {
+        findings.add(
+            Problem.of(
+                ProblemKind.CONTROLLER_UNKNOWN,
+                "the state of the controllers is unknown: " + reason,
+                "if this persists, check the load on the broker and the controllers"));
+        findings.skip("quorum", reason);
+      }
+    }
+    new BrokerHealth(snapshot).problems().forEach(findings::add);
   }
 
   boolean hasQuorum() {
@@ -52,28 +73,21 @@ final class BrokerHealth {
         : broker + " (" + node.host() + ":" + node.port() + ")";
   }
 
-  List<Problem> problems() {
+  private List<Problem> problems() {
     List<Problem> found = new ArrayList<>();
-    if (quorum == null) {
-      found.add(
-          Problem.blocking(
-              "no_controller",
-              "no controller is active: no leader is elected, and no topic is made or changed",
-              "start the controllers that are down: more than half of the voters must run"));
-    }
     for (Node node : cluster.brokers().values()) {
       if (node.isFenced()) {
         String since = since(node.id());
         found.add(
-            Problem.warning(
-                    "broker_away",
+            Problem.of(
+                    ProblemKind.BROKER_AWAY,
                     named(List.of(node.id())) + " is away" + since,
                     "start it, or take it out: millrace broker remove " + node.id())
                 .at(List.of(node.id())));
       } else if (!answers(node.id())) {
         found.add(
-            Problem.warning(
-                    "broker_silent",
+            Problem.of(
+                    ProblemKind.BROKER_SILENT,
                     named(List.of(node.id())) + " does not answer this machine",
                     remedyForSilent(node.id()))
                 .at(List.of(node.id())));
@@ -122,8 +136,8 @@ final class BrokerHealth {
             })
             .collect(Collectors.joining(", "));
     found.add(
-        Problem.warning(
-                "voter_silent",
+        Problem.of(
+                ProblemKind.VOTER_SILENT,
                 "the quorum does not hear "
                     + (silent.size() == 1 ? "voter " : "voters ")
                     + names
@@ -136,8 +150,8 @@ final class BrokerHealth {
     long offMs = quorum.clockOffsetMs();
     if (Math.abs(offMs) > CLOCK_TOLERANCE_MS) {
       found.add(
-          Problem.warning(
-                  "clock",
+          Problem.of(
+                  ProblemKind.CLOCK,
                   "the clock of controller "
                       + quorum.leader()
                       + " is "

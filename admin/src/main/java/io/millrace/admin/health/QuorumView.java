@@ -1,4 +1,4 @@
-package io.millrace.console.health;
+package io.millrace.admin.health;
 
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,12 +1,12 @@
-package io.millrace.console.health;
+package io.millrace.server.hot.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.admin.health.Problem;
 import io.millrace.server.hot.KeyTraffic;
 import io.millrace.server.hot.PartitionTraffic;
 import io.millrace.server.hot.RecordKey;
 import io.millrace.server.hot.TopicTraffic;
-import io.millrace.server.hot.advice.HotReport;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -35,8 +35,7 @@ class HotHealthTest {
                 + " there");
     assertThat(hot.remedy()).endsWith("millrace topic hot flights");
     assertThat(hot.partitions()).containsExactly(new TopicPartition("flights", 0));
-    assertThat(new Diagnosis(2, java.util.Set.of(), java.util.Set.of(), List.of(hot)).whole())
-        .isTrue();
+    assertThat(hot.kind().blocksRestart()).isFalse();
   }
 
   @Test

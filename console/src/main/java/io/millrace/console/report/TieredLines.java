@@ -1,5 +1,6 @@
 package io.millrace.console.report;
 
+import io.millrace.admin.report.TieredPartition;
 import io.millrace.server.NodeView;
 import io.millrace.tiering.TierStatus;
 import java.net.URLDecoder;
@@ -9,18 +10,18 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/// A tiered partition as its leader has it.
-///
-/// @param failure what its leader cannot do with the store, and why; empty where all works
-public record TieredPartition(TopicPartition id, long remoteBytes, String failure) {
+/// The lines of a broker's [TieredPartition]s.
+final class TieredLines {
 
   /// A store may answer with a whole page, for each of thousands of partitions.
   private static final int MOST_CHARACTERS = 500;
 
+  private TieredLines() {}
+
   /// Blocks.
   static String linesOf(NodeView node) {
     return Reporter.await(node.tiered()).stream()
-        .map(status -> of(status).line())
+        .map(status -> line(of(status)))
         .collect(Collectors.joining("\n"));
   }
 
@@ -34,13 +35,14 @@ public record TieredPartition(TopicPartition id, long remoteBytes, String failur
         failure.substring(0, Math.min(failure.length(), MOST_CHARACTERS)));
   }
 
-  String line() {
+  static String line(TieredPartition partition) {
+    TopicPartition id = partition.id();
     return String.join(
         " ",
         id.topic(),
         String.valueOf(id.partition()),
-        String.valueOf(remoteBytes),
-        URLEncoder.encode(failure, StandardCharsets.UTF_8));
+        String.valueOf(partition.remoteBytes()),
+        URLEncoder.encode(partition.failure(), StandardCharsets.UTF_8));
   }
 
   static TieredPartition parse(String line) {

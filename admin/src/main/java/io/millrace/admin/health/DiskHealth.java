@@ -1,9 +1,9 @@
-package io.millrace.console.health;
+package io.millrace.admin.health;
 
 import io.millrace.metadata.balance.ByteCount;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.Node;
@@ -20,23 +20,32 @@ final class DiskHealth {
 
   private static final long SCARCE_BYTES = 20L << 30;
 
-  private final List<Problem> problems = new ArrayList<>();
-  private final Set<TopicPartition> unwritable = new LinkedHashSet<>();
+  private DiskHealth() {}
 
-  DiskHealth(ClusterFacts cluster) {
-    cluster
-        .directories()
-        .forEach((broker, directories) ->
-            directories.forEach((path, directory) -> judge(cluster, broker, path, directory)));
+  static void check(HealthSnapshot snapshot, Findings findings) {
+    ClusterFacts cluster = snapshot.cluster();
+    for (Node broker : cluster.brokers().values()) {
+      var directories = cluster.directories().getOrDefault(broker.id(), Map.of());
+      directories.forEach(
+          (path, directory) -> check(findings, cluster, broker.id(), path, directory));
+      if (directories.isEmpty() && !broker.isFenced()) {
+        findings.skip("disks", "broker " + broker.id() + " did not describe its log directories");
+      }
+    }
   }
 
-  private void judge(ClusterFacts cluster, int broker, String path, LogDirDescription directory) {
+  private static void check(
+      Findings findings,
+      ClusterFacts cluster,
+      int broker,
+      String path,
+      LogDirDescription directory) {
     String where = " on broker " + broker;
     List<Integer> at = List.of(broker);
     if (directory.error() != null) {
-      problems.add(
-          Problem.warning(
-                  "disk_failed",
+      findings.add(
+          Problem.of(
+                  ProblemKind.DISK_FAILED,
                   "log directory "
                       + path
                       + where
@@ -53,18 +62,18 @@ final class DiskHealth {
             + " or enlarge the volume";
     if (isFull(directory)) {
       Set<TopicPartition> led = led(cluster, broker, directory);
-      unwritable.addAll(led);
-      problems.add(
-          Problem.blocking(
-                  "disk_full",
+      findings.unwritable(led);
+      findings.add(
+          Problem.of(
+                  ProblemKind.DISK_FULL,
                   "the volume of " + path + where + " is full: " + ByteCount.text(usable) + " free",
                   remedy)
               .on(led)
               .at(at));
     } else if (usable < total * SCARCE_SHARE && usable < SCARCE_BYTES) {
-      problems.add(
-          Problem.warning(
-                  "disk_scarce",
+      findings.add(
+          Problem.of(
+                  ProblemKind.DISK_SCARCE,
                   "the volume of "
                       + path
                       + where
@@ -92,13 +101,5 @@ final class DiskHealth {
       }
     }
     return led;
-  }
-
-  List<Problem> problems() {
-    return problems;
-  }
-
-  Set<TopicPartition> unwritable() {
-    return unwritable;
   }
 }

@@ -1,4 +1,4 @@
-package io.millrace.console.health;
+package io.millrace.admin.health;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +27,26 @@ final class PartitionHealth {
   private final Set<Integer> awayOfBelowMinimum = new TreeSet<>();
   private final Set<Integer> awayOfOthers = new TreeSet<>();
 
-  PartitionHealth(ClusterFacts cluster, BrokerHealth brokers, Map<String, Integer> minInSync) {
+  static void check(HealthSnapshot snapshot, Findings findings) {
+    var partitions =
+        new PartitionHealth(snapshot.cluster(), new BrokerHealth(snapshot), snapshot.minInSync());
+    partitions.problems().forEach(findings::add);
+    findings.unwritable(partitions.unwritable());
+    findings.unreadable(partitions.unreadable());
+    List<TopicPartition> unchecked =
+        partitions.underReplicated.stream()
+            .filter(it -> !snapshot.minInSync().containsKey(it.topic()))
+            .toList();
+    if (!unchecked.isEmpty()) {
+      findings.skip(
+          "min_isr",
+          count(unchecked, "has", "have")
+              + " an unknown min.insync.replicas: reading it requires DESCRIBE_CONFIGS");
+    }
+  }
+
+  private PartitionHealth(
+      ClusterFacts cluster, BrokerHealth brokers, Map<String, Integer> minInSync) {
     this.brokers = brokers;
     for (TopicDescription topic : cluster.topics().values()) {
       for (TopicPartitionInfo info : topic.partitions()) {
@@ -80,8 +99,8 @@ final class PartitionHealth {
     List<Problem> found = new ArrayList<>();
     if (!leaderless.isEmpty()) {
       found.add(
-          Problem.blocking(
-                  "no_leader",
+          Problem.of(
+                  ProblemKind.NO_LEADER,
                   count(leaderless, "has no leader", "have no leader"),
                   awayOfLeaderless.isEmpty()
                       ? "all their brokers run: millrace partition elect --unclean TOPIC:N takes the"
@@ -92,8 +111,8 @@ final class PartitionHealth {
     }
     if (!silentlyLed.isEmpty()) {
       found.add(
-          Problem.blocking(
-                  "leader_silent",
+          Problem.of(
+                  ProblemKind.LEADER_SILENT,
                   count(
                       silentlyLed,
                       "has a leader that does not answer",
@@ -104,8 +123,8 @@ final class PartitionHealth {
     }
     if (!belowMinimum.isEmpty()) {
       found.add(
-          Problem.blocking(
-                  "below_min_isr",
+          Problem.of(
+                  ProblemKind.BELOW_MIN_ISR,
                   count(belowMinimum, "has", "have")
                       + " fewer in-sync replicas than min.insync.replicas: acks=all is refused",
                   awayOfBelowMinimum.isEmpty()
@@ -116,8 +135,8 @@ final class PartitionHealth {
     }
     if (!underReplicated.isEmpty()) {
       found.add(
-          Problem.warning(
-                  "under_replicated",
+          Problem.of(
+                  ProblemKind.UNDER_REPLICATED,
                   count(underReplicated, "lacks", "lack") + " an in-sync replica",
                   awayOfOthers.isEmpty()
                       ? "its broker runs and copies what it lacks: millrace partition status"

@@ -1,4 +1,4 @@
-package io.millrace.console.health;
+package io.millrace.admin.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +18,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What three brokers show, and whether everybody can write and read then.
 class DiagnosisTest {
@@ -27,6 +29,8 @@ class DiagnosisTest {
   private final List<TopicPartitionInfo> partitions = new ArrayList<>();
   private final Map<Integer, Map<String, LogDirDescription>> directories = new HashMap<>();
   private final List<Integer> fenced = new ArrayList<>();
+  private String topic = "orders";
+  private Observation<StoredRecords> stored = reportsFrom(1, 2, 3);
   private long clockOffsetMs;
   private long voterLastFetchMs = NOW_MS - 100;
 
@@ -104,7 +108,7 @@ class DiagnosisTest {
     partition(1, 1, 2, 3);
     partition(2, 1, 2, 3);
 
-    Diagnosis diagnosis = Diagnosis.of(cluster(), null, Map.of("orders", 2));
+    Diagnosis diagnosis = judge(new QuorumStatus.NoLeader());
 
     assertThat(diagnosis.unwritable()).hasSize(2);
     assertThat(diagnosis.unreadable()).containsExactly(new TopicPartition("orders", 1));
@@ -135,6 +139,50 @@ class DiagnosisTest {
         .anyMatch(line -> line.contains("controller 1 is 90 s behind this machine's"));
   }
 
+  @Test
+  void anUnknownQuorumIsNotAMissingControllerButStopsARollingRestart() {
+    partition(1, 1, 2, 3);
+
+    Diagnosis diagnosis = judge(new QuorumStatus.Unknown("timed out"));
+
+    assertThat(kinds(diagnosis)).containsExactly("controller_unknown");
+    assertThat(diagnosis.whole()).isFalse();
+    assertThat(diagnosis.lines()).contains("skipped  quorum: timed out");
+  }
+
+  @Test
+  void checksWithoutInputAreListedAsSkipped() {
+    stored = Observation.unknown("not supported");
+    assertThat(judge().lines()).contains("skipped  storage: not supported");
+
+    stored = reportsFrom(1, 3);
+    directories.put(3, Map.of());
+    topic = "settings-hidden";
+    partition(1, 1);
+    assertThat(judge().skipped())
+        .extracting(Diagnosis.Skipped::check)
+        .containsExactly("min_isr", "disks", "storage");
+    assertThat(judge().skipped().getLast().reason()).startsWith("broker 2 ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"__consumer_offsets", "__transaction_state", "__remote_log_metadata"})
+  void anInternalTopicNeedsAsManyReplicasAsTheBrokersAllow(String internal) {
+    partitions.add(new TopicPartitionInfo(0, node(1), List.of(node(1)), List.of(node(1))));
+    assertThat(judge().problems()).isEmpty();
+
+    topic = internal;
+    assertThat(kinds(judge())).containsExactly("internal_topic_replicas");
+    assertThat(judge().problems().getLast().remedy())
+        .contains(internal + " --replication-factor 3");
+
+    fenced.add(3);
+    assertThat(judge().problems().getLast().remedy()).endsWith("--replication-factor 2 --execute");
+
+    fenced.add(2);
+    assertThat(kinds(judge())).doesNotContain("internal_topic_replicas");
+  }
+
   private Diagnosis judge() {
     var quorum =
         new QuorumView(
@@ -147,11 +195,26 @@ class DiagnosisTest {
                 new QuorumView.Member(2, 0, NOW_MS - 100),
                 new QuorumView.Member(3, 0, voterLastFetchMs)),
             List.of());
-    return Diagnosis.of(cluster(), quorum, Map.of("orders", 2));
+    return judge(new QuorumStatus.Active(quorum));
+  }
+
+  private Diagnosis judge(QuorumStatus quorum) {
+    return Diagnosis.of(
+        new HealthSnapshot(
+            cluster(), quorum, Map.of("orders", 2), stored, Observation.of(List.of())));
+  }
+
+  private static Observation<StoredRecords> reportsFrom(int... brokers) {
+    var reports = new StoredRecords(new HashMap<>(), new HashMap<>());
+    for (int broker : brokers) {
+      reports.tiered().put(broker, List.of());
+      reports.corrupt().put(broker, List.of());
+    }
+    return Observation.of(reports);
   }
 
   private static List<String> kinds(Diagnosis diagnosis) {
-    return diagnosis.problems().stream().map(Problem::kind).toList();
+    return diagnosis.problems().stream().map(problem -> problem.kind().id()).toList();
   }
 
   private ClusterFacts cluster() {
@@ -160,7 +223,7 @@ class DiagnosisTest {
       brokers.put(id, node(id));
     }
     var topics = new TreeMap<String, TopicDescription>();
-    topics.put("orders", new TopicDescription("orders", false, partitions));
+    topics.put(topic, new TopicDescription(topic, false, partitions));
     return new Seen(brokers, directories, topics);
   }
 

@@ -1,12 +1,11 @@
-package io.millrace.console.health;
+package io.millrace.server.hot.advice;
 
+import io.millrace.admin.health.Problem;
+import io.millrace.admin.health.ProblemKind;
 import io.millrace.server.hot.PartitionTraffic;
-import io.millrace.server.hot.advice.HotReport;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /// Partitions that get so much more than their share that their broker feels it.
@@ -14,33 +13,9 @@ public final class HotHealth {
   /// Some 100 kB a second. Below that a hot partition costs nobody anything.
   private static final long NOTABLE_BYTES = 50_000_000;
 
-  /// It is an extra: nobody waits long for it.
-  private static final int PATIENCE_MS = 3_000;
-
   private HotHealth() {}
 
-  /// Asks the brokers. None where they do not tell, as Kafka's.
-  public static List<Problem> problems(Admin admin) {
-    return problems(ask(admin));
-  }
-
-  /// The same for people who may not read the topics: keys are data.
-  public static List<Problem> problemsWithoutKeys(Admin admin) {
-    return problemsWithoutKeys(ask(admin));
-  }
-
-  private static List<HotReport> ask(Admin admin) {
-    try {
-      return HotReport.ofAll(admin, PATIENCE_MS).get();
-    } catch (ExecutionException _) {
-      return List.of();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return List.of();
-    }
-  }
-
-  static List<Problem> problems(List<HotReport> reports) {
+  public static List<Problem> problems(List<HotReport> reports) {
     return problems(
         reports,
         (report, partition) -> {
@@ -49,7 +24,8 @@ public final class HotHealth {
         });
   }
 
-  static List<Problem> problemsWithoutKeys(List<HotReport> reports) {
+  /// For users who may not read the topics: keys are data.
+  public static List<Problem> problemsWithoutKeys(List<HotReport> reports) {
     return problems(
         reports,
         (report, partition) ->
@@ -66,8 +42,8 @@ public final class HotHealth {
       for (PartitionTraffic partition : report.traffic().hot()) {
         if (partition.bytesIn() >= NOTABLE_BYTES) {
           problems.add(
-              Problem.warning(
-                      "hot_partition",
+              Problem.of(
+                      ProblemKind.HOT_PARTITION,
                       text.apply(report, partition),
                       "see what helps: millrace topic hot " + topic)
                   .on(List.of(new TopicPartition(topic, partition.partition()))));

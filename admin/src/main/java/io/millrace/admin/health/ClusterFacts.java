@@ -1,5 +1,6 @@
-package io.millrace.console.health;
+package io.millrace.admin.health;
 
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -18,7 +19,7 @@ public interface ClusterFacts {
   /// What the brokers that answered have on disk, as far as they tell it.
   Map<Integer, Map<String, LogDirDescription>> directories();
 
-  /// By name. Topics that are whole, on brokers without trouble, may be missing.
+  /// By name. Fully replicated topics on healthy brokers may be missing, unless they are internal.
   SortedMap<String, TopicDescription> topics();
 
   /// Of all topics, the missing ones too.
@@ -36,5 +37,17 @@ public interface ClusterFacts {
             .findFirst()
             .map(TopicPartitionInfo::leader)
             .orElse(null);
+  }
+
+  default boolean isCordoned(int broker) {
+    Map<String, LogDirDescription> dirs = directories().getOrDefault(broker, Map.of());
+    return !dirs.isEmpty() && dirs.values().stream().allMatch(LogDirDescription::isCordoned);
+  }
+
+  /// The brokers that can take new replicas.
+  default List<Node> assignableBrokers() {
+    return brokers().values().stream()
+        .filter(it -> !it.isFenced() && !isCordoned(it.id()))
+        .toList();
   }
 }

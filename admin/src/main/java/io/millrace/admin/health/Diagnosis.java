@@ -1,0 +1,117 @@
+package io.millrace.admin.health;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.common.TopicPartition;
+
+/// Whether everybody can write and read, and if not, why.
+///
+/// @param partitions how many there are
+/// @param unwritable those that take no records with `acks=all`
+/// @param unreadable those that give none
+/// @param problems errors first
+/// @param skipped checks that lacked some or all of their input
+public record Diagnosis(
+    int partitions,
+    Set<TopicPartition> unwritable,
+    Set<TopicPartition> unreadable,
+    List<Problem> problems,
+    List<Skipped> skipped) {
+
+  /// All health checks, in the order of their output.
+  private static final List<BiConsumer<HealthSnapshot, Findings>> CHECKS =
+      List.of(
+          BrokerHealth::check,
+          PartitionHealth::check,
+          DiskHealth::check,
+          InternalTopicHealth::check,
+          StorageHealth::check,
+          Diagnosis::checkHotPartitions);
+
+  public record Skipped(String check, String reason) {}
+
+  /// Runs all checks.
+  public static Diagnosis of(HealthSnapshot snapshot) {
+    Findings findings = new Findings();
+    CHECKS.forEach(check -> check.accept(snapshot, findings));
+    return findings.toDiagnosis(snapshot.cluster().partitionCount());
+  }
+
+  private static void checkHotPartitions(HealthSnapshot snapshot, Findings findings) {
+    findings.runOrSkip(
+        "hot_partitions", snapshot.hotPartitions(), hot -> hot.forEach(findings::add));
+  }
+
+  /// Whether a broker refuses writes for want of room.
+  ///
+  /// @param directories of that broker
+  public static boolean hasFullDisk(Map<String, LogDirDescription> directories) {
+    return directories.values().stream().anyMatch(DiskHealth::isFull);
+  }
+
+  /// Whether everybody can write and read, and still can after the next election.
+  public boolean healthy() {
+    return problems.stream().noneMatch(problem -> problem.kind().isError());
+  }
+
+  /// Whether, beyond that, every broker and voter is there and every replica in sync. A disk that
+  /// fills up, a wrong clock, a hot partition or a fault of old records is no reason to stop a
+  /// rolling restart.
+  public boolean whole() {
+    return problems.stream().noneMatch(problem -> problem.kind().blocksRestart());
+  }
+
+  /// Whether a broker counts as running, but does not answer.
+  public boolean hasSilentBroker() {
+    return problems.stream().anyMatch(problem -> problem.kind() == ProblemKind.BROKER_SILENT);
+  }
+
+  /// For programs.
+  public Map<String, Object> toJson() {
+    return Problem.object(
+        "healthy",
+        healthy(),
+        "writable",
+        unwritable.isEmpty(),
+        "readable",
+        unreadable.isEmpty(),
+        "unwritable",
+        unwritable.size(),
+        "unreadable",
+        unreadable.size(),
+        "problems",
+        problems.stream().map(Problem::toJson).toList(),
+        "skipped",
+        skipped.stream()
+            .map(it -> Problem.object("check", it.check, "reason", it.reason))
+            .toList());
+  }
+
+  /// For people: the verdict, then each problem with its remedy.
+  public List<String> lines() {
+    List<String> lines = new ArrayList<>();
+    lines.add(verdict());
+    problems.forEach(problem -> problem.addTo(lines));
+    skipped.forEach(it -> lines.add("skipped  " + it.check + ": " + it.reason));
+    return lines;
+  }
+
+  /// The verdict in a line.
+  public String verdict() {
+    if (unwritable.isEmpty() && unreadable.isEmpty()) {
+      String all = "all " + partitions + " partitions can be written and read";
+      return (healthy() ? "healthy: " : "NOT healthy: ") + all;
+    }
+    return "NOT healthy: of "
+        + partitions
+        + " partitions, "
+        + unwritable.size()
+        + " cannot be written and "
+        + unreadable.size()
+        + " cannot be read";
+  }
+}

@@ -1,0 +1,14 @@
+package io.millrace.admin.health;
+
+import java.util.List;
+import java.util.Map;
+
+/// The input of all health checks, restricted to the topics that the user may describe.
+///
+/// @param minInSync `min.insync.replicas` by topic; fully replicated topics may be missing
+public record HealthSnapshot(
+    ClusterFacts cluster,
+    QuorumStatus quorum,
+    Map<String, Integer> minInSync,
+    Observation<StoredRecords> stored,
+    Observation<List<Problem>> hotPartitions) {}

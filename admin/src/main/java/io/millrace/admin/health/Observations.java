@@ -1,0 +1,36 @@
+package io.millrace.admin.health;
+
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+
+/// Collects [Observation]s with Kafka's admin client.
+public final class Observations {
+
+  private Observations() {}
+
+  /// Blocks until the request has succeeded or failed.
+  public static <T> Observation<T> await(Future<T> response) {
+    try {
+      return Observation.of(response.get());
+    } catch (ExecutionException e) {
+      return Observation.unknown(reason(Objects.requireNonNullElse(e.getCause(), e)));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return Observation.unknown("interrupted");
+    }
+  }
+
+  private static String reason(Throwable failure) {
+    return switch (failure) {
+      case TimeoutException _ -> "the request timed out";
+      // Other brokers take the name of a management operation for the name of a topic.
+      case InvalidTopicException _, TopicAuthorizationException _ ->
+          "the broker does not support this check";
+      default -> String.valueOf(failure.getMessage());
+    };
+  }
+}

@@ -1,0 +1,66 @@
+package io.millrace.admin.health;
+
+import java.util.Locale;
+
+/// The kinds of [Problem]. Their lower-case names are a stable part of the JSON output.
+public enum ProblemKind {
+  NO_CONTROLLER(Impact.OUTAGE, Visibility.PUBLIC),
+  CONTROLLER_UNKNOWN(Impact.DEGRADED, Visibility.PUBLIC),
+  VOTER_SILENT(Impact.DEGRADED, Visibility.CLUSTER),
+  CLOCK(Impact.ADVISORY, Visibility.CLUSTER),
+  BROKER_AWAY(Impact.DEGRADED, Visibility.PUBLIC),
+  BROKER_SILENT(Impact.DEGRADED, Visibility.PUBLIC),
+  NO_LEADER(Impact.OUTAGE, Visibility.PUBLIC),
+  LEADER_SILENT(Impact.OUTAGE, Visibility.PUBLIC),
+  BELOW_MIN_ISR(Impact.OUTAGE, Visibility.PUBLIC),
+  UNDER_REPLICATED(Impact.DEGRADED, Visibility.PUBLIC),
+  INTERNAL_TOPIC_REPLICAS(Impact.ADVISORY, Visibility.CLUSTER),
+  DISK_FAILED(Impact.DEGRADED, Visibility.CLUSTER),
+  DISK_FULL(Impact.OUTAGE, Visibility.CLUSTER),
+  DISK_SCARCE(Impact.ADVISORY, Visibility.CLUSTER),
+  CORRUPT_RECORDS(Impact.ADVISORY, Visibility.PUBLIC),
+  STORE_FAILING(Impact.ADVISORY, Visibility.CLUSTER),
+  HOT_PARTITION(Impact.ADVISORY, Visibility.PUBLIC);
+
+  private enum Impact {
+    /// Clients cannot write or read, now or after the next leader election.
+    OUTAGE,
+    /// Redundancy is reduced or in doubt: stopping another node could cause an outage.
+    DEGRADED,
+    /// Needs attention, but waiting does not resolve it.
+    ADVISORY
+  }
+
+  private enum Visibility {
+    /// Shown to every user who may describe the affected topics.
+    PUBLIC,
+    /// Also requires DESCRIBE on the cluster.
+    CLUSTER
+  }
+
+  private final Impact impact;
+  private final Visibility visibility;
+
+  ProblemKind(Impact impact, Visibility visibility) {
+    this.impact = impact;
+    this.visibility = visibility;
+  }
+
+  public String id() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Whether it makes the cluster unhealthy. All other kinds are warnings.
+  public boolean isError() {
+    return impact == Impact.OUTAGE;
+  }
+
+  /// Whether a rolling restart must wait until it is resolved.
+  public boolean blocksRestart() {
+    return impact != Impact.ADVISORY;
+  }
+
+  public boolean requiresClusterDescribe() {
+    return visibility == Visibility.CLUSTER;
+  }
+}

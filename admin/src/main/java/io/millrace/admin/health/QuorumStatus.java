@@ -1,0 +1,18 @@
+package io.millrace.admin.health;
+
+import java.util.Optional;
+
+/// The state of the controller quorum. A failed request alone is no evidence of a missing leader.
+public sealed interface QuorumStatus {
+
+  record Active(QuorumView view) implements QuorumStatus {}
+
+  /// A responsive broker cannot reach an active controller.
+  record NoLeader() implements QuorumStatus {}
+
+  record Unknown(String reason) implements QuorumStatus {}
+
+  default Optional<QuorumView> active() {
+    return this instanceof Active(QuorumView view) ? Optional.of(view) : Optional.empty();
+  }
+}

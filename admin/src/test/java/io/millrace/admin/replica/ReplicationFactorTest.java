@@ -1,0 +1,61 @@
+package io.millrace.admin.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.admin.health.ClusterFacts;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ReplicationFactorTest {
+
+  private static final TopicPartition FIRST = new TopicPartition("orders", 0);
+  private static final TopicPartition SECOND = new TopicPartition("orders", 1);
+
+  private record Facts(
+      SortedMap<Integer, Node> brokers,
+      Map<Integer, Map<String, LogDirDescription>> directories,
+      SortedMap<String, TopicDescription> topics)
+      implements ClusterFacts {}
+
+  private final Facts cluster = new Facts(new TreeMap<>(), Map.of(), new TreeMap<>());
+
+  ReplicationFactorTest() {
+    List<String> racks = List.of("a", "a", "b", "b", "c");
+    for (int id = 1; id <= racks.size(); id++) {
+      cluster.brokers().put(id, new Node(id, "host", 9092, racks.get(id - 1), id == 5));
+    }
+  }
+
+  @Test
+  void newReplicasSpreadOverOtherRacksAndAvoidFencedBrokers() {
+    var current = Map.of(FIRST, List.of(1), SECOND, List.of(1));
+
+    assertThat(ReplicationFactor.raise(cluster, current, 2).values())
+        .containsExactlyInAnyOrder(List.of(1, 3), List.of(1, 4));
+  }
+
+  @Test
+  void partitionsWithEnoughReplicasAreLeftAlone() {
+    var current = Map.of(FIRST, List.of(1, 2, 3), SECOND, List.of(2, 1));
+
+    assertThat(ReplicationFactor.raise(cluster, current, 2)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 0, 1, 5, Integer.MAX_VALUE})
+  void anUnreachableFactorIsRejected(int factor) {
+    assertThatThrownBy(() -> ReplicationFactor.raise(cluster, Map.of(FIRST, List.of(1, 2)), factor))
+        .isInstanceOf(InvalidReplicationFactorException.class);
+  }
+}
