@@ -2,9 +2,9 @@ package io.millrace.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.access.NodeClients;
 import io.millrace.console.access.NodeRights;
-import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.records.HandWrittenCall;

@@ -1,6 +1,6 @@
 package io.millrace.admin.health;
 
-import java.time.Duration;
+import io.millrace.admin.text.Durations;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -112,7 +112,7 @@ final class BrokerHealth {
   /// Since when the controller has not heard of it, where it can tell.
   private String since(int broker) {
     long silentMs = quorum == null ? -1 : quorum.silentMs(broker);
-    return silentMs < 0 ? "" : " for " + duration(silentMs);
+    return silentMs < 0 ? "" : " for " + Durations.rounded(silentMs);
   }
 
   private static void addVoters(List<Problem> found, QuorumView quorum) {
@@ -132,7 +132,7 @@ final class BrokerHealth {
         silent.stream()
             .map(id -> {
               long silentMs = quorum.silentMs(id);
-              return id + (silentMs < 0 ? "" : " for " + duration(silentMs));
+              return id + (silentMs < 0 ? "" : " for " + Durations.rounded(silentMs));
             })
             .collect(Collectors.joining(", "));
     found.add(
@@ -155,25 +155,11 @@ final class BrokerHealth {
                   "the clock of controller "
                       + quorum.leader()
                       + " is "
-                      + duration(Math.abs(offMs))
+                      + Durations.rounded(Math.abs(offMs))
                       + (offMs > 0 ? " ahead of" : " behind")
                       + " this machine's",
                   "let both follow a time server: retention and timestamps go by the clock")
               .at(List.of(quorum.leader())));
     }
-  }
-
-  /// `45 s`, `12 min`, `3 h 5 min`, `4 days`.
-  static String duration(long ms) {
-    Duration time = Duration.ofMillis(ms);
-    if (time.toMinutes() < 2) {
-      return time.toSeconds() + " s";
-    }
-    if (time.toHours() < 2) {
-      return time.toMinutes() + " min";
-    }
-    return time.toDays() < 2
-        ? time.toHours() + " h " + time.toMinutesPart() + " min"
-        : time.toDays() + " days";
   }
 }

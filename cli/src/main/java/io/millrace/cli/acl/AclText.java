@@ -1,5 +1,6 @@
 package io.millrace.cli.acl;
 
+import io.millrace.admin.text.ShellWords;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Json;
 import java.util.ArrayList;
@@ -8,7 +9,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -18,7 +18,6 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// ACLs as the words that make them. Those that differ in the operation only share a line.
 final class AclText {
-  private static final Pattern PLAIN = Pattern.compile("[\\w.:,/=@%+-]+");
 
   private static final Comparator<AclBinding> ORDER =
       Comparator.comparing((AclBinding acl) -> acl.pattern().resourceType())
@@ -89,10 +88,15 @@ final class AclText {
             && name.endsWith("*")
             && name.length() > 1;
     String options =
-        (host.equals(AclWords.ANYWHERE) ? "" : " --host " + quoted(host))
+        (host.equals(AclWords.ANYWHERE) ? "" : " --host " + ShellWords.word(host))
             + (starred ? " --literal" : "");
     String words =
-        " " + quoted(acl.entry().principal()) + " " + operations + " " + resource(acl.pattern());
+        " "
+            + ShellWords.word(acl.entry().principal())
+            + " "
+            + operations
+            + " "
+            + resource(acl.pattern());
     // A name that looks like an option has to come after all options.
     return AclWords.word(acl.entry().permissionType())
         + (name.startsWith("-") ? options + " --" + words : words + options);
@@ -104,11 +108,6 @@ final class AclText {
       return type;
     }
     boolean prefixed = resource.patternType() == PatternType.PREFIXED;
-    return type + " " + quoted(resource.name() + (prefixed ? "*" : ""));
-  }
-
-  /// For a shell.
-  private static String quoted(String word) {
-    return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+    return type + " " + ShellWords.word(resource.name() + (prefixed ? "*" : ""));
   }
 }

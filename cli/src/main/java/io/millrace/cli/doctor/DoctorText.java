@@ -4,10 +4,10 @@ import io.millrace.cli.command.Console;
 import io.millrace.log.inspect.DirectoryReport;
 import io.millrace.log.inspect.Finding;
 import io.millrace.log.inspect.PartitionReport;
+import io.millrace.metadata.balance.ByteCount;
 import io.millrace.metadata.format.MetaPropertiesFile;
 import io.millrace.metadata.stored.StoredQuorum;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import org.apache.kafka.raft.ElectionState;
 import org.apache.kafka.server.common.MetadataVersion;
@@ -109,7 +109,10 @@ final class DoctorText {
         });
     line(
         "disk",
-        size(report.usableBytes()) + " of " + size(report.totalBytes()) + " can be written");
+        ByteCount.text(report.usableBytes())
+            + " of "
+            + ByteCount.text(report.totalBytes())
+            + " can be written");
     List<PartitionReport> partitions = report.partitions();
     line(
         "logs",
@@ -117,7 +120,7 @@ final class DoctorText {
             .formatted(
                 partitions.size(),
                 partitions.stream().map(it -> it.partition().topic()).distinct().count(),
-                size(partitions.stream().mapToLong(PartitionReport::sizeBytes).sum())));
+                ByteCount.text(partitions.stream().mapToLong(PartitionReport::sizeBytes).sum())));
     if (everyPartition) {
       partitions.forEach(this::print);
     }
@@ -130,12 +133,12 @@ final class DoctorText {
                 report.partition(),
                 report.logStartOffset(),
                 report.logEndOffset(),
-                size(report.sizeBytes()),
+                ByteCount.text(report.sizeBytes()),
                 report.segments(),
                 report.segments() == 1 ? "" : "s",
                 report.walkedBytes() == 0
                     ? ""
-                    : ", walked at the next start: " + size(report.walkedBytes())));
+                    : ", walked at the next start: " + ByteCount.text(report.walkedBytes())));
   }
 
   private void print(Finding.Severity severity, List<Finding> findings) {
@@ -164,24 +167,10 @@ final class DoctorText {
                 .formatted(
                     examination.walksHeadersOnly() ? "the headers of " : "",
                     walked.size(),
-                    size(walked.stream().mapToLong(PartitionReport::walkedBytes).sum())));
+                    ByteCount.text(walked.stream().mapToLong(PartitionReport::walkedBytes).sum())));
   }
 
   private void line(String name, String value) {
     console.line("  %-9s %s".formatted(name, value));
-  }
-
-  private static String size(long bytes) {
-    if (bytes < 1024) {
-      return bytes + " B";
-    }
-    double value = bytes;
-    String[] units = {"KiB", "MiB", "GiB", "TiB", "PiB"};
-    int unit = -1;
-    while (value >= 1024 && unit < units.length - 1) {
-      value /= 1024;
-      unit++;
-    }
-    return String.format(Locale.ROOT, "%.1f %s", value, units[unit]);
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.cli.quota;
 
+import io.millrace.admin.text.ShellWords;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Json;
 import java.math.BigDecimal;
@@ -7,14 +8,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 
 /// Quotas as the words that make them.
 final class QuotaText {
-  private static final Pattern PLAIN = Pattern.compile("[\\w.:,/=@%+-]+");
 
   private static final Map<String, String> WORDS = new LinkedHashMap<>();
 
@@ -65,8 +64,7 @@ final class QuotaText {
     if (name == null) {
       return QuotaWords.DEFAULT;
     }
-    // For a shell.
-    return PLAIN.matcher(name).matches() ? name : "'" + name.replace("'", "'\\''") + "'";
+    return ShellWords.word(name);
   }
 
   private static String values(Map<String, Double> quotas) {

@@ -1,5 +1,6 @@
 package io.millrace.cli.top;
 
+import io.millrace.admin.text.Durations;
 import io.millrace.metadata.balance.ByteCount;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,19 +114,7 @@ final class Cells {
         : String.format(Locale.ROOT, value < 10 ? "%.1f ms" : "%.0f ms", value);
   }
 
-  /// An age as people tell it.
   static String age(double ms) {
-    if (Double.isNaN(ms)) {
-      return UNKNOWN;
-    }
-    long seconds = Math.round(ms / 1_000);
-    if (seconds < 1) {
-      return ms == 0 ? "0 s" : "<1 s";
-    }
-    return seconds < 120
-        ? seconds + " s"
-        : seconds < 7_200
-            ? seconds / 60 + " min"
-            : seconds < 172_800 ? seconds / 3_600 + " h" : seconds / 86_400 + " d";
+    return Double.isNaN(ms) ? UNKNOWN : Durations.rounded(Math.round(ms));
   }
 }

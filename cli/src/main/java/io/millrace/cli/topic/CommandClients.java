@@ -1,6 +1,6 @@
 package io.millrace.cli.topic;
 
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.ClusterClients;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

@@ -1,12 +1,12 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
-import io.millrace.console.access.ClusterClients;
-import io.millrace.console.call.CallFailure;
 import io.millrace.console.records.change.DeadLetters;
 import io.millrace.console.records.change.SendBack;
 import io.millrace.console.records.change.Survey;

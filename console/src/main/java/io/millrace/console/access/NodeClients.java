@@ -1,5 +1,6 @@
 package io.millrace.console.access;
 
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.security.NodeCredentials;
 import io.millrace.server.NodeView;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.millrace.console.access;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Visitor;
 import io.millrace.server.NodeView;
 import java.util.concurrent.ExecutionException;

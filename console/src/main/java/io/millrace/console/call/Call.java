@@ -1,6 +1,7 @@
 package io.millrace.console.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.client.CallFailure;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;

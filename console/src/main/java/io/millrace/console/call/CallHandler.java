@@ -1,5 +1,6 @@
 package io.millrace.console.call;
 
+import io.millrace.admin.client.CallFailure;
 import java.io.IOException;
 
 /// Answers one kind of call. On a thread of its own, which may block.

@@ -1,5 +1,6 @@
 package io.millrace.console.call;
 
+import io.millrace.admin.client.CallFailure;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

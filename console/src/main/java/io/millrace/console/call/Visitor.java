@@ -1,5 +1,6 @@
 package io.millrace.console.call;
 
+import io.millrace.admin.client.CallFailure;
 import java.net.InetAddress;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;

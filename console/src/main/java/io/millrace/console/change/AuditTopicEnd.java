@@ -1,6 +1,6 @@
 package io.millrace.console.change;
 
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.ClusterClients;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.millrace.console.change;
 
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.console.call.Call;
-import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.figures.Kept;
 import io.millrace.console.report.Reports;

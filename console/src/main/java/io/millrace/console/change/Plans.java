@@ -1,9 +1,10 @@
 package io.millrace.console.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.plan.Plan;
+import io.millrace.admin.plan.PlannedChange;
 import io.millrace.console.call.Call;
-import io.millrace.console.call.CallFailure;
-import io.millrace.console.call.Plan;
 import io.millrace.console.call.Routes;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -39,20 +40,21 @@ public final class Plans {
     routes.post("plan", plans::plan).post("do", plans::carryOut);
   }
 
-  private record Kept(Plan plan, KafkaPrincipal principal, long nanos) {}
+  private record Kept(Plan plan, Plan.Work work, KafkaPrincipal principal, long nanos) {}
 
   record Shown(
       String plan,
       String title,
       List<Plan.Row> rows,
-      String command,
+      @Nullable String command,
       @Nullable String confirm,
       @Nullable String blocked) {}
 
   private void plan(Call call) throws CallFailure, IOException, InterruptedException {
     JsonNode wish = call.body();
-    Plan plan = routes.planner(wish.path("kind").asText()).plan(call.visitor(), wish);
-    String id = keep(new Kept(plan, call.visitor().principal(), System.nanoTime()));
+    PlannedChange change = routes.planner(wish.path("kind").asText()).plan(call.visitor(), wish);
+    Plan plan = change.plan();
+    String id = keep(new Kept(plan, change.work(), call.visitor().principal(), System.nanoTime()));
     call.answer(
         new Shown(
             id,
@@ -76,7 +78,7 @@ public final class Plans {
   }
 
   /// Takes the plan away, so that it is done once. One that is not confirmed stays.
-  private synchronized Plan take(String id, KafkaPrincipal principal, String confirmed)
+  private synchronized Kept take(String id, KafkaPrincipal principal, String confirmed)
       throws CallFailure {
     Kept kept = plans.get(id);
     if (kept == null
@@ -91,13 +93,13 @@ public final class Plans {
       throw new CallFailure(409, "Type the name to confirm it");
     }
     plans.remove(id);
-    return kept.plan;
+    return kept;
   }
 
   private void carryOut(Call call) throws CallFailure, IOException, InterruptedException {
     call.visitor().requireChanges();
     JsonNode body = call.body();
-    Plan plan =
+    Kept plan =
         take(body.path("plan").asText(), call.visitor().principal(), body.path("confirm").asText());
     Growing answer = new Growing(call);
     Plan.Done done =

@@ -1,5 +1,6 @@
 package io.millrace.console.change;
 
+import io.millrace.admin.text.Durations;
 import java.util.Arrays;
 import java.util.Locale;
 import org.apache.kafka.common.config.TopicConfig;
@@ -7,9 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Says which records a change of a topic's setting deletes.
 final class RecordLoss {
-
-  private static final String[] UNITS = {"d", "h", "min", "s"};
-  private static final long[] UNIT_MS = {86_400_000, 3_600_000, 60_000, 1_000};
 
   private RecordLoss() {}
 
@@ -20,7 +18,9 @@ final class RecordLoss {
     return switch (key) {
       case TopicConfig.RETENTION_MS_CONFIG ->
           isLess(before, after)
-              ? "Records older than " + time(Long.parseLong(after.trim())) + " are deleted"
+              ? "Records older than "
+                  + Durations.exact(Long.parseLong(after.trim()))
+                  + " are deleted"
               : null;
       case TopicConfig.RETENTION_BYTES_CONFIG ->
           isLess(before, after)
@@ -56,14 +56,5 @@ final class RecordLoss {
 
   private static boolean has(String policies, String policy) {
     return Arrays.stream(policies.split(",")).anyMatch(it -> it.trim().equals(policy));
-  }
-
-  private static String time(long ms) {
-    for (int i = 0; i < UNITS.length; i++) {
-      if (ms >= UNIT_MS[i] && ms % UNIT_MS[i] == 0) {
-        return ms / UNIT_MS[i] + " " + UNITS[i];
-      }
-    }
-    return ms + " ms";
   }
 }

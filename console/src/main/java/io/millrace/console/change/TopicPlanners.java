@@ -1,12 +1,13 @@
 package io.millrace.console.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.plan.Plan;
+import io.millrace.admin.plan.Plan.Row;
+import io.millrace.admin.plan.PlannedChange;
+import io.millrace.admin.text.ShellWords;
 import io.millrace.console.access.UserRequests;
-import io.millrace.console.call.CallFailure;
-import io.millrace.console.call.Plan;
-import io.millrace.console.call.Plan.Row;
 import io.millrace.console.call.Routes;
-import io.millrace.console.call.ShellWords;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.report.LedPartition;
 import io.millrace.console.report.Reports;
@@ -52,7 +53,7 @@ public final class TopicPlanners {
         .plan("set", planners::set);
   }
 
-  private Plan create(Visitor visitor, JsonNode wish) throws InterruptedException {
+  private PlannedChange create(Visitor visitor, JsonNode wish) throws InterruptedException {
     String name = wish.path("name").asText();
     int partitions = wish.path("partitions").asInt(-1);
     int replicas = wish.path("replicas").asInt(-1);
@@ -91,13 +92,8 @@ public final class TopicPlanners {
           rows.add(new Row(setting.getKey(), null, value, null, null));
         });
     String refused = tried(() -> requests.create(visitor, request(topic, true)));
-    return new Plan(
-        "Create topic " + name,
-        rows,
-        ShellWords.of(command),
-        null,
-        refused,
-        _ -> {
+    return new Plan("Create topic " + name, rows, ShellWords.of(command), null, refused)
+        .with(_ -> {
           requests.create(visitor, request(topic, false));
           return new Plan.Done(
               "Created topic " + name, ShellWords.of(List.of("millrace", "topic", "delete", name)));
@@ -134,7 +130,8 @@ public final class TopicPlanners {
     }
   }
 
-  private Plan delete(Visitor visitor, JsonNode wish) throws CallFailure, InterruptedException {
+  private PlannedChange delete(Visitor visitor, JsonNode wish)
+      throws CallFailure, InterruptedException {
     String name = wish.path("name").asText();
     requireTopic(visitor, name);
     visitor.require(AclOperation.DELETE, ResourceType.TOPIC, name);
@@ -144,12 +141,12 @@ public final class TopicPlanners {
             .setTimeoutMs(TIMEOUT_MS)
             .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(name)));
     return new Plan(
-        "Delete topic " + name,
-        List.of(new Row(name, all, "gone", "Its records cannot be had back", all)),
-        ShellWords.of(List.of("millrace", "topic", "delete", name)),
-        name,
-        null,
-        _ -> {
+            "Delete topic " + name,
+            List.of(new Row(name, all, "gone", "Its records cannot be had back", all)),
+            ShellWords.of(List.of("millrace", "topic", "delete", name)),
+            name,
+            null)
+        .with(_ -> {
           requests.delete(visitor, request);
           return new Plan.Done("Deleted topic " + name, null);
         });
@@ -169,7 +166,8 @@ public final class TopicPlanners {
         told.values().stream().mapToLong(Long::longValue).sum());
   }
 
-  private Plan set(Visitor visitor, JsonNode wish) throws CallFailure, InterruptedException {
+  private PlannedChange set(Visitor visitor, JsonNode wish)
+      throws CallFailure, InterruptedException {
     String topic = wish.path("topic").asText();
     String key = wish.path("key").asText();
     String value = wish.path("value").isTextual() ? wish.path("value").asText() : null;
@@ -185,18 +183,18 @@ public final class TopicPlanners {
         RecordLoss.of(key, before == null ? otherwise : before, value == null ? otherwise : value);
     String refused = tried(() -> requests.alter(visitor, request(topic, key, value, true)));
     return new Plan(
-        (value == null ? "Unset " : "Set ") + key + " of topic " + topic,
-        List.of(
-            new Row(
-                key,
-                before == null ? "as the brokers have it" : before,
-                value == null ? "as the brokers have it" : value,
-                null,
-                lost)),
-        command(topic, key, value),
-        lost == null ? null : topic,
-        refused,
-        _ -> {
+            (value == null ? "Unset " : "Set ") + key + " of topic " + topic,
+            List.of(
+                new Row(
+                    key,
+                    before == null ? "as the brokers have it" : before,
+                    value == null ? "as the brokers have it" : value,
+                    null,
+                    lost)),
+            command(topic, key, value),
+            lost == null ? null : topic,
+            refused)
+        .with(_ -> {
           requests.alter(visitor, request(topic, key, value, false));
           return new Plan.Done(
               (value == null ? "Unset " : "Set ") + key + " of topic " + topic,

@@ -1,6 +1,6 @@
 package io.millrace.console.cluster;
 
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.console.call.Routes;
 import io.millrace.console.figures.Cluster;
 import io.millrace.console.figures.PartitionWatch;

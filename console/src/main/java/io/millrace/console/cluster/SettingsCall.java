@@ -1,9 +1,9 @@
 package io.millrace.console.cluster;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.console.call.Call;
-import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.CallHandler;
 import io.millrace.server.NodeView;
 import java.io.IOException;

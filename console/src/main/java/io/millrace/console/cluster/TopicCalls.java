@@ -1,7 +1,7 @@
 package io.millrace.console.cluster;
 
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Call;
-import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.figures.Cluster;

@@ -1,6 +1,6 @@
 package io.millrace.console.cluster;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.figures.Rates;
 import io.millrace.console.figures.TopicShapes.Shape;
 import io.millrace.console.figures.Traffic;

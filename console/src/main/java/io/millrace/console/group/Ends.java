@@ -1,6 +1,6 @@
 package io.millrace.console.group;
 
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.state.PartitionStatus;
 import io.millrace.server.NodeView;

@@ -1,6 +1,6 @@
 package io.millrace.console.group;
 
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.console.group.GroupFacts.Member;
 import io.millrace.console.report.CoordinatedGroup;
 import java.util.ArrayList;

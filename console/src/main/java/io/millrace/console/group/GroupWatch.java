@@ -1,6 +1,6 @@
 package io.millrace.console.group;
 
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.console.figures.History;
 import io.millrace.console.figures.Kept;
 import io.millrace.console.group.Arrivals.Waiting;

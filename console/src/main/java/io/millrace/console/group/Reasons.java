@@ -1,6 +1,6 @@
 package io.millrace.console.group;
 
-import java.util.Locale;
+import io.millrace.admin.text.Counts;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ final class Reasons {
   static @Nullable String of(Signs signs) {
     String where = " partition " + signs.partition.partition() + " of " + signs.partition.topic();
     if (signs.committed < signs.start) {
-      return number(signs.start - signs.committed)
+      return Counts.grouped(signs.start - signs.committed)
           + " records of"
           + where
           + " were deleted before they were read";
@@ -88,14 +88,10 @@ final class Reasons {
     }
     return signs.fetched == signs.committed
         ? "It fetches the record at offset "
-            + number(signs.committed)
+            + Counts.grouped(signs.committed)
             + " of"
             + where
             + " again and again, and most likely fails on it"
         : "It reads" + where + ", but does not commit";
-  }
-
-  private static String number(long value) {
-    return String.format(Locale.ROOT, "%,d", value);
   }
 }

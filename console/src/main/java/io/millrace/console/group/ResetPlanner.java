@@ -1,13 +1,14 @@
 package io.millrace.console.group;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.plan.Plan;
+import io.millrace.admin.plan.Plan.Row;
+import io.millrace.admin.plan.PlannedChange;
+import io.millrace.admin.text.ShellWords;
 import io.millrace.console.access.AuditNotes;
-import io.millrace.console.access.ClusterClients;
-import io.millrace.console.call.CallFailure;
-import io.millrace.console.call.Plan;
-import io.millrace.console.call.Plan.Row;
 import io.millrace.console.call.Planner;
-import io.millrace.console.call.ShellWords;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.group.Ends.Extent;
 import io.millrace.server.NodeView;
@@ -50,7 +51,8 @@ public final class ResetPlanner implements Planner {
   }
 
   @Override
-  public Plan plan(Visitor visitor, JsonNode wish) throws CallFailure, InterruptedException {
+  public PlannedChange plan(Visitor visitor, JsonNode wish)
+      throws CallFailure, InterruptedException {
     String id = wish.path("group").asText();
     if (!visitor.may(AclOperation.DESCRIBE, ResourceType.GROUP, id)) {
       throw CallFailure.notFound("This group");
@@ -74,16 +76,16 @@ public final class ResetPlanner implements Planner {
     }
     int members = group.members().size();
     return new Plan(
-        "Move group " + id,
-        rows,
-        command(id, wish, then),
-        lost > 0 ? id : null,
-        members > 0
-            ? members
-                + (members == 1 ? " member is" : " members are")
-                + " connected. Stop them first: only an empty group can be moved"
-            : rows.isEmpty() ? "It is there already" : null,
-        _ -> move(visitor, id, now, then));
+            "Move group " + id,
+            rows,
+            command(id, wish, then),
+            lost > 0 ? id : null,
+            members > 0
+                ? members
+                    + (members == 1 ? " member is" : " members are")
+                    + " connected. Stop them first: only an empty group can be moved"
+                : rows.isEmpty() ? "It is there already" : null)
+        .with(_ -> move(visitor, id, now, then));
   }
 
   /// Where the group is now, in the partitions that are to be moved.

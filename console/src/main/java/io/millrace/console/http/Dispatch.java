@@ -1,7 +1,7 @@
 package io.millrace.console.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.signin.Door;

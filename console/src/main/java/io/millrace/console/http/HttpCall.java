@@ -1,8 +1,8 @@
 package io.millrace.console.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Call;
-import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.Visitor;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.BufferedOutputStream;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import java.io.IOException;
 import java.util.Arrays;
 

@@ -1,8 +1,8 @@
 package io.millrace.console.keys;
 
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.console.call.Call;
-import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.records.mask.Masks;
 import io.millrace.server.hot.KeyTraffic;

@@ -1,7 +1,7 @@
 package io.millrace.console.records;
 
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Call;
-import io.millrace.console.call.CallFailure;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.records.read.TopicReader;
 import io.millrace.console.records.search.Cursor;

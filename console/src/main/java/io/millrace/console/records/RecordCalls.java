@@ -1,6 +1,6 @@
 package io.millrace.console.records;
 
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.console.call.Routes;
 import io.millrace.console.records.read.ReadPace;
 import io.millrace.console.records.schema.SchemaDecoder;

@@ -1,6 +1,6 @@
 package io.millrace.console.records;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.records.read.Chunk;
 import io.millrace.console.records.read.Reach;
 import io.millrace.console.records.read.StoredRecord;

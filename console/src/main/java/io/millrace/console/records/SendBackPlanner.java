@@ -1,10 +1,11 @@
 package io.millrace.console.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.console.call.CallFailure;
-import io.millrace.console.call.Plan;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.plan.Plan;
+import io.millrace.admin.plan.PlannedChange;
+import io.millrace.admin.text.ShellWords;
 import io.millrace.console.call.Planner;
-import io.millrace.console.call.ShellWords;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.records.change.DeadLetters;
 import io.millrace.console.records.change.SendBack;
@@ -46,7 +47,8 @@ final class SendBackPlanner implements Planner {
   }
 
   @Override
-  public Plan plan(Visitor visitor, JsonNode wish) throws CallFailure, InterruptedException {
+  public PlannedChange plan(Visitor visitor, JsonNode wish)
+      throws CallFailure, InterruptedException {
     String from = wish.path("from").asText("");
     String to = wish.path("to").asText("").strip();
     String filter = wish.path("q").asText("").strip();
@@ -65,12 +67,12 @@ final class SendBackPlanner implements Planner {
       require(visitor, from, topic);
     }
     return new Plan(
-        "Send records of " + from + " back",
-        rows(question, survey),
-        command(question),
-        null,
-        blocked(visitor, survey),
-        progress -> run(visitor, letters, survey, progress));
+            "Send records of " + from + " back",
+            rows(question, survey),
+            command(question),
+            null,
+            blocked(visitor, survey))
+        .with(progress -> run(visitor, letters, survey, progress));
   }
 
   private Survey survey(Question question, DeadLetters letters)

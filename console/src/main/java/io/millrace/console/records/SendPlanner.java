@@ -1,10 +1,11 @@
 package io.millrace.console.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.console.call.CallFailure;
-import io.millrace.console.call.Plan;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.plan.Plan;
+import io.millrace.admin.plan.PlannedChange;
+import io.millrace.admin.text.ShellWords;
 import io.millrace.console.call.Planner;
-import io.millrace.console.call.ShellWords;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.records.change.Shell;
 import io.millrace.console.records.read.Reach;
@@ -35,7 +36,8 @@ final class SendPlanner implements Planner {
   }
 
   @Override
-  public Plan plan(Visitor visitor, JsonNode wish) throws CallFailure, InterruptedException {
+  public PlannedChange plan(Visitor visitor, JsonNode wish)
+      throws CallFailure, InterruptedException {
     ProducerRecord<byte[], byte[]> record = record(visitor, wish);
     String topic = record.topic();
     String from = from(wish);
@@ -49,13 +51,14 @@ final class SendPlanner implements Planner {
             ? copying(topic, from, wish)
             : Shell.produce(record);
     return new Plan(
-        from == null ? "Send a record to " + topic : "Send the record to " + topic + " again",
-        List.of(new Plan.Row(topic, null, "1 more record", means, null)),
-        command,
-        null,
-        visitor.readOnly() ? "This console is read-only" : null,
-        // Many plans are kept and few are done: none keeps a record of 32 MiB.
-        _ -> send(visitor, record(visitor, wish)));
+            from == null ? "Send a record to " + topic : "Send the record to " + topic + " again",
+            List.of(new Plan.Row(topic, null, "1 more record", means, null)),
+            command,
+            null,
+            visitor.readOnly() ? "This console is read-only" : null)
+        .with(
+            // Many plans are kept and few are done: none keeps a record of 32 MiB.
+            _ -> send(visitor, record(visitor, wish)));
   }
 
   /// What is going to be written. Asks for the rights that it takes.

@@ -1,7 +1,7 @@
 package io.millrace.console.rights;
 
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Call;
-import io.millrace.console.call.CallFailure;
 import java.util.Locale;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;

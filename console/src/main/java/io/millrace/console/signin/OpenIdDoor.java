@@ -1,6 +1,6 @@
 package io.millrace.console.signin;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Visitor;
 import io.millrace.security.RefusedSignIn;
 import io.millrace.security.SignInObserver;

@@ -2,7 +2,7 @@ package io.millrace.console.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.ClusterClients;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.millrace.console.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.console.call.ShellWords;
+import io.millrace.admin.text.ShellWords;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

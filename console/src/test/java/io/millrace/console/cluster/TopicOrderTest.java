@@ -3,7 +3,7 @@ package io.millrace.console.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.figures.TopicShapes.Shape;
 import io.millrace.console.figures.Traffic;
 import io.millrace.console.group.GroupRow;

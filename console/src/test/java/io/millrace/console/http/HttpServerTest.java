@@ -2,7 +2,7 @@ package io.millrace.console.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Routes;
 import io.millrace.console.http.Browser.Reply;
 import io.millrace.console.signin.TokenDoor;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.console.call.CallFailure;
-import io.millrace.console.call.Plan;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.plan.PlannedChange;
 import io.millrace.console.call.Routes;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -59,7 +59,7 @@ class DamagedBatchTest {
     return HandWrittenCall.of("topic", TOPIC, "q", search).answeredBy(routes.handler(true, call));
   }
 
-  private Plan sendBack(String search) throws Exception {
+  private PlannedChange sendBack(String search) throws Exception {
     return routes
         .planner("send-back")
         .plan(

@@ -3,7 +3,7 @@ package io.millrace.console.records;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.millrace.console.access.ClusterClients;
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.call.Routes;

@@ -2,8 +2,8 @@ package io.millrace.console.records;
 
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.millrace.admin.client.ClusterClients;
 import io.millrace.console.TestNodes;
-import io.millrace.console.access.ClusterClients;
 import io.millrace.server.Node;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.console.call.CallFailure;
-import io.millrace.console.call.Plan;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.plan.PlannedChange;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.server.config.ConsoleSettings;
@@ -57,7 +57,7 @@ class SendTest {
             node, Map.of(ConsoleSettings.MASKS, "secret*:value.pin=hide"), notes);
   }
 
-  private Plan plan(Visitor visitor, String wish) throws Exception {
+  private PlannedChange plan(Visitor visitor, String wish) throws Exception {
     JsonNode body = JSON.readTree(wish);
     return routes.planner(body.path("kind").asText()).plan(visitor, body);
   }
@@ -82,13 +82,13 @@ class SendTest {
       producer.send(record).get();
     }
 
-    Plan plan =
+    PlannedChange plan =
         plan(
             ALICE,
             "{\"kind\":\"send\",\"topic\":\"again\",\"partition\":2,\"key\":\"new\","
                 + "\"from\":{\"topic\":\"again\",\"at\":\"2.0\"}}");
     assertThat(read("again")).hasSize(1);
-    assertThat(plan.command())
+    assertThat(plan.plan().command())
         .isEqualTo(
             "printf '%s\\n' '{\"partition\":2,\"key\":\"new\",\"value_base64\":\"AP8B\","
                 + "\"headers\":[{\"name\":\"h\",\"value_base64\":\"AP8B\"}]}'"
@@ -121,7 +121,7 @@ class SendTest {
     assertThatThrownBy(() -> plan(writer, "{\"kind\":\"send\",\"topic\":\"open\"," + copy))
         .isInstanceOf(CallFailure.class)
         .hasMessageContaining("masked");
-    assertThat(plan(writer, "{\"kind\":\"send\",\"topic\":\"secrets\"," + copy).command())
+    assertThat(plan(writer, "{\"kind\":\"send\",\"topic\":\"secrets\"," + copy).plan().command())
         .doesNotContain("1234")
         .startsWith("millrace consume secrets -p 0 -o 0:1 --json");
   }
@@ -149,9 +149,9 @@ class SendTest {
     }
     String wish = "{\"kind\":\"send-back\",\"from\":\"orders.dlq\"}";
 
-    Plan first = plan(ALICE, wish);
-    assertThat(first.blocked()).isNull();
-    assertThat(first.rows())
+    PlannedChange first = plan(ALICE, wish);
+    assertThat(first.plan().blocked()).isNull();
+    assertThat(first.plan().rows())
         .extracting(row -> row.what() + ": " + row.then())
         .containsExactly("bills: 300 more records", "orders: 2700 more records");
     assertThatThrownBy(() ->
@@ -193,12 +193,12 @@ class SendTest {
       producer.send(new ProducerRecord<>("lost.dlq", utf8("b"))).get();
     }
 
-    assertThat(plan(ALICE, "{\"kind\":\"send-back\",\"from\":\"lost.dlq\"}").blocked())
+    assertThat(plan(ALICE, "{\"kind\":\"send-back\",\"from\":\"lost.dlq\"}").plan().blocked())
         .startsWith("2 records do not say where they came from");
-    Plan some =
+    PlannedChange some =
         plan(ALICE, "{\"kind\":\"send-back\",\"from\":\"lost.dlq\",\"to\":\"found\",\"q\":\"b\"}");
     assertThat(some.work().run((_, _) -> {}).done()).isEqualTo("1 record went back");
-    assertThat(some.command())
+    assertThat(some.plan().command())
         .isEqualTo("millrace topic send-back lost.dlq --to found --query b --execute");
     assertThat(read("found"))
         .extracting(it -> it.path("value").path("text").asText())

@@ -3,7 +3,7 @@ package io.millrace.console.signin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Visitor;
 import io.millrace.security.SignInObserver;
 import java.net.InetAddress;

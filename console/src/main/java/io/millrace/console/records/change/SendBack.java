@@ -1,8 +1,8 @@
 package io.millrace.console.records.change;
 
-import io.millrace.console.access.ClusterClients;
-import io.millrace.console.call.CallFailure;
-import io.millrace.console.call.Plan;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.plan.Plan;
 import io.millrace.console.records.read.Reach;
 import io.millrace.console.records.read.StoredRecord;
 import io.millrace.console.records.read.TopicLayout;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import io.millrace.console.call.ShellWords;
+import io.millrace.admin.text.ShellWords;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;

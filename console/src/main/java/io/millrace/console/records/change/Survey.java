@@ -1,6 +1,6 @@
 package io.millrace.console.records.change;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.records.read.TopicReader;
 import java.io.IOException;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.millrace.console.records.read;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.log.codec.OldBatch;
 import io.millrace.log.codec.RecordStream;
 import io.millrace.log.codec.UnreadableBatchException;

@@ -1,6 +1,6 @@
 package io.millrace.console.records.read;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import java.io.IOException;
 
 /// Takes records as they are read.

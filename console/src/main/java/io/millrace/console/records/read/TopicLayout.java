@@ -1,6 +1,6 @@
 package io.millrace.console.records.read;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

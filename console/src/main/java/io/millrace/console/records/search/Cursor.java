@@ -1,6 +1,6 @@
 package io.millrace.console.records.search;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

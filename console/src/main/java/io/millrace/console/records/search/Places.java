@@ -1,6 +1,6 @@
 package io.millrace.console.records.search;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.records.read.TopicReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

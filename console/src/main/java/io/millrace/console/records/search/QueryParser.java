@@ -1,6 +1,6 @@
 package io.millrace.console.records.search;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.records.search.Comparison.Operator;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.millrace.console.records.search;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.millrace.console.records.value;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

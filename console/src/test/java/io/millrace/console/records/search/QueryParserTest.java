@@ -3,7 +3,7 @@ package io.millrace.console.records.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.console.call.CallFailure;
+import io.millrace.admin.client.CallFailure;
 import io.millrace.console.records.read.StoredBytes;
 import io.millrace.console.records.read.StoredRecord;
 import io.millrace.console.records.view.TopicView;

@@ -1,4 +1,4 @@
-package io.millrace.console.access;
+package io.millrace.admin.client;
 
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

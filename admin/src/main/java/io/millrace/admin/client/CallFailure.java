@@ -1,4 +1,4 @@
-package io.millrace.console.call;
+package io.millrace.admin.client;
 
 /// Why a call is refused: an HTTP status, and words for the person at the browser.
 public final class CallFailure extends Exception {

@@ -1,4 +1,4 @@
-package io.millrace.console.call;
+package io.millrace.admin.text;
 
 import java.util.List;
 import java.util.regex.Pattern;
