@@ -14,7 +14,7 @@ import io.millrace.console.figures.Cluster;
 import io.millrace.console.group.GroupCalls;
 import io.millrace.console.group.GroupWatch;
 import io.millrace.console.group.ResetPlanner;
-import io.millrace.console.http.HttpServer;
+import io.millrace.console.http.ConsoleServer;
 import io.millrace.console.keys.HotKeysCall;
 import io.millrace.console.records.RecordCalls;
 import io.millrace.console.records.RecordSettings;
@@ -26,6 +26,7 @@ import io.millrace.console.signin.OpenIdDoor;
 import io.millrace.console.signin.OpenIdSettings;
 import io.millrace.console.signin.PasswordDoor;
 import io.millrace.console.signin.TokenDoor;
+import io.millrace.network.http.HttpServer;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.security.NodeCredentials;
 import io.millrace.security.SignInObserver;
@@ -91,15 +92,15 @@ public final class WebConsole implements AutoCloseable {
     NodeClients clients = new NodeClients(node);
     boolean withMetrics = settings.listener().equals(node.config().metrics());
     HttpServer server =
-        HttpServer.open(
-            new HttpServer.Setup(
+        ConsoleServer.open(
+            new ConsoleServer.Setup(
                 address.host(),
                 address.port(),
                 LOOPBACK.contains(address.host()) ? null : node.certificates().orElse(null),
                 names(node),
                 door,
                 () -> routes(node, clients, records, version.get(), door.way()),
-                withMetrics ? node::metrics : null));
+                () -> node.httpRoutes(withMetrics)));
     return new WebConsole(server, clients);
   }
 

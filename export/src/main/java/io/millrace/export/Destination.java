@@ -5,20 +5,20 @@ import io.millrace.export.event.LogEvent;
 import io.millrace.export.figures.Interval;
 import org.apache.kafka.image.MetadataImage;
 
-/// One system that a node tells of itself. Nothing here waits for it.
+/// A system that receives a node's logs and metrics.
 interface Destination extends AutoCloseable {
 
   void start();
 
-  /// Any thread.
+  /// Queues a log event. Any thread; never blocks.
   void line(LogEvent event);
 
-  /// On the thread that reads figures.
-  void figures(Interval interval, MetadataImage image);
+  /// Queues the metrics of one interval. Blocks while the receiver is slower than the caller.
+  void export(Interval interval, MetadataImage image);
 
   Delivered delivered();
 
-  /// Sends what waits, as far as there is time.
+  /// Flushes the queues, for a limited time.
   @Override
   void close();
 }

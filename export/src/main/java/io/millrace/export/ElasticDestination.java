@@ -1,9 +1,9 @@
 package io.millrace.export;
 
 import io.millrace.export.delivery.Delivered;
+import io.millrace.export.delivery.HttpSender;
 import io.millrace.export.delivery.Outbox;
 import io.millrace.export.delivery.Pace;
-import io.millrace.export.delivery.WebServer;
 import io.millrace.export.elastic.BulkSink;
 import io.millrace.export.elastic.Document;
 import io.millrace.export.elastic.MetricbeatDocuments;
@@ -24,7 +24,7 @@ final class ElasticDestination implements Destination {
   private final NodeDocuments node;
   private final MetricbeatDocuments metricbeat;
 
-  ElasticDestination(WebServer server, int nodeId, long mostBytes, Pace pace) {
+  ElasticDestination(HttpSender server, int nodeId, long mostBytes, Pace pace) {
     this.outbox = new Outbox<>("elastic", new BulkSink(server), mostBytes, pace);
     this.lines = new EcsForm(Integer.toString(nodeId), MOST_CHARS);
     this.node = new NodeDocuments(nodeId);
@@ -42,13 +42,13 @@ final class ElasticDestination implements Destination {
   }
 
   @Override
-  public void figures(Interval interval, MetadataImage image) {
-    node.of(interval).forEach(this::offer);
-    metricbeat.of(interval.now(), image).forEach(this::offer);
+  public void export(Interval interval, MetadataImage image) {
+    node.write(interval, this::put);
+    metricbeat.write(interval.now(), image, this::put);
   }
 
-  private void offer(Document document) {
-    outbox.offer(document, document.json().get().length() + 100);
+  private void put(Document document) {
+    outbox.put(document, document.json().get().length() + 100);
   }
 
   @Override

@@ -1,8 +1,9 @@
 package io.millrace.export;
 
-import io.millrace.export.delivery.WebServer;
+import io.millrace.export.delivery.HttpSender;
 import io.millrace.export.otlp.Attributes;
 import io.millrace.server.config.ModuleKeys;
+import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param resource attributes of what OpenTelemetry gets
 record ExportSettings(
     long intervalMs,
-    @Nullable WebServer elastic,
-    @Nullable WebServer otlp,
+    @Nullable HttpSender elastic,
+    @Nullable HttpSender otlp,
     Map<String, String> resource) {
 
   /// Reads a node's properties, and the certificates that they name.
@@ -38,16 +39,23 @@ record ExportSettings(
     return config.getPassword("export." + key).value().strip();
   }
 
-  private static @Nullable WebServer server(
+  private static @Nullable HttpSender server(
       AbstractConfig config, String prefix, Map<String, String> headers) {
     String url = config.getString(prefix + "url").strip();
     if (url.isEmpty()) {
       return null;
     }
+    try {
+      headers.forEach(HttpRequest.newBuilder()::header);
+    } catch (IllegalArgumentException _) {
+      // The exception's message would quote the secret.
+      throw new ConfigException(
+          prefix + "*: a header or credential has a name or characters that HTTP does not allow");
+    }
     Map<String, Object> tls = config.originalsWithPrefix(prefix);
     tls.keySet().removeIf(key -> !key.startsWith("ssl."));
     try {
-      return new WebServer(url, headers, tls);
+      return new HttpSender(url, headers, tls);
     } catch (RuntimeException e) {
       throw new ConfigException(prefix + "ssl.…: " + e.getMessage());
     }

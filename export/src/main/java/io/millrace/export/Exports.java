@@ -3,51 +3,36 @@ package io.millrace.export;
 import io.millrace.export.delivery.Delivered;
 import io.millrace.export.delivery.Pace;
 import io.millrace.export.event.LogEvent;
-import io.millrace.export.figures.Interval;
-import io.millrace.export.figures.Reading;
 import io.millrace.export.telemetry.ClientFigures;
 import io.millrace.export.telemetry.ClientTelemetry;
 import io.millrace.export.telemetry.TelemetryForwarding;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.Addition;
 import io.millrace.server.NodeView;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.metrics.MetricSource;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Tells the systems that a node's properties name of its log lines, and every few seconds of its
-/// metrics. Asks clients for theirs.
+/// Exports a node's logs and metrics to the configured destinations, and collects client telemetry.
 ///
-/// Has threads of its own: one reads figures, one a system sends.
+/// Runs on its own threads, outside the deterministic core.
 public final class Exports implements Addition {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Exports.class);
-
-  /// What may wait for each system: a few minutes of a large node.
+  /// The queue capacity of each destination.
   private static final long MOST_BYTES = Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 32);
 
   private final List<Destination> destinations = new ArrayList<>();
   private final long intervalMs;
-  private final AtomicBoolean gathering = new AtomicBoolean();
-  private @Nullable ScheduledExecutorService reader;
-
-  // The reader's own.
-  private @Nullable Reading last;
+  private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
   private final @Nullable ClientTelemetry clients;
 
@@ -129,47 +114,17 @@ public final class Exports implements Addition {
 
   @Override
   public void begin(NodeView node) {
-    if (wanted()) {
-      ScheduledExecutorService executor =
-          Executors.newSingleThreadScheduledExecutor(
-              Thread.ofPlatform().name("export-figures").daemon().factory());
-      reader = executor;
-      executor.scheduleAtFixedRate(
-          () -> read(node, executor), 0, intervalMs, TimeUnit.MILLISECONDS);
+    for (Destination destination : destinations) {
+      PeriodicExport export =
+          new PeriodicExport(destination, node::metrics, node::image, intervalMs);
+      threads.add(Thread.ofPlatform().name("export-metrics").daemon().start(export));
     }
   }
 
-  /// Asks for figures, unless the node is still busy with the last question.
-  private void read(NodeView node, ScheduledExecutorService executor) {
-    if (gathering.compareAndSet(false, true)) {
-      node.metrics(text -> {
-        gathering.set(false);
-        if (!executor.isShutdown()) {
-          executor.execute(() -> tell(node, new String(text, StandardCharsets.UTF_8)));
-        }
-      });
-    }
-  }
-
-  private void tell(NodeView node, String text) {
-    try {
-      Reading now = Reading.of(System.currentTimeMillis(), text);
-      if (last != null) {
-        Interval interval = new Interval(last, now);
-        destinations.forEach(destination -> destination.figures(interval, node.image()));
-      }
-      last = now;
-    } catch (RuntimeException e) {
-      LOG.error("metrics cannot be sent", e);
-    }
-  }
-
-  /// Sends what waits, for a second at most.
+  /// Flushes each queue for at most a second.
   @Override
   public void end() {
-    if (reader != null) {
-      reader.shutdownNow();
-    }
+    threads.forEach(Thread::interrupt);
     if (clients != null) {
       clients.end();
     }

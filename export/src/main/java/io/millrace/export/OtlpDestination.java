@@ -1,61 +1,71 @@
 package io.millrace.export;
 
 import io.millrace.export.delivery.Delivered;
+import io.millrace.export.delivery.HttpSender;
 import io.millrace.export.delivery.Outbox;
 import io.millrace.export.delivery.Pace;
-import io.millrace.export.delivery.WebServer;
 import io.millrace.export.event.LogEvent;
 import io.millrace.export.figures.Interval;
 import io.millrace.export.otlp.Attributes;
-import io.millrace.export.otlp.OtlpSink;
+import io.millrace.export.otlp.OtlpClient;
 import io.millrace.export.otlp.SemanticMetrics;
-import io.millrace.export.otlp.Signal;
 import java.util.Map;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 
-/// A collector, or any other system that speaks OpenTelemetry's protocol.
+/// An OTLP/HTTP receiver. Each signal has its own queue and sender thread, so that a receiver that
+/// rejects or throttles one signal still gets the other.
 final class OtlpDestination implements Destination {
 
-  private final Outbox<Signal> outbox;
-  private final SemanticMetrics metrics;
+  private final Outbox<LogEvent> logs;
 
-  /// @param resource attributes of all that this node sends
+  /// Serialized, because parsed messages take many times their size.
+  private final Outbox<byte[]> metrics;
+
+  private final SemanticMetrics conventions;
+
+  /// @param attributes of this node's resource
+  /// @param maxBytes of both queues together
   OtlpDestination(
-      WebServer server, int nodeId, Map<String, String> resource, long mostBytes, Pace pace) {
-    Resource whose = Attributes.resource(resource);
-    this.outbox = new Outbox<>("otlp", new OtlpSink(server, whose), mostBytes, pace);
-    this.metrics = new SemanticMetrics(nodeId, whose, System.currentTimeMillis());
+      HttpSender sender, int nodeId, Map<String, String> attributes, long maxBytes, Pace pace) {
+    Resource resource = Attributes.resource(attributes);
+    OtlpClient client = new OtlpClient(sender, resource);
+    this.logs = new Outbox<>("otlp-logs", client::sendLogs, maxBytes / 4, pace);
+    this.metrics = new Outbox<>("otlp-metrics", client::sendMetrics, maxBytes * 3 / 4, pace);
+    this.conventions = new SemanticMetrics(nodeId, resource, System.currentTimeMillis());
   }
 
   @Override
   public void start() {
-    outbox.start();
+    logs.start();
+    metrics.start();
   }
 
   @Override
   public void line(LogEvent event) {
-    outbox.offer(new Signal.Line(event), event.weight());
+    logs.offer(event, event.weight());
   }
 
   @Override
-  public void figures(Interval interval, MetadataImage image) {
-    offer(metrics.of(interval, image));
+  public void export(Interval interval, MetadataImage image) {
+    conventions.write(
+        interval, image, part -> metrics.put(part.toByteArray(), part.getSerializedSize()));
   }
 
-  /// Metrics of whomever they name. Any thread.
-  void offer(ResourceMetrics some) {
-    outbox.offer(new Signal.Metrics(some), some.getSerializedSize());
+  /// Queues a client's metrics. Any thread; never blocks.
+  void offer(ResourceMetrics pushed) {
+    metrics.offer(pushed.toByteArray(), pushed.getSerializedSize());
   }
 
   @Override
   public Delivered delivered() {
-    return outbox.delivered();
+    return Delivered.sum("otlp", logs.delivered(), metrics.delivered());
   }
 
   @Override
   public void close() {
-    outbox.close();
+    metrics.close();
+    logs.close();
   }
 }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.export.FakeServer.Got;
 import io.millrace.export.FakeServer.Told;
 import io.millrace.export.event.LogEvent;
+import io.millrace.runtime.metrics.Exposition;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.metrics.Exposition;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -81,7 +81,7 @@ class ExportsTest {
               "export.otlp.url",
               collector.url() + "/",
               "export.otlp.headers",
-              "Authorization=Bearer t=1",
+              "Authorization=Bearer%20t=1+%2C%",
               "export.otlp.resource.attributes",
               "deployment.environment.name=test");
       exports.line(line("hello"));
@@ -89,7 +89,7 @@ class ExportsTest {
       exports.end();
 
       assertThat(got.path()).isEqualTo("/v1/logs");
-      assertThat(got.authorization()).isEqualTo("Bearer t=1");
+      assertThat(got.authorization()).isEqualTo("Bearer t=1+,%");
       var logs = ExportLogsServiceRequest.parseFrom(got.body()).getResourceLogs(0);
       assertThat(logs.getResource().getAttributesList())
           .extracting(each -> each.getKey() + "=" + each.getValue().getStringValue())
@@ -120,6 +120,14 @@ class ExportsTest {
                 "export.elastic.ssl.truststore.location",
                 "/no/such/file"))
         .hasMessageContaining("/no/such/file");
+    assertThatThrownBy(() ->
+            exports(
+                "export.otlp.url",
+                "http://127.0.0.1:1",
+                "export.otlp.headers",
+                "A=geheim%0D%0AB: c"))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageNotContaining("geheim");
     assertThatThrownBy(() -> exports("export.otlp.url", "http://me:geheim@collector"))
         .hasMessageContaining("export.otlp.url")
         .hasMessageNotContaining("geheim");

@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.zip.GZIPInputStream;
 
 /// A web server that keeps what it gets and answers as told, on the loopback address.
@@ -18,31 +20,42 @@ public final class FakeServer implements AutoCloseable {
   public record Got(String path, String authorization, byte[] body) {}
 
   /// What to answer next; when there is nothing, 200 and an empty body.
-  public record Told(int status, String body) {}
+  public record Told(int status, String body, String retryAfter) {
+    public Told(int status, String body) {
+      this(status, body, "");
+    }
+  }
 
   private final HttpServer server;
   private final BlockingQueue<Got> got = new LinkedBlockingQueue<>();
-  private final BlockingQueue<Told> told = new LinkedBlockingQueue<>();
 
   public FakeServer(Told... answers) throws IOException {
-    told.addAll(List.of(answers));
+    this(inOrder(List.of(answers).iterator()));
+  }
+
+  private static Function<Got, Told> inOrder(Iterator<Told> answers) {
+    return _ -> answers.hasNext() ? answers.next() : new Told(200, "");
+  }
+
+  public FakeServer(Function<Got, Told> handler) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
         exchange -> {
           byte[] body = new GZIPInputStream(exchange.getRequestBody()).readAllBytes();
-          Told next = told.poll();
-          byte[] answer = next == null ? new byte[0] : next.body().getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(
-              next == null ? 200 : next.status(), answer.length == 0 ? -1 : answer.length);
+          String credentials = exchange.getRequestHeaders().getFirst("Authorization");
+          Got request =
+              new Got(
+                  exchange.getRequestURI().getPath(), credentials == null ? "" : credentials, body);
+          Told next = handler.apply(request);
+          byte[] answer = next.body().getBytes(StandardCharsets.UTF_8);
+          if (!next.retryAfter().isEmpty()) {
+            exchange.getResponseHeaders().set("Retry-After", next.retryAfter());
+          }
+          exchange.sendResponseHeaders(next.status(), answer.length == 0 ? -1 : answer.length);
           exchange.getResponseBody().write(answer);
           exchange.close();
-          String credentials = exchange.getRequestHeaders().getFirst("Authorization");
-          got.add(
-              new Got(
-                  exchange.getRequestURI().getPath(),
-                  credentials == null ? "" : credentials,
-                  body));
+          got.add(request);
         });
     server.start();
   }

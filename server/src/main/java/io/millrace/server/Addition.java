@@ -2,7 +2,7 @@ package io.millrace.server;
 
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.network.request.connection.ApiTable;
-import io.millrace.server.metrics.MetricSource;
+import io.millrace.runtime.metrics.MetricSource;
 import java.util.List;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;

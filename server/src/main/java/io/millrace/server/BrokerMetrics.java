@@ -2,14 +2,14 @@ package io.millrace.server;
 
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.QuorumNode;
-import io.millrace.metadata.peer.BrokerLinks;
+import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
+import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.api.ClusterView;
 import io.millrace.server.metrics.BorrowedMetrics;
-import io.millrace.server.metrics.MetricSource;
 import io.millrace.server.metrics.group.GroupFigures;
 import io.millrace.server.metrics.group.PartitionEnds;
 import io.millrace.server.metrics.source.BrokerFigures;
@@ -44,7 +44,7 @@ final class BrokerMetrics {
             broker::hosted,
             cluster::image,
             loop,
-            new BrokerLinks(brokers, loop, "lag-" + nodeId, cluster::image));
+            new BrokerConnections(brokers, loop, "lag-" + nodeId, cluster::image));
     Coordinators coordinators = broker.coordinators();
     return List.of(
         new BrokerFigures(

@@ -1,9 +1,9 @@
 package io.millrace.server;
 
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
-import io.millrace.server.metrics.Names;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
+import io.millrace.runtime.metrics.Names;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
 final class JvmFigures implements MetricSource {
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     memory(out, "used", "Memory in use.", MemoryUsage::getUsed);
     memory(out, "committed", "Memory taken from the system.", MemoryUsage::getCommitted);
     memory(out, "max", "Its limit, -1 for none.", MemoryUsage::getMax);
@@ -33,7 +33,7 @@ final class JvmFigures implements MetricSource {
 
   /// The client has renamed them once, and boards know either name.
   private static void memory(
-      Exposition out, String name, String help, ToLongFunction<MemoryUsage> of) {
+      MetricSink out, String name, String help, ToLongFunction<MemoryUsage> of) {
     List<String> families =
         out.names() == Names.STRIMZI
             ? List.of("jvm_memory_" + name + "_bytes")
@@ -46,7 +46,7 @@ final class JvmFigures implements MetricSource {
     }
   }
 
-  private static void collections(Exposition out) {
+  private static void collections(MetricSink out) {
     out.family("jvm_gc_collection_seconds_count", Kind.COUNTER, "Garbage collections.");
     for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
       out.sample(gc.getCollectionCount(), "gc", gc.getName());
@@ -57,7 +57,7 @@ final class JvmFigures implements MetricSource {
     }
   }
 
-  private static void threads(Exposition out) {
+  private static void threads(MetricSink out) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     gauge(out, "current", "Threads.", threads.getThreadCount());
     gauge(
@@ -82,7 +82,7 @@ final class JvmFigures implements MetricSource {
     states.forEach((state, count) -> out.sample(count, "state", state.name()));
   }
 
-  private static void gauge(Exposition out, String name, String help, int value) {
+  private static void gauge(MetricSink out, String name, String help, int value) {
     out.single("jvm_threads_" + name, Kind.GAUGE, help, value);
   }
 }

@@ -1,14 +1,19 @@
 package io.millrace.server;
 
+import io.millrace.network.http.HttpServer;
+import io.millrace.network.http.Limits;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;
+import io.millrace.runtime.TlsSettings;
+import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.server.config.MetricsAddress;
+import io.millrace.server.config.MetricsSecurity;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.metrics.Figures;
-import io.millrace.server.metrics.MetricSource;
-import io.millrace.server.metrics.MetricsListener;
+import io.millrace.server.http.NodeRoutes;
+import io.millrace.server.http.NodeState;
+import io.millrace.server.metrics.NodeMetrics;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -17,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import org.apache.kafka.common.network.ListenerName;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,10 +41,11 @@ public final class Node implements AutoCloseable {
   private final NodeConfig config;
   private final CountDownLatch readyOrEnded = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
-  private @Nullable MetricsListener metrics;
-  private @Nullable Figures figures;
+  private @Nullable HttpServer metrics;
+  private @Nullable NodeRoutes routes;
   private final List<Addition> additions;
   private volatile boolean ready;
+  private volatile boolean stopping;
 
   /// Steps fail while the threads of an aborted node end one by one. That is no fault.
   private volatile boolean aborted;
@@ -76,6 +83,7 @@ public final class Node implements AutoCloseable {
       return node;
     } catch (NodeStartException | RuntimeException e) {
       additions.forEach(Addition::end);
+      node.closeMetrics();
       node.world.close();
       throw e;
     }
@@ -85,18 +93,50 @@ public final class Node implements AutoCloseable {
     List<MetricSource> sources = new ArrayList<>(assembly.metrics());
     sources.add(new ProcessFigures(world.clock(), world.loops().size()));
     sources.add(new JvmFigures());
-    Figures all = new Figures(world, assembly.requestPath(), sources);
-    figures = all;
+    NodeRoutes all =
+        new NodeRoutes(
+            this::state,
+            new NodeMetrics(world, assembly.requestPath(), sources),
+            new MetricsSecurity(config.properties()));
+    routes = all;
     Optional<MetricsAddress> address = config.metrics();
     // The console serves them, too, where it has the same address.
     if (address.isPresent() && !address.equals(config.console().listener())) {
       try {
-        metrics = MetricsListener.open(world, all, address.get().host(), address.get().port());
+        metrics =
+            HttpServer.open(
+                "http",
+                address.get().host(),
+                address.get().port(),
+                metricsTls(),
+                () -> all.table(true),
+                Limits.USUAL);
       } catch (IOException e) {
         assembly.abandon();
         throw new NodeStartException("The node cannot serve metrics: " + e.getMessage(), e);
       }
     }
+  }
+
+  private @Nullable Supplier<TlsSettings> metricsTls() throws NodeStartException {
+    String listener = config.properties().getOrDefault(MetricsSecurity.TLS_LISTENER, "").strip();
+    return listener.isEmpty() ? null : assembly.certificates(ListenerName.normalised(listener));
+  }
+
+  private void closeMetrics() {
+    if (metrics != null) {
+      metrics.close();
+    }
+  }
+
+  private NodeState state() {
+    if (fault != null) {
+      return NodeState.FAILED;
+    }
+    if (stopping) {
+      return NodeState.STOPPING;
+    }
+    return ready ? assembly.state() : NodeState.STARTING;
   }
 
   /// Asked for only where it is advertised: a name service may be slow to answer.
@@ -181,13 +221,13 @@ public final class Node implements AutoCloseable {
 
   /// Where metrics are served, -1 where they are not.
   public int metricsPort() {
-    MetricsListener listener = metrics;
+    HttpServer listener = metrics;
     return listener == null ? -1 : listener.port();
   }
 
   /// What this node shows to other parts of the process.
   public NodeView view() {
-    return new NodeView(assembly, config, Invariant.present(figures, "figures of a started node"));
+    return new NodeView(assembly, config, Invariant.present(routes, "routes of a started node"));
   }
 
   /// The port of each listener.
@@ -199,9 +239,7 @@ public final class Node implements AutoCloseable {
   @Override
   public void close() {
     if (ended.getCount() > 0) {
-      if (metrics != null) {
-        metrics.close();
-      }
+      stopping = true;
       CountDownLatch stopped = new CountDownLatch(1);
       assembly.stop(failure -> onStopped(failure, stopped));
       try {
@@ -213,12 +251,14 @@ public final class Node implements AutoCloseable {
       readyOrEnded.countDown();
       world.close();
     }
+    closeMetrics();
     additions.forEach(Addition::end);
   }
 
   /// Ends as a killed process does: no leadership is handed over, and the next start recovers the
   /// logs. Their files stay open until this process ends. Idempotent.
   public void abort() {
+    closeMetrics();
     if (ended.getCount() > 0) {
       aborted = true;
       ended.countDown();

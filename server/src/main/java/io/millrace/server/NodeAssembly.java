@@ -22,6 +22,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.World;
+import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.audit.AuditLog;
@@ -31,8 +32,8 @@ import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleSettings;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.http.NodeState;
 import io.millrace.server.metrics.BorrowedMetrics;
-import io.millrace.server.metrics.MetricSource;
 import io.millrace.server.metrics.source.ClusterFigures;
 import io.millrace.server.metrics.source.ControllerFigures;
 import io.millrace.server.metrics.source.DiskFigures;
@@ -48,6 +49,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.server.config.QuotaConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -345,6 +347,18 @@ public final class NodeAssembly {
     return table;
   }
 
+  /// Whether a node that has started can serve now. A broker stays ready without a quorum, because
+  /// it still serves its partitions. Any thread.
+  NodeState state() {
+    QuorumNode quorumNode = Invariant.present(quorum, "quorum");
+    if (config.roles().broker()) {
+      BrokerRegistration self = quorumNode.image().cluster().broker(config.nodeId());
+      return self == null || self.fenced() ? NodeState.FENCED : NodeState.READY;
+    }
+    boolean hasLeader = quorumNode.raft().client().leaderAndEpoch().leaderId().isPresent();
+    return hasLeader ? NodeState.READY : NodeState.NO_QUORUM_LEADER;
+  }
+
   /// The port of each listener.
   public Map<ListenerName, Integer> ports() {
     BoundListeners bound = listeners;
@@ -396,6 +410,10 @@ public final class NodeAssembly {
 
   Optional<Supplier<TlsSettings>> certificates() {
     return Invariant.present(security, "security").ofClients();
+  }
+
+  Supplier<TlsSettings> certificates(ListenerName listener) throws NodeStartException {
+    return Invariant.present(Invariant.present(security, "security").tls(listener), "TLS listener");
   }
 
   UserRequests userRequests() {

@@ -1,17 +1,20 @@
 package io.millrace.server;
 
 import io.millrace.coordination.group.GroupView;
+import io.millrace.network.http.HttpRoutes;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.repair.Unrepaired;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.runtime.TlsSettings;
+import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
 import io.millrace.server.audit.AuditLog;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.metrics.Figures;
+import io.millrace.server.http.NodeRoutes;
+import io.millrace.server.metrics.NodeMetrics;
 import io.millrace.tiering.TierStatus;
 import io.millrace.tiering.Tiering;
 import java.util.List;
@@ -29,12 +32,12 @@ public final class NodeView {
 
   private final NodeAssembly assembly;
   private final NodeConfig config;
-  private final Figures figures;
+  private final NodeRoutes routes;
 
-  NodeView(NodeAssembly assembly, NodeConfig config, Figures figures) {
+  NodeView(NodeAssembly assembly, NodeConfig config, NodeRoutes routes) {
     this.assembly = assembly;
     this.config = config;
-    this.figures = figures;
+    this.routes = routes;
   }
 
   public NodeConfig config() {
@@ -120,9 +123,14 @@ public final class NodeView {
     return assembly.certificates();
   }
 
-  /// All metrics in Prometheus' form, on a worker.
-  public void metrics(Consumer<byte[]> onText) {
-    figures.gather(out -> onText.accept(out.toBytes()));
+  /// See [NodeMetrics#collect].
+  public CompletableFuture<MetricSource> metrics() {
+    return routes.metrics().collect();
+  }
+
+  /// A new table with the node's HTTP routes.
+  public HttpRoutes httpRoutes(boolean withMetrics) {
+    return routes.table(withMetrics);
   }
 
   /// Has this node answer a request of a user, with the user's rights. The answer comes on any

@@ -1,11 +1,11 @@
 package io.millrace.server;
 
 import io.millrace.runtime.Clock;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
+import io.millrace.runtime.metrics.Names;
 import io.millrace.runtime.real.ProcessUse;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
-import io.millrace.server.metrics.Names;
 import java.lang.management.ManagementFactory;
 import java.util.SortedMap;
 
@@ -24,7 +24,7 @@ final class ProcessFigures implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     if (ManagementFactory.getOperatingSystemMXBean()
         instanceof com.sun.management.UnixOperatingSystemMXBean system) {
       out.single(
@@ -48,7 +48,7 @@ final class ProcessFigures implements MetricSource {
     threads(out);
   }
 
-  private static void use(Exposition out, ProcessUse use) {
+  private static void use(MetricSink out, ProcessUse use) {
     if (use.residentBytes() >= 0) {
       out.single(
           "process_resident_memory_bytes",
@@ -70,7 +70,7 @@ final class ProcessFigures implements MetricSource {
     }
   }
 
-  private void threads(Exposition out) {
+  private void threads(MetricSink out) {
     SortedMap<String, Double> worked = threadTimes.read();
     out.family(
         "millrace_thread_cpu_seconds_total",

@@ -7,17 +7,22 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /// CPU time by the names of threads. A name's time never falls: what a thread had worked at the
 /// last look stays when it has ended.
 final class ThreadTimes {
+
+  /// The JDK's pools give each new thread a higher number, which would add series without limit.
+  private static final Pattern POOL_WORKER =
+      Pattern.compile("^((?:ForkJoinPool|HttpClient).*[wW]orker)-\\d+$");
 
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
   /// By thread id, as of the last look.
   private Map<Long, Worked> alive = Map.of();
 
-  /// By name, of threads that have ended. Nobody here names threads by a growing number.
+  /// By name, of threads that have ended.
   private final SortedMap<String, Double> ended = new TreeMap<>();
 
   private record Worked(String name, double seconds) {}
@@ -29,7 +34,10 @@ final class ThreadTimes {
       ThreadInfo thread = threads.getThreadInfo(id);
       long nanos = threads.getThreadCpuTime(id);
       if (thread != null && nanos >= 0) {
-        now.put(id, new Worked(thread.getThreadName(), nanos / 1e9));
+        now.put(
+            id,
+            new Worked(
+                POOL_WORKER.matcher(thread.getThreadName()).replaceFirst("$1"), nanos / 1e9));
       }
     }
     alive.forEach((id, before) -> {

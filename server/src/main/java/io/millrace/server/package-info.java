@@ -10,7 +10,8 @@
 /// | `quota` | client quotas |
 /// | `limits` | what a single request may make the node allocate or compute |
 /// | `hot` | which partitions get more than their share, and by which keys |
-/// | `metrics` | `GET /metrics` |
+/// | `metrics` | metric sources |
+/// | `http` | `/metrics`, `/livez`, `/readyz` |
 /// | `fuzz` | malformed requests for tests |
 ///
 /// [io.millrace.server.NodeAssembly] is deterministic: it takes a world and never waits, so that

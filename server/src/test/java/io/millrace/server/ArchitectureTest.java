@@ -36,7 +36,7 @@ class ArchitectureTest {
                       "coordination",
                       "tiering",
                       "server")
-                  && !isIn(type, "tiering.store.real")
+                  && !isIn(type, "tiering.store.real", "network.http", "server.http")
                   && !type.getName().startsWith("io.millrace.server.Node$")
                   && !type.getName().equals("io.millrace.server.Node"));
 

@@ -6,6 +6,9 @@ import io.millrace.console.call.CallHandler;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.signin.Door;
 import io.millrace.console.signin.OpenIdDoor;
+import io.millrace.network.http.Answer;
+import io.millrace.network.http.Flow;
+import io.millrace.network.http.Limits;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.IOException;
 import java.util.Map;
@@ -48,7 +51,7 @@ final class Dispatch {
     }
     Thread thread =
         Thread.ofVirtual()
-            .name("console " + request.head().call())
+            .name("console " + Reception.call(request.head()))
             .unstarted(() -> {
               try {
                 answer(request, body, flow);
@@ -68,7 +71,7 @@ final class Dispatch {
         HttpCall call = new HttpCall(request.head(), visitor, body, flow);
         handler.handle(call);
         call.end();
-      } else if (request.head().call().equals(SIGN_OUT)) {
+      } else if (Reception.call(request.head()).equals(SIGN_OUT)) {
         flow.send(
             cookie(
                 Json.answer(200, Map.of()),
@@ -88,7 +91,7 @@ final class Dispatch {
       if (Thread.interrupted() || e instanceof org.apache.kafka.common.errors.InterruptException) {
         fail(flow, 504, "That took too long");
       } else {
-        LOG.warn("the console's call {} failed", request.head().call(), e);
+        LOG.warn("the console's call {} failed", Reception.call(request.head()), e);
         fail(flow, 500, "The node cannot answer that; its log says why");
       }
     }

@@ -1,5 +1,8 @@
 package io.millrace.console.http;
 
+import io.millrace.network.http.Answer;
+import io.millrace.network.http.Head;
+import io.millrace.network.http.HttpRoute;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.util.NetUtil;
@@ -30,6 +33,16 @@ final class Guard {
   /// Why a request is not answered.
   record Refusal(int status, String reason) {}
 
+  /// Applies [#judge] before a route that responds in plain text.
+  HttpRoute protect(HttpRoute route) {
+    return (head, client) -> {
+      Refusal refusal = judge(head);
+      return refusal == null
+          ? route.admit(head, client)
+          : new HttpRoute.Rejected(Answer.text(refusal.status(), refusal.reason()));
+    };
+  }
+
   /// Null where it may go on.
   @Nullable Refusal judge(Head head) {
     String host = head.host();
@@ -40,7 +53,7 @@ final class Guard {
       return new Refusal(
           421, "This node does not have that name. console.host.names can list further ones");
     }
-    if (!head.isCall()) {
+    if (!head.path().startsWith(Reception.CALLS)) {
       return head.reads() ? null : new Refusal(405, "Pages can only be read");
     }
     boolean changes = head.method().equals(HttpMethod.POST);

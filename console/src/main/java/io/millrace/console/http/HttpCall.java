@@ -4,20 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.Visitor;
+import io.millrace.network.http.Answer;
+import io.millrace.network.http.Flow;
+import io.millrace.network.http.Head;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One call over HTTP. Belongs to its thread.
 final class HttpCall implements Call {
-
-  private static final int PIECE_BYTES = 32 << 10;
 
   private final Head head;
   private final Visitor visitor;
@@ -84,25 +83,13 @@ final class HttpCall implements Call {
         false,
         type,
         Map.of(HttpHeaderNames.CONTENT_DISPOSITION, "attachment; filename*=UTF-8''" + name));
-    return new BufferedOutputStream(
-        new OutputStream() {
-          @Override
-          public void write(int each) throws IOException {
-            flow.piece(new byte[] {(byte) each});
-          }
-
-          @Override
-          public void write(byte[] bytes, int from, int length) throws IOException {
-            flow.piece(Arrays.copyOfRange(bytes, from, from + length));
-          }
-        },
-        PIECE_BYTES);
+    return flow.body();
   }
 
   /// The handler is done.
   void end() {
     if (!flow.hasBegun()) {
-      throw new IllegalStateException("the call " + head.call() + " has no answer");
+      throw new IllegalStateException("the call " + head.path() + " has no answer");
     }
     flow.finish();
   }

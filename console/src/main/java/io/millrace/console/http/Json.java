@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.admin.client.CallFailure;
+import io.millrace.network.http.Answer;
 import java.io.IOException;
 import java.util.Arrays;
 

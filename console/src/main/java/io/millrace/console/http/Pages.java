@@ -1,9 +1,13 @@
 package io.millrace.console.http;
 
+import io.millrace.network.http.Answer;
+import io.millrace.network.http.Head;
+import io.millrace.network.http.HttpRoute;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -12,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The files that a browser is given: public and the same for everybody. What is no file is a page,
 /// and all pages are `index.html`.
-final class Pages {
+final class Pages implements HttpRoute {
 
   private static final String FOLDER = "/io/millrace/console/web/";
   private static final String INDEX = "index.html";
@@ -38,26 +42,30 @@ final class Pages {
   private final Map<String, Answer> known = new ConcurrentHashMap<>();
   private final Map<String, Answer> packed = new ConcurrentHashMap<>();
 
-  /// @param encodings what the browser can unpack
-  Answer page(String path, @Nullable String encodings) {
+  @Override
+  public HttpRoute.Decision admit(Head head, InetAddress client) {
+    String tag = head.header(HttpHeaderNames.IF_NONE_MATCH);
+    return new HttpRoute.Accepted(
+        0, (_, flow) -> flow.send(page(head.path(), head.acceptsGzip()).unlessKnown(tag)));
+  }
+
+  private Answer page(String path, boolean gzip) {
     String name = path.substring(1);
     String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
-    Answer file = type == null || !FILE.matcher(name).matches() ? null : file(name, encodings);
+    Answer file = type == null || !FILE.matcher(name).matches() ? null : file(name, gzip);
     if (file != null) {
       return file;
     }
     if (name.startsWith("assets/")) {
       return Answer.text(404, "There is no such file");
     }
-    Answer index = file(INDEX, encodings);
+    Answer index = file(INDEX, gzip);
     return index == null ? Answer.text(404, "This build has no pages") : index;
   }
 
-  private @Nullable Answer file(String name, @Nullable String encodings) {
+  private @Nullable Answer file(String name, boolean gzip) {
     Answer plain = read(name);
-    return plain == null || encodings == null || !encodings.contains("gzip")
-        ? plain
-        : packed.computeIfAbsent(name, _ -> pack(plain));
+    return plain == null || !gzip ? plain : packed.computeIfAbsent(name, _ -> pack(plain));
   }
 
   /// Once, so that the build need not do it.

@@ -1,4 +1,4 @@
-/// The console's HTTP server: pages, and the way of a call from the socket to its handler and back.
+/// The console's HTTP routes: pages, and the way of a call from the socket to its handler and back.
 ///
 /// ```
 ///  Exchange --head--> Guard --who?--> Door --body--> Dispatch --virtual thread--> CallHandler
@@ -7,7 +7,7 @@
 /// ```
 ///
 /// The head is judged before a byte of the body is taken. Everything that a browser can make large
-/// has a limit in [io.millrace.console.http.Limits].
+/// has a limit in [io.millrace.network.http.Limits].
 @NullMarked
 package io.millrace.console.http;
 

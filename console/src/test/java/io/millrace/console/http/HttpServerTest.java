@@ -6,13 +6,17 @@ import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Routes;
 import io.millrace.console.http.Browser.Reply;
 import io.millrace.console.signin.TokenDoor;
+import io.millrace.network.http.Answer;
+import io.millrace.network.http.HttpRoute;
+import io.millrace.network.http.HttpRoutes;
+import io.millrace.network.http.HttpServer;
+import io.millrace.network.http.Limits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Consumer;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,18 +73,18 @@ class HttpServerTest {
                   }
                 })
             .post("change", call -> call.answer(Map.of("name", call.body().path("name").asText())));
-    Consumer<Consumer<byte[]>> metrics =
-        out -> out.accept("up 1\n".getBytes(StandardCharsets.UTF_8));
+    HttpRoute metrics =
+        (_, _) -> new HttpRoute.Accepted(0, (_, flow) -> flow.send(Answer.text(200, "up 1")));
     server =
-        HttpServer.open(
-            new HttpServer.Setup(
+        ConsoleServer.open(
+            new ConsoleServer.Setup(
                 "127.0.0.1",
                 0,
                 null,
                 () -> List.of("node1.example"),
                 new TokenDoor("secret", KafkaPrincipal.ANONYMOUS, false, (_, _, _, _, _) -> true),
                 () -> routes,
-                metrics),
+                () -> new HttpRoutes().get("/metrics", metrics)),
             SMALL);
   }
 

@@ -1,7 +1,7 @@
 package io.millrace.coordination.transaction;
 
 import io.millrace.coordination.shard.TransactionVerifier;
-import io.millrace.metadata.peer.BrokerLinks;
+import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
@@ -33,7 +33,7 @@ public final class CoordinatorVerifier implements TransactionVerifier, AutoClose
 
   private final int nodeId;
   private final EventLoop loop;
-  private final BrokerLinks links;
+  private final BrokerConnections links;
   private final Supplier<MetadataImage> image;
   private final TransactionCoordinator own;
 
@@ -50,7 +50,7 @@ public final class CoordinatorVerifier implements TransactionVerifier, AutoClose
     this.image = image;
     this.own = own;
     // The client id stays as it was released: other brokers show it in their logs.
-    this.links = new BrokerLinks(peers, loop, "transaction-enrolments-" + nodeId, image);
+    this.links = new BrokerConnections(peers, loop, "transaction-enrolments-" + nodeId, image);
   }
 
   @Override

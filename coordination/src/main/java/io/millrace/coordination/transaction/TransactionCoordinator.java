@@ -6,7 +6,7 @@ import io.millrace.coordination.shard.RuntimeSettings;
 import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
 import io.millrace.coordination.transaction.TransactionShard.Decision;
-import io.millrace.metadata.peer.BrokerLinks;
+import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
@@ -75,7 +75,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final LongSupplier producerIds;
   private final CoordinatorRuntime<TransactionShard, CoordinatorRecord> runtime;
   private final EventLoop loop;
-  private final BrokerLinks links;
+  private final BrokerConnections links;
   private final MarkerSender markers;
   private final TransactionCounters counters = new TransactionCounters();
 
@@ -105,7 +105,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.producerIds = producerIds;
     this.loop = shardLoops.getFirst();
     Supplier<MetadataImage> newest = () -> image;
-    this.links = new BrokerLinks(peers, loop, "transaction-markers-" + nodeId, newest);
+    this.links = new BrokerConnections(peers, loop, "transaction-markers-" + nodeId, newest);
     this.markers = new MarkerSender(loop, nodeId, links, newest, local, this::complete);
     Surroundings surroundings = new Surroundings();
     TransactionCoordinatorRecordSerde records = new TransactionCoordinatorRecordSerde();

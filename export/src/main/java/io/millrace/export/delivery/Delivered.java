@@ -1,7 +1,7 @@
 package io.millrace.export.delivery;
 
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
@@ -14,8 +14,18 @@ import java.util.function.ToLongFunction;
 /// @param waitingBytes about what still waits
 public record Delivered(String to, long sent, long dropped, long refused, long waitingBytes) {
 
+  /// The sum of two queues of one destination.
+  public static Delivered sum(String to, Delivered a, Delivered b) {
+    return new Delivered(
+        to,
+        a.sent + b.sent,
+        a.dropped + b.dropped,
+        a.refused + b.refused,
+        a.waitingBytes + b.waitingBytes);
+  }
+
   /// As metrics of the node.
-  public static void write(Exposition out, List<Delivered> all) {
+  public static void write(MetricSink out, List<Delivered> all) {
     family(out, all, "sent_total", Kind.COUNTER, "Log lines and metrics sent.", Delivered::sent);
     family(
         out,
@@ -41,7 +51,7 @@ public record Delivered(String to, long sent, long dropped, long refused, long w
   }
 
   private static void family(
-      Exposition out,
+      MetricSink out,
       List<Delivered> all,
       String name,
       Kind kind,

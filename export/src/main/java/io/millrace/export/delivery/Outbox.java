@@ -26,7 +26,7 @@ public final class Outbox<T> implements AutoCloseable {
   @FunctionalInterface
   public interface Sink<T> {
     /// @throws IOException where the batch is to be sent again
-    Answer<T> send(List<T> batch) throws IOException, InterruptedException;
+    SendResult<T> send(List<T> batch) throws IOException, InterruptedException;
   }
 
   private record Weighed<T>(T item, int bytes) {}
@@ -38,12 +38,15 @@ public final class Outbox<T> implements AutoCloseable {
   private final String name;
   private final Sink<T> sink;
   private final long mostBytes;
+  private final long batchBytes;
   private final Pace pace;
   private final Thread thread;
 
   // Guarded by this.
   private final ArrayDeque<Weighed<T>> queue = new ArrayDeque<>();
   private long bytes;
+  private boolean sending;
+  private long sendingSinceNanos;
   private boolean closing;
   private long endNanos;
   private long sent;
@@ -54,6 +57,7 @@ public final class Outbox<T> implements AutoCloseable {
   private long said;
   private long saidNanos;
   private boolean failing;
+  private boolean warned;
   private String why = "";
 
   /// @param name of the other side, for log and metrics
@@ -62,6 +66,7 @@ public final class Outbox<T> implements AutoCloseable {
     this.name = name;
     this.sink = sink;
     this.mostBytes = mostBytes;
+    this.batchBytes = Math.min(BATCH_BYTES, mostBytes / 4);
     this.pace = pace;
     this.saidNanos = System.nanoTime() - pace.say() * 1_000_000;
     this.thread = Thread.ofPlatform().name("export-" + name).daemon().unstarted(this::run);
@@ -81,9 +86,28 @@ public final class Outbox<T> implements AutoCloseable {
     }
     queue.add(new Weighed<>(item, size));
     bytes += size;
-    if (queue.size() == 1 || bytes >= BATCH_BYTES) {
+    if (queue.size() == 1 || bytes >= batchBytes) {
       notifyAll();
     }
+  }
+
+  /// Adds an item with back-pressure, so that an export may be larger than the queue. Waits while
+  /// the queue is half full, which leaves room for callers of [#offer]. Once the receiver has
+  /// stalled, it behaves like [#offer].
+  public synchronized void put(T item, int size) {
+    try {
+      while (!closing && bytes > mostBytes / 2) {
+        long leftMs =
+            pace.stall() - (sending ? (System.nanoTime() - sendingSinceNanos) / 1_000_000 : 0);
+        if (leftMs <= 0) {
+          break;
+        }
+        wait(leftMs);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    offer(item, size);
   }
 
   /// What has happened so far, and what waits.
@@ -110,21 +134,25 @@ public final class Outbox<T> implements AutoCloseable {
 
   /// The next batch; empty at the end.
   private synchronized List<T> gather() throws InterruptedException {
+    sending = false;
     while (queue.isEmpty() && !closing) {
       wait();
     }
     long until = System.nanoTime() + pace.gather() * 1_000_000;
-    while (!closing && bytes < BATCH_BYTES && until - System.nanoTime() > 0) {
+    while (!closing && bytes < batchBytes && until - System.nanoTime() > 0) {
       wait(Math.max(1, (until - System.nanoTime()) / 1_000_000));
     }
     List<T> batch = new ArrayList<>();
     long size = 0;
-    while (!queue.isEmpty() && size < BATCH_BYTES && batch.size() < BATCH_ITEMS) {
+    while (!queue.isEmpty() && size < batchBytes && batch.size() < BATCH_ITEMS) {
       Weighed<T> next = queue.remove();
       size += next.bytes();
       batch.add(next.item());
     }
     bytes -= size;
+    sending = true;
+    sendingSinceNanos = System.nanoTime();
+    notifyAll();
     return batch;
   }
 
@@ -132,46 +160,49 @@ public final class Outbox<T> implements AutoCloseable {
     List<T> left = batch;
     long retryMs = pace.firstRetry();
     while (!left.isEmpty()) {
-      Answer<T> answer;
+      SendResult<T> answer;
       try {
         answer = sink.send(left);
-      } catch (IOException | RuntimeException e) {
+      } catch (IOException | RuntimeException | OutOfMemoryError e) {
         String reason = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         answer =
             e instanceof IOException
-                ? Answer.later(left, reason)
-                : Answer.refused(left.size(), "cannot be written: " + e);
+                ? SendResult.retry(left, 0, reason)
+                : SendResult.rejected(left.size(), "cannot be written: " + e);
       }
       note(answer);
-      if (!answer.again().isEmpty() && !pause(retryMs)) {
+      if (!answer.retry().isEmpty() && !pause(retryMs, answer.retryAfterMs())) {
         synchronized (this) {
-          dropped += answer.again().size();
+          dropped += answer.retry().size();
         }
         return;
       }
       retryMs =
-          answer.again().size() < left.size()
+          answer.retry().size() < left.size()
               ? pace.firstRetry()
               : Math.min(2 * retryMs, pace.mostRetry());
-      left = answer.again();
+      left = answer.retry();
     }
   }
 
-  private void note(Answer<T> answer) {
+  private void note(SendResult<T> answer) {
     synchronized (this) {
-      sent += answer.taken();
-      refused += answer.refused();
+      sent += answer.accepted();
+      refused += answer.rejected();
     }
-    if (!answer.again().isEmpty() && !failing) {
+    if (!answer.retry().isEmpty() && !failing) {
       failing = true;
-      LOG.warn("{} takes no logs and metrics, and is asked again: {}", name, answer.why());
-    } else if (answer.again().isEmpty() && answer.taken() > 0 && failing) {
+      LOG.warn("Export to {} failed and will be retried: {}", name, answer.reason());
+    } else if (answer.retry().isEmpty() && answer.accepted() > 0 && failing) {
       failing = false;
-      LOG.info("{} takes logs and metrics again", name);
+      LOG.info("Export to {} has recovered", name);
     }
-    if (answer.refused() > 0) {
-      LOG.debug("{} refuses {}: {}", name, answer.refused(), answer.why());
-      why = answer.why();
+    if (answer.rejected() > 0) {
+      LOG.debug("{} refuses {}: {}", name, answer.rejected(), answer.reason());
+      why = answer.reason();
+    } else if (answer.retry().isEmpty() && !answer.reason().isEmpty() && !warned) {
+      warned = true;
+      LOG.warn("{} accepted an export with a warning: {}", name, answer.reason());
     }
     tellLosses(false);
   }
@@ -182,8 +213,7 @@ public final class Outbox<T> implements AutoCloseable {
     long lost = now.dropped() + now.refused();
     if (lost > said && (last || System.nanoTime() - saidNanos >= pace.say() * 1_000_000)) {
       LOG.warn(
-          "{} log lines and metrics did not get to {}. Since the start there was no room or time for"
-              + " {}, and {} were refused{}",
+          "{} items were not exported to {}. Since the start, {} were dropped and {} rejected{}",
           lost - said,
           name,
           now.dropped(),
@@ -197,9 +227,9 @@ public final class Outbox<T> implements AutoCloseable {
   /// Waits, a little less or more so that nodes do not come together.
   ///
   /// @return false where there is no time left
-  private synchronized boolean pause(long ms) throws InterruptedException {
+  private synchronized boolean pause(long ms, long minMs) throws InterruptedException {
     long random = ThreadLocalRandom.current().nextLong(ms / 2 + 1);
-    long until = System.nanoTime() + (ms * 3 / 4 + random) * 1_000_000;
+    long until = System.nanoTime() + (Math.max(minMs, ms * 3 / 4) + random) * 1_000_000;
     while (until - System.nanoTime() > 0) {
       if (closing && endNanos - until < 0) {
         return false;

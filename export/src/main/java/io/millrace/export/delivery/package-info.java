@@ -1,8 +1,7 @@
-/// Sends what is to be told to one system after another's pace: a bounded queue, batches, HTTP, and
-/// patience where the other side fails.
+/// Delivery to a receiver: a bounded queue, batching, HTTP and retries.
 ///
-/// [io.millrace.export.delivery.Outbox] takes from any thread and never has it wait. What does not
-/// fit is dropped, counted, and said once a minute.
+/// Threads of the node never wait for an [io.millrace.export.delivery.Outbox]; only an exporter's
+/// own thread does. Dropped items are counted, and logged at most once a minute.
 @NullMarked
 package io.millrace.export.delivery;
 

@@ -2,9 +2,9 @@ package io.millrace.export.elastic;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.export.delivery.Answer;
+import io.millrace.export.delivery.HttpSender;
 import io.millrace.export.delivery.Outbox;
-import io.millrace.export.delivery.WebServer;
+import io.millrace.export.delivery.SendResult;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,21 +21,21 @@ public final class BulkSink implements Outbox.Sink<Document> {
   private static final int TOO_LARGE = 413;
   private static final int CONFLICT = 409;
 
-  private final WebServer server;
+  private final HttpSender server;
   private final ObjectMapper mapper = new ObjectMapper();
 
-  public BulkSink(WebServer server) {
+  public BulkSink(HttpSender server) {
     this.server = server;
   }
 
   @Override
-  public Answer<Document> send(List<Document> batch) throws IOException, InterruptedException {
+  public SendResult<Document> send(List<Document> batch) throws IOException, InterruptedException {
     StringBuilder body = new StringBuilder(512 * batch.size());
     for (Document document : batch) {
       body.append("{\"create\":{\"_index\":\"").append(document.index()).append("\"}}\n");
       body.append(document.json().get()).append('\n');
     }
-    WebServer.Reply reply =
+    HttpSender.Reply reply =
         server.post(PATH, "application/x-ndjson", body.toString().getBytes(StandardCharsets.UTF_8));
     if (reply.isFine()) {
       return sorted(batch, reply.body());
@@ -47,11 +47,11 @@ public final class BulkSink implements Outbox.Sink<Document> {
     String why = "status " + reply.status() + " " + reason(reply.body());
     // Wrong credentials and URLs are mended by people, and until then the queue keeps what it can.
     return reply.status() == TOO_LARGE
-        ? Answer.refused(batch.size(), why)
-        : Answer.later(batch, why);
+        ? SendResult.rejected(batch.size(), why)
+        : SendResult.retry(batch, reply.retryAfterMs(), why);
   }
 
-  private Answer<Document> sorted(List<Document> batch, byte[] body) throws IOException {
+  private SendResult<Document> sorted(List<Document> batch, byte[] body) throws IOException {
     JsonNode items = mapper.readTree(body).path("items");
     if (items.size() != batch.size()) {
       throw new IOException("the answer is not that of a bulk request");
@@ -76,7 +76,7 @@ public final class BulkSink implements Outbox.Sink<Document> {
         why = describe(item.path("error"));
       }
     }
-    return new Answer<>(taken, refused, again, why);
+    return new SendResult<>(taken, refused, again, 0, why);
   }
 
   private String reason(byte @Nullable [] body) {

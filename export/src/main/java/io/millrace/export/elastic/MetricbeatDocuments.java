@@ -1,13 +1,10 @@
 package io.millrace.export.elastic;
 
 import io.millrace.export.event.EcsForm;
-import io.millrace.export.event.JsonText;
-import io.millrace.export.figures.Reading;
+import io.millrace.export.figures.MetricSnapshot;
 import io.millrace.export.figures.Sample;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import io.millrace.server.json.JsonLine;
+import java.util.function.Consumer;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -27,12 +24,10 @@ public final class MetricbeatDocuments {
     this.nodeId = nodeId;
   }
 
-  public List<Document> of(Reading reading, MetadataImage image) {
+  public void write(MetricSnapshot reading, MetadataImage image, Consumer<Document> documents) {
     address = address(image);
-    List<Document> documents = new ArrayList<>();
     partitions(reading, image, documents);
     groups(reading, documents);
-    return documents;
   }
 
   /// Where clients reach this broker.
@@ -46,11 +41,8 @@ public final class MetricbeatDocuments {
             .orElse("");
   }
 
-  private void partitions(Reading reading, MetadataImage image, List<Document> into) {
-    Map<String, Double> starts = new HashMap<>();
-    for (Sample start : reading.all("kafka_log_log_logstartoffset")) {
-      starts.put(start.label("partition") + "-" + start.label("topic"), start.value());
-    }
+  private void partitions(MetricSnapshot reading, MetadataImage image, Consumer<Document> into) {
+    var starts = reading.index("kafka_log_log_logstartoffset");
     for (Sample end : reading.all("kafka_log_log_logendoffset")) {
       String topic = end.label("topic");
       int index = Integer.parseInt(end.label("partition"));
@@ -58,7 +50,7 @@ public final class MetricbeatDocuments {
       PartitionRegistration partition = known == null ? null : known.partitions().get(index);
       if (partition != null) {
         String id = index + "-" + topic;
-        JsonText json =
+        JsonLine json =
             begin(reading, "partition")
                 .with("kafka.topic.name", topic)
                 .with("kafka.partition.id", index)
@@ -69,9 +61,9 @@ public final class MetricbeatDocuments {
                 .with("kafka.partition.partition.replica", nodeId)
                 .with("kafka.partition.partition.is_leader", partition.leader == nodeId)
                 .with("kafka.partition.partition.insync_replica", isIn(partition.isr))
-                .with("kafka.partition.offset.oldest", starts.getOrDefault(id, 0.0))
+                .with("kafka.partition.offset.oldest", starts.applyAsDouble(end.labels()))
                 .with("kafka.partition.offset.newest", end.value());
-        into.add(Document.of(INDEX, json.toString()));
+        into.accept(Document.of(INDEX, json.toString()));
       }
     }
   }
@@ -85,12 +77,11 @@ public final class MetricbeatDocuments {
     return false;
   }
 
-  private void groups(Reading reading, List<Document> into) {
-    Map<Map<String, String>, Double> lags = new HashMap<>();
-    reading.all("kafka_consumergroup_lag").forEach(lag -> lags.put(lag.labels(), lag.value()));
+  private void groups(MetricSnapshot reading, Consumer<Document> into) {
+    var lags = reading.index("kafka_consumergroup_lag");
     for (Sample offset : reading.all("kafka_consumergroup_current_offset")) {
       int index = Integer.parseInt(offset.label("partition"));
-      JsonText json =
+      JsonLine json =
           begin(reading, "consumergroup")
               .with("kafka.topic.name", offset.label("topic"))
               .with("kafka.partition.id", index)
@@ -98,25 +89,22 @@ public final class MetricbeatDocuments {
               .with("kafka.consumergroup.id", offset.label("consumergroup"))
               .with("kafka.consumergroup.topic", offset.label("topic"))
               .with("kafka.consumergroup.partition", index)
-              .with("kafka.consumergroup.client.id", offset.label("client_id"))
-              .with("kafka.consumergroup.offset", offset.value());
-      Double lag = lags.get(offset.labels());
-      if (lag != null) {
-        json.with("kafka.consumergroup.consumer_lag", lag);
-      }
-      into.add(Document.of(INDEX, json.toString()));
+              .unlessEmpty("kafka.consumergroup.client.id", offset.label("client_id"))
+              .with("kafka.consumergroup.offset", offset.value())
+              .with("kafka.consumergroup.consumer_lag", lags.applyAsDouble(offset.labels()));
+      into.accept(Document.of(INDEX, json.toString()));
     }
   }
 
-  private JsonText begin(Reading reading, String set) {
-    return new JsonText()
+  private JsonLine begin(MetricSnapshot reading, String set) {
+    return new JsonLine()
         .with("@timestamp", EcsForm.time(reading.timeMs()))
         .with("event.module", "kafka")
         .with("event.dataset", "kafka." + set)
         .with("metricset.name", set)
         .with("service.type", "kafka")
-        .with("service.address", address)
+        .unlessEmpty("service.address", address)
         .with("kafka.broker.id", nodeId)
-        .with("kafka.broker.address", address);
+        .unlessEmpty("kafka.broker.address", address);
   }
 }

@@ -1,15 +1,14 @@
 package io.millrace.export.elastic;
 
 import io.millrace.export.event.EcsForm;
-import io.millrace.export.event.JsonText;
 import io.millrace.export.figures.Interval;
-import io.millrace.export.figures.Reading;
+import io.millrace.export.figures.MetricSnapshot;
 import io.millrace.export.figures.Sample;
-import java.util.ArrayList;
-import java.util.List;
+import io.millrace.server.json.JsonLine;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// How a node did since the last time: one document for it (throughput, errors, health), one for
@@ -30,18 +29,16 @@ public final class NodeDocuments {
     this.node = Integer.toString(nodeId);
   }
 
-  public List<Document> of(Interval interval) {
-    List<Document> documents = new ArrayList<>();
-    documents.add(node(interval));
+  public void write(Interval interval, Consumer<Document> documents) {
+    documents.accept(node(interval));
     requests(interval, documents);
     topics(interval, documents);
     groups(interval.now(), documents);
-    return documents;
   }
 
   private Document node(Interval interval) {
-    Reading now = interval.now();
-    JsonText json =
+    MetricSnapshot now = interval.now();
+    JsonLine json =
         begin(now, "node")
             .with(
                 "millrace.records_in_per_second", interval.rate(TOPIC + "messagesin_total", TOTAL))
@@ -68,13 +65,13 @@ public final class NodeDocuments {
     return Document.of(INDEX, json.toString());
   }
 
-  private void requests(Interval interval, List<Document> into) {
+  private void requests(Interval interval, Consumer<Document> into) {
     for (Sample sample : interval.now().all(REQUEST + "requests_total")) {
       String name = sample.label("request");
       Predicate<Sample> same = each -> each.label("request").equals(name);
       double rate = interval.rate(REQUEST + "requests_total", same);
       if (rate > 0) {
-        into.add(
+        into.accept(
             Document.of(
                 INDEX,
                 begin(interval.now(), "request")
@@ -90,14 +87,14 @@ public final class NodeDocuments {
     }
   }
 
-  private void topics(Interval interval, List<Document> into) {
+  private void topics(Interval interval, Consumer<Document> into) {
     Map<String, Double> records = byTopic(interval, "messagesin_total");
     Map<String, Double> in = byTopic(interval, "bytesin_total");
     Map<String, Double> out = byTopic(interval, "bytesout_total");
     TreeSet<String> active = new TreeSet<>(in.keySet());
     active.addAll(out.keySet());
     for (String topic : active) {
-      into.add(
+      into.accept(
           Document.of(
               INDEX,
               begin(interval.now(), "topic")
@@ -128,7 +125,7 @@ public final class NodeDocuments {
 
   private record Lagging(String group, String topic) {}
 
-  private void groups(Reading now, List<Document> into) {
+  private void groups(MetricSnapshot now, Consumer<Document> into) {
     Map<Lagging, Double> lags = new java.util.LinkedHashMap<>();
     Map<Lagging, Double> ages = new java.util.HashMap<>();
     now.all("kafka_consumergroup_lag")
@@ -136,7 +133,7 @@ public final class NodeDocuments {
     now.all("kafka_consumer_lag_millis")
         .forEach(sample -> ages.merge(lagging(sample), sample.value(), Math::max));
     lags.forEach((who, lag) -> {
-      JsonText json =
+      JsonLine json =
           begin(now, "group")
               .with("kafka.consumergroup.id", who.group())
               .with("kafka.topic.name", who.topic())
@@ -145,7 +142,7 @@ public final class NodeDocuments {
       if (age != null) {
         json.with("millrace.lag_ms", age);
       }
-      into.add(Document.of(INDEX, json.toString()));
+      into.accept(Document.of(INDEX, json.toString()));
     });
   }
 
@@ -153,8 +150,8 @@ public final class NodeDocuments {
     return new Lagging(sample.label("consumergroup"), sample.label("topic"));
   }
 
-  private JsonText begin(Reading now, String set) {
-    return new JsonText()
+  private JsonLine begin(MetricSnapshot now, String set) {
+    return new JsonLine()
         .with("@timestamp", EcsForm.time(now.timeMs()))
         .with("event.module", "millrace")
         .with("event.dataset", "millrace." + set)

@@ -1,5 +1,6 @@
 package io.millrace.export.event;
 
+import io.millrace.server.json.JsonLine;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -28,24 +29,24 @@ public final class EcsForm {
 
   /// Without a line feed.
   public String format(LogEvent event) {
-    JsonText line =
-        new JsonText()
+    JsonLine line =
+        new JsonLine()
             .with("@timestamp", time(event.timeMs()))
             .with("log.level", event.level())
             .with("message", cut(event.message()))
             .with("ecs.version", VERSION)
             .with("service.name", "millrace")
             .with("service.type", "kafka")
-            .with("service.node.name", node)
+            .unlessEmpty("service.node.name", node)
             .with("event.dataset", "millrace.log")
-            .with("process.thread.name", event.thread())
-            .with("log.logger", event.logger());
+            .unlessEmpty("process.thread.name", event.thread())
+            .unlessEmpty("log.logger", event.logger());
     Throwable thrown = event.thrown();
     if (thrown != null) {
       var trace = new StringWriter();
       thrown.printStackTrace(new PrintWriter(trace, true));
       line.with("error.type", thrown.getClass().getName())
-          .with("error.message", cut(String.valueOf(thrown.getMessage())))
+          .unlessEmpty("error.message", cut(String.valueOf(thrown.getMessage())))
           .with("error.stack_trace", cut(trace.toString()));
     }
     return line.toString();

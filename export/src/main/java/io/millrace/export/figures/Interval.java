@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// What happened between two readings of a node.
-public record Interval(Reading before, Reading now) {
+public record Interval(MetricSnapshot before, MetricSnapshot now) {
 
   public double seconds() {
     return Math.max(1, now.timeMs() - before.timeMs()) / 1e3;

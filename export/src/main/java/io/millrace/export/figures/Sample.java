@@ -1,14 +1,12 @@
 package io.millrace.export.figures;
 
-import java.util.Map;
+import io.millrace.runtime.metrics.Labels;
 
-/// One value.
-///
-/// @param labels in the order of the text
-public record Sample(Map<String, String> labels, double value) {
+/// One value of a metric.
+public record Sample(Labels labels, double value) {
 
   /// The label's value; empty where there is none.
   public String label(String name) {
-    return labels.getOrDefault(name, "");
+    return labels.get(name);
   }
 }

@@ -1,5 +1,4 @@
-/// A node's figures at one moment, read back from the text that Prometheus gets, and what became of
-/// them since the moment before.
+/// Snapshots of a node's metrics, and the rates and quantiles between two snapshots.
 @NullMarked
 package io.millrace.export.figures;
 

@@ -1,5 +1,7 @@
 package io.millrace.export.otlp;
 
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,13 +31,21 @@ public final class Attributes {
         .build();
   }
 
+  static KeyValue integer(String name, long value) {
+    return KeyValue.newBuilder()
+        .setKey(name)
+        .setValue(AnyValue.newBuilder().setIntValue(value))
+        .build();
+  }
+
   public static Resource resource(Map<String, String> attributes) {
     Resource.Builder resource = Resource.newBuilder();
     attributes.forEach((name, value) -> resource.addAttributes(text(name, value)));
     return resource.build();
   }
 
-  /// Reads `name=value` pairs with commas between them, as OpenTelemetry's own settings have them.
+  /// Parses comma-separated, percent-encoded `name=value` pairs, as in
+  /// `OTEL_EXPORTER_OTLP_HEADERS`.
   ///
   /// @throws IllegalArgumentException for anything else
   public static Map<String, String> parse(String pairs) {
@@ -43,11 +53,17 @@ public final class Attributes {
     for (String pair : pairs.split(",")) {
       int equals = pair.indexOf('=');
       if (equals > 0) {
-        parsed.put(pair.substring(0, equals).strip(), pair.substring(equals + 1).strip());
+        parsed.put(decode(pair.substring(0, equals)), decode(pair.substring(equals + 1)));
       } else if (!pair.isBlank()) {
         throw new IllegalArgumentException("one of them is not name=value");
       }
     }
     return parsed;
+  }
+
+  /// `+` stays, because base64 credentials contain it. So does a `%` that starts no escape.
+  private static String decode(String text) {
+    String escaped = text.strip().replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
+    return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
   }
 }

@@ -21,18 +21,15 @@ final class LogMessages {
 
   private LogMessages() {}
 
-  static ResourceLogs of(Resource resource, List<Signal> lines) {
+  static ResourceLogs of(Resource resource, List<LogEvent> lines) {
     Map<String, ScopeLogs.Builder> scopes = new LinkedHashMap<>();
-    for (Signal signal : lines) {
-      if (signal instanceof Signal.Line(LogEvent event)) {
-        scopes
-            .computeIfAbsent(
-                event.logger(),
-                name ->
-                    ScopeLogs.newBuilder()
-                        .setScope(InstrumentationScope.newBuilder().setName(name)))
-            .addLogRecords(record(event));
-      }
+    for (LogEvent event : lines) {
+      scopes
+          .computeIfAbsent(
+              event.logger(),
+              name ->
+                  ScopeLogs.newBuilder().setScope(InstrumentationScope.newBuilder().setName(name)))
+          .addLogRecords(record(event));
     }
     ResourceLogs.Builder logs = ResourceLogs.newBuilder().setResource(resource);
     scopes.values().forEach(logs::addScopeLogs);

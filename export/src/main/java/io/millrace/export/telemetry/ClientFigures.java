@@ -1,8 +1,8 @@
 package io.millrace.export.telemetry;
 
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,19 +11,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.server.telemetry.ClientTelemetryContext;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryPayload;
-import org.apache.kafka.shaded.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps what each client pushed last, for Prometheus to fetch: `kafka_client_…` with the client's
 /// id and instance as labels.
 ///
-/// Clients choose names and labels, so all of it is bounded: [#MOST_VALUES] in all, of which the
-/// clients that were silent longest lose theirs first. A client that is silent for three intervals
-/// is forgotten. A monitor.
+/// Clients choose names and labels, so all of it is bounded: [#MOST_VALUES] and a share of the
+/// heap, of which the clients that were silent longest lose theirs first. A client that is silent
+/// for three intervals is forgotten. A monitor.
 public final class ClientFigures implements ClientTelemetryExporter, MetricSource {
 
   static final int MOST_VALUES = 50_000;
@@ -33,49 +31,60 @@ public final class ClientFigures implements ClientTelemetryExporter, MetricSourc
   // In the order of their last push.
   private final LinkedHashMap<Uuid, ClientValues> clients = new LinkedHashMap<>();
   private int values;
+  private long bytes;
+  private final long maxBytes;
   private long pushes;
   private long forgotten;
 
   public ClientFigures(LongSupplier clockMs) {
+    this(clockMs, TelemetryLimits.RETAINED_BYTES);
+  }
+
+  ClientFigures(LongSupplier clockMs, long maxBytes) {
     this.clockMs = clockMs;
+    this.maxBytes = maxBytes;
   }
 
   @Override
   public void exportMetrics(ClientTelemetryContext context, ClientTelemetryPayload payload) {
     Map<String, String> client = Pushed.client(context, payload);
-    try {
-      var metrics = Pushed.metrics(payload);
-      synchronized (this) {
-        pushes++;
-        ClientValues known = remove(payload.clientInstanceId());
-        if (!payload.isTerminating()) {
-          ClientValues now = known == null ? new ClientValues(client) : known;
-          now.take(metrics, clockMs.getAsLong() + 3L * context.pushIntervalMs());
-          clients.put(payload.clientInstanceId(), now);
-          values += now.size();
-          makeRoom();
-        }
+
+    var metrics = Pushed.metrics(payload);
+    synchronized (this) {
+      pushes++;
+      ClientValues known = remove(payload.clientInstanceId());
+      if (!payload.isTerminating()) {
+        ClientValues now = known == null ? new ClientValues(client) : known;
+        now.take(metrics, clockMs.getAsLong() + 3L * context.pushIntervalMs());
+        clients.put(payload.clientInstanceId(), now);
+        values += now.size();
+        bytes += now.bytes();
+        makeRoom();
       }
-    } catch (InvalidProtocolBufferException e) {
-      throw new InvalidRequestException("These are no metrics: " + e.getMessage(), e);
     }
   }
 
   private @Nullable ClientValues remove(Uuid client) {
     ClientValues known = clients.remove(client);
     values -= known == null ? 0 : known.size();
+    bytes -= known == null ? 0 : known.bytes();
     return known;
   }
 
   private void makeRoom() {
-    while (values > MOST_VALUES) {
+    while (values > MOST_VALUES || bytes > maxBytes) {
       remove(clients.keySet().iterator().next());
       forgotten++;
     }
   }
 
-  @Override
-  public synchronized void write(Exposition out) {
+  private record Snapshot(
+      int clients,
+      long pushes,
+      long forgotten,
+      SortedMap<String, List<ClientValues.Value>> families) {}
+
+  private synchronized Snapshot snapshot() {
     long now = clockMs.getAsLong();
     List<Uuid> silent = new ArrayList<>();
     clients.forEach((client, known) -> {
@@ -84,26 +93,34 @@ public final class ClientFigures implements ClientTelemetryExporter, MetricSourc
       }
     });
     silent.forEach(this::remove);
+    SortedMap<String, List<ClientValues.Value>> families = new TreeMap<>();
+    for (ClientValues known : clients.values()) {
+      known.forEach(
+          value -> families.computeIfAbsent(value.name(), _ -> new ArrayList<>()).add(value));
+    }
+    return new Snapshot(clients.size(), pushes, forgotten, families);
+  }
+
+  @Override
+  public void write(MetricSink out) {
+    Snapshot snapshot = snapshot();
     out.single(
         "millrace_client_telemetry_clients",
         Kind.GAUGE,
         "Clients that push metrics.",
-        clients.size());
-    out.single("millrace_client_telemetry_pushes_total", Kind.COUNTER, "Their pushes.", pushes);
+        snapshot.clients());
+    out.single(
+        "millrace_client_telemetry_pushes_total", Kind.COUNTER, "Their pushes.", snapshot.pushes());
     out.single(
         "millrace_client_telemetry_forgotten_total",
         Kind.COUNTER,
         "Clients whose metrics had no room here any more.",
-        forgotten);
-    SortedMap<String, List<ClientValues.Value>> families = new TreeMap<>();
-    clients
-        .values()
-        .forEach(known ->
-            known.forEach(value ->
-                families.computeIfAbsent(value.name(), _ -> new ArrayList<>()).add(value)));
-    families.forEach((name, family) -> {
-      out.family(name, family.getFirst().kind(), "What clients say of themselves (KIP-714).");
-      family.forEach(value -> out.sample(value.now(), value.labels()));
-    });
+        snapshot.forgotten());
+    snapshot
+        .families()
+        .forEach((name, family) -> {
+          out.family(name, family.getFirst().kind(), "What clients say of themselves (KIP-714).");
+          family.forEach(value -> out.sample(value.now(), value.labels()));
+        });
   }
 }

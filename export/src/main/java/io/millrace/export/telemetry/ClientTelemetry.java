@@ -4,20 +4,24 @@ import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.Addition;
-import io.millrace.server.metrics.MetricSource;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.GetTelemetrySubscriptionsRequest;
@@ -55,6 +59,10 @@ public final class ClientTelemetry implements Addition {
           new ArrayBlockingQueue<>(MOST_WAITING),
           Thread.ofPlatform().name("client-telemetry").daemon().factory());
 
+  private final AtomicLong queuedBytes = new AtomicLong();
+  private final ClientInstances instances =
+      new ClientInstances(TelemetryLimits.CLIENTS, this::evict);
+
   // Guarded by this.
   private MetadataImage image = MetadataImage.EMPTY;
   private @Nullable ClientMetricsManager manager;
@@ -86,12 +94,13 @@ public final class ClientTelemetry implements Addition {
   private void subscriptions(
       Request request, GetTelemetrySubscriptionsRequestData body, Responder out) {
     var asked = new GetTelemetrySubscriptionsRequest(body, request.version());
-    String connection = request.context().connectionId();
-    request.connection().whenClosed(() -> closed(connection));
+
     answer(
         request,
         out,
         asked,
+        body.clientInstanceId(),
+        0,
         () -> manager().processGetTelemetrySubscriptionRequest(asked, request.context()));
   }
 
@@ -101,31 +110,58 @@ public final class ClientTelemetry implements Addition {
         request,
         out,
         pushed,
+        body.clientInstanceId(),
+        body.metrics().remaining(),
         () -> manager().processPushTelemetryRequest(pushed, request.context()));
   }
 
   private void answer(
-      Request request, Responder out, AbstractRequest asked, Supplier<AbstractResponse> answer) {
+      Request request,
+      Responder out,
+      AbstractRequest asked,
+      Uuid instance,
+      int bytes,
+      Supplier<AbstractResponse> handler) {
+    String connection = request.context().connectionId();
+    boolean admitted = instances.admit(connection);
+    request.connection().whenClosed(() -> instances.onClosed(connection));
     Runnable step =
         () -> {
+          queuedBytes.addAndGet(-bytes);
           try {
-            out.respond(answer.get().data());
+            instances.beforeRequest(connection, instance);
+            ApiMessage response = handler.get().data();
+            instances.afterRequest(connection, assignedId(instance, response));
+            out.respond(response);
           } catch (RuntimeException | Error e) {
             out.fail(e);
           }
         };
-    try {
-      working.execute(request.connection().counted(step));
-    } catch (RejectedExecutionException _) {
-      out.respond(
-          asked
-              .getErrorResponse(
-                  0, new ThrottlingQuotaExceededException("too many clients tell of themselves"))
-              .data());
+    if (queuedBytes.getAndAdd(bytes) > TelemetryLimits.QUEUED_BYTES
+        || !admitted
+        || !submit(request.connection().counted(step))) {
+      queuedBytes.addAndGet(-bytes);
+      out.respond(asked.getErrorResponse(0, Errors.THROTTLING_QUOTA_EXCEEDED.exception()).data());
     }
   }
 
-  private synchronized void closed(String connection) {
+  private static Uuid assignedId(Uuid requested, ApiMessage response) {
+    return requested.equals(Uuid.ZERO_UUID)
+            && response instanceof GetTelemetrySubscriptionsResponseData subscription
+        ? subscription.clientInstanceId()
+        : requested;
+  }
+
+  private boolean submit(Runnable step) {
+    try {
+      working.execute(step);
+      return true;
+    } catch (RejectedExecutionException _) {
+      return false;
+    }
+  }
+
+  private synchronized void evict(String connection) {
     if (manager != null) {
       manager.connectionDisconnectListener().onDisconnect(connection);
     }

@@ -1,6 +1,6 @@
 package io.millrace.export.telemetry;
 
-import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.runtime.metrics.MetricSink.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.AggregationTemporality;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
@@ -23,6 +24,9 @@ final class ClientValues {
 
   private static final int MOST_LABELS = 8;
   private static final int MOST_CHARS = 200;
+  private static final int CLIENT_BYTES = 800;
+  private static final int VALUE_BYTES = 200;
+  private static final int STRING_BYTES = 44;
   private static final String STANDARD = "org.apache.kafka.";
 
   /// @param labels names and values in turn
@@ -31,9 +35,20 @@ final class ClientValues {
   private final Map<String, String> client;
   private final Map<String, Value> values = new HashMap<>();
   private long untilMs;
+  private long bytes = CLIENT_BYTES;
 
   ClientValues(Map<String, String> client) {
-    this.client = client;
+    this.client =
+        Map.of(
+            "client_id",
+            cut(client.getOrDefault("client_id", "")),
+            "client_instance_id",
+            client.getOrDefault("client_instance_id", ""));
+  }
+
+  /// An estimate of the retained heap.
+  long bytes() {
+    return bytes;
   }
 
   int size() {
@@ -75,8 +90,13 @@ final class ClientValues {
     String[] labels = labels(point.getAttributesList());
     String key = name + String.join("\u0000", labels);
     Value before = values.get(key);
-    if (before == null && values.size() == MOST_VALUES) {
-      return;
+    if (before == null) {
+      // One client must not evict all others.
+      if (values.size() == MOST_VALUES || bytes > TelemetryLimits.RETAINED_BYTES / 4) {
+        return;
+      }
+      // The text is held twice, in the key and in the value.
+      bytes += VALUE_BYTES + (long) STRING_BYTES * labels.length + 2L * Utils.utf8Length(key);
     }
     double value = point.hasAsInt() ? point.getAsInt() : point.getAsDouble();
     values.put(
@@ -95,8 +115,7 @@ final class ClientValues {
         labels.put(plain(attribute.getKey()), cut(text));
       }
     }
-    labels.put("client_id", cut(client.getOrDefault("client_id", "")));
-    labels.put("client_instance_id", client.getOrDefault("client_instance_id", ""));
+    labels.putAll(client);
     List<String> pairs = new ArrayList<>();
     labels.forEach((label, value) -> {
       pairs.add(label);

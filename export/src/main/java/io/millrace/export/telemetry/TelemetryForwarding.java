@@ -1,11 +1,9 @@
 package io.millrace.export.telemetry;
 
 import java.util.function.Consumer;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.server.telemetry.ClientTelemetryContext;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryPayload;
-import org.apache.kafka.shaded.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 
 /// Passes clients' metrics on as they came, with who the client is.
@@ -15,10 +13,7 @@ public record TelemetryForwarding(Consumer<ResourceMetrics> to) implements Clien
 
   @Override
   public void exportMetrics(ClientTelemetryContext context, ClientTelemetryPayload payload) {
-    try {
-      Pushed.named(Pushed.client(context, payload), Pushed.metrics(payload)).forEach(to);
-    } catch (InvalidProtocolBufferException e) {
-      throw new InvalidRequestException("These are no metrics: " + e.getMessage(), e);
-    }
+
+    Pushed.named(Pushed.client(context, payload), Pushed.metrics(payload)).forEach(to);
   }
 }

@@ -3,14 +3,17 @@ package io.millrace.export.figures;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
 import org.junit.jupiter.api.Test;
 
 class IntervalTest {
 
-  private static Reading reading(long timeMs, double sent, double... buckets) {
-    Exposition out = new Exposition();
+  private static MetricSnapshot reading(long timeMs, double sent, double... buckets) {
+    return MetricSnapshot.of(timeMs, out -> write(out, sent, buckets), _ -> true);
+  }
+
+  private static void write(MetricSink out, double sent, double... buckets) {
     out.family("sent_total", Kind.COUNTER, "Bytes.")
         .sample(sent, "topic", "a \"b\"\\ {c=d} \n", "partition", "1");
     out.family("time", Kind.HISTOGRAM, "Time.");
@@ -18,7 +21,6 @@ class IntervalTest {
     for (int i = 0; i < buckets.length; i++) {
       out.sampleOf("_bucket", buckets[i], "request", "Fetch", "le", most[i]);
     }
-    return Reading.of(timeMs, out.toString());
   }
 
   @Test

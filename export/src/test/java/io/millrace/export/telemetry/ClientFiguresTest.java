@@ -1,10 +1,15 @@
 package io.millrace.export.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.metrics.Exposition;
+import io.millrace.export.otlp.Attributes;
+import io.millrace.runtime.metrics.Exposition;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
@@ -30,7 +35,7 @@ class ClientFiguresTest {
   private static final int INTERVAL_MS = 1_000;
 
   private long nowMs;
-  private final ClientFigures figures = new ClientFigures(() -> nowMs);
+  private ClientFigures figures = new ClientFigures(() -> nowMs);
 
   private record Context(AuthorizableRequestContext authorizableRequestContext)
       implements ClientTelemetryContext {
@@ -70,6 +75,10 @@ class ClientFiguresTest {
                 ResourceMetrics.newBuilder()
                     .addScopeMetrics(ScopeMetrics.newBuilder().addMetrics(metric)))
             .build();
+    push(last, data.toByteArray());
+  }
+
+  private void push(boolean last, byte[] data) {
     RequestContext client =
         new RequestContext(
             new RequestHeader(ApiKeys.PUSH_TELEMETRY, (short) 0, "shop \"1\"", 1),
@@ -80,14 +89,45 @@ class ClientFiguresTest {
             SecurityProtocol.PLAINTEXT,
             ClientInformation.EMPTY,
             false);
-    figures.exportMetrics(
-        new Context(client), new Payload(last, ByteBuffer.wrap(data.toByteArray())));
+    figures.exportMetrics(new Context(client), new Payload(last, ByteBuffer.wrap(data)));
   }
 
   private String text() {
     Exposition out = new Exposition();
     figures.write(out);
     return out.toString();
+  }
+
+  @Test
+  void evictsClientsWhenTheirValuesExceedTheHeapShare() {
+    figures = new ClientFigures(() -> nowMs, 1_000);
+
+    push(false, 3);
+
+    assertThat(text()).contains("forgotten_total 1").doesNotContain("kafka_client_");
+  }
+
+  @Test
+  void rejectsAPushThatWouldExpandInMemory() {
+    var empty =
+        Collections.nCopies(
+            (int) TelemetryLimits.FIELDS_PER_PUSH + 1, ResourceMetrics.getDefaultInstance());
+    byte[] data = MetricsData.newBuilder().addAllResourceMetrics(empty).build().toByteArray();
+
+    assertThatThrownBy(() -> push(false, data)).hasMessageContaining("fields");
+  }
+
+  @Test
+  void aClientCannotOverrideItsPrincipal() {
+    var pushed =
+        ResourceMetrics.newBuilder()
+            .setResource(Attributes.resource(Map.of("principal", "User:admin")))
+            .addScopeMetrics(ScopeMetrics.getDefaultInstance())
+            .build();
+    var actual = Map.of("principal", "User:app");
+
+    assertThat(Pushed.named(actual, List.of(pushed)).map(ResourceMetrics::getResource))
+        .containsExactly(Attributes.resource(actual));
   }
 
   @Test

@@ -117,9 +117,12 @@ public final class OwnListener implements AutoCloseable {
     return ((InetSocketAddress) channel.localAddress()).getPort();
   }
 
-  /// Closes all connections, too, and waits for it.
+  /// Closes all connections, too, and waits for it. Idempotent.
   @Override
-  public void close() {
+  public synchronized void close() {
+    if (group.isShuttingDown()) {
+      return;
+    }
     channel.close().awaitUninterruptibly();
     accepted.close().awaitUninterruptibly();
     group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();

@@ -158,6 +158,7 @@ final class KeyPolicy {
           : !SocketLimits.isOfListener(key);
     }
     return !name.equals(MetricsAddress.KEY)
+        && !ModuleKeys.DEFINITIONS.names().contains(name)
         && MEANINGLESS.stream()
             .anyMatch(entry -> entry.endsWith(".") ? name.startsWith(entry) : name.equals(entry));
   }

@@ -41,6 +41,7 @@ public final class ModuleKeys {
 
   private static ConfigDef definitions() {
     ConfigDef all = new ConfigDef(StoreSettings.DEFINITIONS);
+    MetricsSecurity.define(all);
     text(all, LOG_FORMAT, "text", ValidString.in("text", "ecs", "kafka"));
     text(all, LOG_FILE, "", null);
     all.define(

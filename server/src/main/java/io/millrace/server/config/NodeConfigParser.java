@@ -60,6 +60,9 @@ final class NodeConfigParser {
     CrossChecks.run(values, roles, problems, warnings);
     TierChecks.run(properties, values, roles, problems);
     @Nullable Listeners listeners = new ListenerParser(values, roles, problems).parse();
+    if (listeners != null) {
+      MetricsSecurity.check(properties, listeners, problems);
+    }
     @Nullable SocketLimits sockets = socketLimits(values);
     if (!unknown.isEmpty()) {
       warnings.add(

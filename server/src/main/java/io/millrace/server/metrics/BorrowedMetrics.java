@@ -8,7 +8,10 @@ import com.yammer.metrics.core.Metric;
 import com.yammer.metrics.core.MetricName;
 import com.yammer.metrics.core.MetricsRegistry;
 import com.yammer.metrics.stats.Snapshot;
-import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
+import io.millrace.runtime.metrics.Names;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -131,7 +134,7 @@ public final class BorrowedMetrics {
     return families.computeIfAbsent(name, _ -> new Family(kind, new ArrayList<>())).samples();
   }
 
-  private static void write(Exposition out, SortedMap<String, Family> families) {
+  private static void write(MetricSink out, SortedMap<String, Family> families) {
     families.forEach((name, family) -> {
       if (!out.has(name)) {
         out.family(name, family.kind(), "Kafka's metric of this name.");

@@ -6,7 +6,9 @@ import io.millrace.network.request.connection.RequestPath;
 import io.millrace.network.request.traffic.ConnectionCounts;
 import io.millrace.network.request.traffic.ConnectionCounts.OfListener;
 import io.millrace.runtime.Clock;
-import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.Names;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,7 +27,7 @@ final class ConnectionFigures {
     this.before = new Lookback<>(Map.of(), clock.nanos());
   }
 
-  void write(Exposition out, LoopFigures loops) {
+  void write(MetricSink out, LoopFigures loops) {
     ConnectionCounts connections = loops.connections();
     String prefix =
         out.names() == Names.STRIMZI
@@ -55,7 +57,7 @@ final class ConnectionFigures {
     acceptors(out);
   }
 
-  private void acceptors(Exposition out) {
+  private void acceptors(MetricSink out) {
     out.family(
         out.names() == Names.STRIMZI
             ? "kafka_network_acceptor_acceptorblocked_percent"
@@ -71,7 +73,7 @@ final class ConnectionFigures {
   }
 
   private static void rate(
-      Exposition out,
+      MetricSink out,
       String name,
       String what,
       Map<String, OfListener> last,
@@ -87,7 +89,7 @@ final class ConnectionFigures {
   }
 
   /// @param pauses connections by [Pause#ordinal]
-  private static void pauses(Exposition out, int[] pauses) {
+  private static void pauses(MetricSink out, int[] pauses) {
     out.family(
         "millrace_connections_paused",
         Kind.GAUGE,

@@ -2,7 +2,8 @@ package io.millrace.server.metrics;
 
 import io.millrace.network.request.memory.MemoryUse;
 import io.millrace.network.request.traffic.RequestCounters;
-import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
 
 /// The memory that clients cause: Kafka's `kafka.network:type=SocketServer,name=MemoryPool…` for
 /// requests, and what Kafka does not bound.
@@ -10,7 +11,7 @@ final class MemoryFigures {
 
   private MemoryFigures() {}
 
-  static void write(Exposition out, MemoryUse use, RequestCounters counters) {
+  static void write(MetricSink out, MemoryUse use, RequestCounters counters) {
     out.single(
         "kafka_network_socketserver_memorypoolused",
         Kind.GAUGE,

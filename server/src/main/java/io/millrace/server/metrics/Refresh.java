@@ -1,6 +1,7 @@
 package io.millrace.server.metrics;
 
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.metrics.MetricSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;

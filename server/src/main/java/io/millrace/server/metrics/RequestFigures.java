@@ -5,7 +5,9 @@ import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.network.request.traffic.RequestCounters;
 import io.millrace.network.request.traffic.TimeCounts;
 import io.millrace.runtime.Invariant;
-import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
@@ -29,7 +31,7 @@ record RequestFigures(LoopTraffic traffic, RequestCounters counters) implements 
       Arrays.stream(ApiKeys.values()).collect(Collectors.toMap(api -> api.name, api -> api));
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     switch (out.names()) {
       case STRIMZI -> {
         column(out, "requests_total", "Requests.", ApiTraffic::requests);
@@ -65,7 +67,7 @@ record RequestFigures(LoopTraffic traffic, RequestCounters counters) implements 
         counters.handlerFaults());
   }
 
-  private static void single(Exposition out, String name, String help, long value) {
+  private static void single(MetricSink out, String name, String help, long value) {
     out.single(name, Kind.COUNTER, help, value);
   }
 
@@ -97,12 +99,12 @@ record RequestFigures(LoopTraffic traffic, RequestCounters counters) implements 
     };
   }
 
-  private void column(Exposition out, String name, String help, ToLongFunction<ApiTraffic> of) {
+  private void column(MetricSink out, String name, String help, ToLongFunction<ApiTraffic> of) {
     out.family(PREFIX + name, Kind.COUNTER, help);
     byRequest(traffic, (request, api) -> out.sample(of.applyAsLong(api), "request", request));
   }
 
-  private void versions(Exposition out, String name) {
+  private void versions(MetricSink out, String name) {
     out.family(name, Kind.COUNTER, "Requests by the version of their API.");
     byRequest(
         traffic,
@@ -116,7 +118,7 @@ record RequestFigures(LoopTraffic traffic, RequestCounters counters) implements 
         });
   }
 
-  private void errors(Exposition out, String name) {
+  private void errors(MetricSink out, String name) {
     out.family(name, Kind.COUNTER, "Errors that answers named, of single partitions, too.");
     byRequest(
         traffic,
@@ -130,7 +132,7 @@ record RequestFigures(LoopTraffic traffic, RequestCounters counters) implements 
   }
 
   /// Whole times as a histogram, in milliseconds.
-  static void totalTimes(Exposition out, LoopTraffic traffic) {
+  static void totalTimes(MetricSink out, LoopTraffic traffic) {
     out.family(
         PREFIX + "totaltimems",
         Kind.HISTOGRAM,

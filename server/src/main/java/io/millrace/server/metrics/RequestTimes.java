@@ -4,7 +4,9 @@ import io.millrace.network.request.traffic.ApiTraffic;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.network.request.traffic.TimeCounts;
 import io.millrace.runtime.Clock;
-import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.Names;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,7 +38,7 @@ final class RequestTimes {
     this.before = new Lookback<>(new LoopTraffic(), clock.nanos());
   }
 
-  void write(Exposition out, LoopTraffic traffic) {
+  void write(MetricSink out, LoopTraffic traffic) {
     LoopTraffic base = before.ask(traffic, clock.nanos()).value();
     if (out.names() == Names.STRIMZI) {
       // A name that was a histogram from the beginning stays one.
@@ -66,7 +68,7 @@ final class RequestTimes {
   }
 
   private static void phase(
-      Exposition out,
+      MetricSink out,
       String name,
       String help,
       LoopTraffic traffic,
@@ -93,7 +95,7 @@ final class RequestTimes {
     return share == 0.999 ? "0.999" : String.format(Locale.ROOT, "%.2f", share);
   }
 
-  private static void histograms(Exposition out, LoopTraffic traffic) {
+  private static void histograms(MetricSink out, LoopTraffic traffic) {
     out.family(
         "millrace_request_seconds",
         Kind.HISTOGRAM,
@@ -116,7 +118,7 @@ final class RequestTimes {
   /// @param unit seconds that the counted values are multiples of
   /// @param labels one, or none
   private static void histogram(
-      Exposition out, TimeCounts counts, double unit, double sum, String... labels) {
+      MetricSink out, TimeCounts counts, double unit, double sum, String... labels) {
     long below = 0;
     for (int i = 0; i < TimeCounts.DOUBLINGS - 1; i++) {
       below += counts.of(i);
@@ -127,7 +129,7 @@ final class RequestTimes {
     out.sampleOf("_count", counts.count(), labels);
   }
 
-  private static void bucket(Exposition out, long below, String bound, String... labels) {
+  private static void bucket(MetricSink out, long below, String bound, String... labels) {
     if (labels.length == 0) {
       out.sampleOf("_bucket", below, "le", bound);
     } else {

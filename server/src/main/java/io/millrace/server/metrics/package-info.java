@@ -1,13 +1,11 @@
-/// Metrics: gathers a node's figures and writes them for `GET /metrics`, in Prometheus' text form.
+/// Collects a node's metrics for `/metrics` and the exporters.
 ///
-/// [io.millrace.server.metrics.MetricsListener] answers HTTP on a listener of its own; a scrape
-/// asks every loop for a copy of its counters by message, then the
-/// [io.millrace.server.metrics.MetricSource]s write on a worker. Nothing here is called by the
-/// request path; it only counts. The sources are in `source` and `group`.
+/// [io.millrace.server.metrics.NodeMetrics] asks every loop for a copy of its counters, then the
+/// sources write to the caller's sink. The request path only counts and calls nothing here. The
+/// sources are in `source` and `group`.
 ///
-/// Names are Kafka's, spelled as the usual configurations of the Prometheus JMX exporter spell
-/// them; the scraper says which ([io.millrace.server.metrics.Names]). What Kafka does not have
-/// begins with `millrace_`.
+/// Kafka's metrics are named as the usual configurations of the Prometheus JMX exporter name them
+/// ([io.millrace.runtime.metrics.Names]). All others begin with `millrace_`.
 @NullMarked
 package io.millrace.server.metrics;
 

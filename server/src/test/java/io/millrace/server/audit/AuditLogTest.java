@@ -80,7 +80,7 @@ class AuditLogTest {
         .containsExactly(
             "{\"node\":7,\"event\":\"sign-in\",\"user\":\"User:alice\",\"address\":\"127.0.0.1\","
                 + "\"listener\":\"CLIENTS\",\"mechanism\":\"SCRAM-SHA-512\",\"result\":\"NONE\"}",
-            "{\"node\":7,\"event\":\"sign-in\",\"user\":\"User:bo\\u000ab\",\"address\":\"127.0.0.1\","
+            "{\"node\":7,\"event\":\"sign-in\",\"user\":\"User:bo\\nb\",\"address\":\"127.0.0.1\","
                 + "\"listener\":\"CLIENTS\",\"result\":\"REFUSED\",\"why\":\"invalid credentials\"}");
     assertThat(log.written()).isEqualTo(2);
   }
@@ -257,7 +257,7 @@ class AuditLogTest {
     assertThat(lines(FILE))
         .singleElement()
         .asString()
-        .contains("User:a\\\"b\\\\\\u000a\\u001b[2J\\u202eü😀\"")
+        .contains("User:a\\\"b\\\\\\n\\u001b[2J\\u202eü😀\"")
         .hasSizeLessThan(2_500);
   }
 

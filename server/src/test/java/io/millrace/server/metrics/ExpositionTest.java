@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.yammer.metrics.core.Gauge;
 import com.yammer.metrics.core.MetricName;
 import com.yammer.metrics.core.MetricsRegistry;
-import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.runtime.metrics.Exposition;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.Names;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.stats.Value;
@@ -94,7 +96,7 @@ class ExpositionTest {
 
   @Test
   void aScraperChoosesWhoseNamesItGets() {
-    Exposition confluent = new Exposition(Names.CONFLUENT);
+    Exposition confluent = new Exposition(Names.CONFLUENT, new StringBuilder());
     for (Exposition each : new Exposition[] {out, confluent}) {
       each.meter("kafka_x_bytesin", "Bytes.").sample(7);
     }

@@ -1,6 +1,6 @@
 package io.millrace.tiering.catalog;
 
-import io.millrace.metadata.peer.BrokerLinks;
+import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
@@ -42,13 +42,13 @@ final class CatalogWire {
   private final EventLoop loop;
 
   // Apart, since a write must not wait behind a parked fetch.
-  private final BrokerLinks reads;
-  private final BrokerLinks writes;
+  private final BrokerConnections reads;
+  private final BrokerConnections writes;
 
   CatalogWire(Peers peers, EventLoop loop, int brokerId, Supplier<MetadataImage> image) {
     this.loop = loop;
-    this.reads = new BrokerLinks(peers, loop, "tier-reader-" + brokerId, image);
-    this.writes = new BrokerLinks(peers, loop, "tier-writer-" + brokerId, image);
+    this.reads = new BrokerConnections(peers, loop, "tier-reader-" + brokerId, image);
+    this.writes = new BrokerConnections(peers, loop, "tier-writer-" + brokerId, image);
   }
 
   void fetch(
@@ -153,7 +153,7 @@ final class CatalogWire {
   }
 
   private void send(
-      BrokerLinks links,
+      BrokerConnections links,
       int broker,
       ApiMessage body,
       Completion<?> then,

@@ -2,11 +2,11 @@ package io.millrace.server.metrics.group;
 
 import io.millrace.coordination.group.GroupView;
 import io.millrace.runtime.Clock;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.Labels;
-import io.millrace.server.metrics.MetricSource;
-import io.millrace.server.metrics.Names;
+import io.millrace.runtime.metrics.Labels;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
+import io.millrace.runtime.metrics.Names;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,7 +117,7 @@ public final class GroupFigures implements MetricSource {
   }
 
   @Override
-  public synchronized void write(Exposition out) {
+  public synchronized void write(MetricSink out) {
     count(out, "", "Groups that this broker coordinates.");
     count(out, "stable", "Groups at work.", "Stable");
     count(out, "empty", "Groups without members.", "Empty");
@@ -152,7 +152,7 @@ public final class GroupFigures implements MetricSource {
   }
 
   /// @param states none for all
-  private void count(Exposition out, String name, String help, String... states) {
+  private void count(MetricSink out, String name, String help, String... states) {
     List<String> counted = List.of(states);
     out.single(
         COUNTS + name,
@@ -163,7 +163,7 @@ public final class GroupFigures implements MetricSource {
             .count());
   }
 
-  private void lags(Exposition out, String name, String help, ToLongFunction<Lag> of) {
+  private void lags(MetricSink out, String name, String help, ToLongFunction<Lag> of) {
     out.family(name, Kind.GAUGE, help);
     for (Lag lag : lags) {
       out.sampleAt(lag.labels(), of.applyAsLong(lag));

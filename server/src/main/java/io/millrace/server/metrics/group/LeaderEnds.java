@@ -1,6 +1,6 @@
 package io.millrace.server.metrics.group;
 
-import io.millrace.metadata.peer.BrokerLinks;
+import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
@@ -27,10 +27,10 @@ final class LeaderEnds {
   private static final int TIMEOUT_MS = 1_000;
 
   private final EventLoop loop;
-  private final BrokerLinks links;
+  private final BrokerConnections links;
 
   /// @param loop that the links belong to
-  LeaderEnds(EventLoop loop, BrokerLinks links) {
+  LeaderEnds(EventLoop loop, BrokerConnections links) {
     this.loop = loop;
     this.links = links;
   }

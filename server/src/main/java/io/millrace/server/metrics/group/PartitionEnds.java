@@ -1,6 +1,6 @@
 package io.millrace.server.metrics.group;
 
-import io.millrace.metadata.peer.BrokerLinks;
+import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.EventLoop;
@@ -31,7 +31,7 @@ public final class PartitionEnds {
       Supplier<TopicTable> hosted,
       Supplier<MetadataImage> image,
       EventLoop loop,
-      BrokerLinks links) {
+      BrokerConnections links) {
     this.hosted = hosted;
     this.image = image;
     this.leaders = new LeaderEnds(loop, links);

@@ -1,12 +1,12 @@
 package io.millrace.server.metrics.source;
 
 import io.millrace.replication.session.FetchSessions;
+import io.millrace.runtime.metrics.Labels;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
+import io.millrace.runtime.metrics.Names;
 import io.millrace.server.api.ClusterView;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.Labels;
-import io.millrace.server.metrics.MetricSource;
-import io.millrace.server.metrics.Names;
 import java.util.function.Supplier;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -37,7 +37,7 @@ public final class BrokerFigures implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     out.single(
         "kafka_server_kafkaserver_brokerstate",
         Kind.GAUGE,
@@ -65,7 +65,7 @@ public final class BrokerFigures implements MetricSource {
   }
 
   /// By the names of the Kafka exporter.
-  private void topics(Exposition out) {
+  private void topics(MetricSink out) {
     var topics = cluster.image().topics().topicsByName().values();
     out.family(
         "kafka_topic_partitions",
@@ -106,7 +106,7 @@ public final class BrokerFigures implements MetricSource {
   }
 
   /// Loops read a request when they can answer it, and accept connections as they come.
-  private static void queues(Exposition out) {
+  private static void queues(MetricSink out) {
     String none = ": there is no queue between the network and whoever handles requests.";
     out.single(
         "kafka_network_requestchannel_requestqueuesize", Kind.GAUGE, "Requests queued" + none, 0);

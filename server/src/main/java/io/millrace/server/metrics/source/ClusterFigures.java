@@ -1,9 +1,9 @@
 package io.millrace.server.metrics.source;
 
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.api.ClusterView;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
 
 /// How far this node has followed the metadata, and who leads the quorum as far as it knows:
 /// Kafka's `broker-metadata-metrics`, and `KafkaServer`'s state.
@@ -16,7 +16,7 @@ public final class ClusterFigures implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     var image = cluster.image();
     out.single(
         "kafka_server_broker_metadata_metrics_last_applied_record_offset",

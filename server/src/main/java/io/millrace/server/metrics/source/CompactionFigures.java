@@ -1,9 +1,9 @@
 package io.millrace.server.metrics.source;
 
 import io.millrace.log.compact.CompactorFigures;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
 
 /// What compaction has done.
 public final class CompactionFigures implements MetricSource {
@@ -15,7 +15,7 @@ public final class CompactionFigures implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     out.single(
         "millrace_compaction_logs_total",
         Kind.COUNTER,

@@ -1,9 +1,9 @@
 package io.millrace.server.metrics.source;
 
 import io.millrace.metadata.image.ImageListener;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
 import java.util.Map;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -47,7 +47,7 @@ public final class ControllerFigures implements ImageListener, MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     MetadataImage now = image;
     long fenced =
         now.cluster().brokers().values().stream().filter(BrokerRegistration::fenced).count();
@@ -82,7 +82,7 @@ public final class ControllerFigures implements ImageListener, MetricSource {
         .sample(eligibleElections);
   }
 
-  private static void gauge(Exposition out, String name, String help, double value) {
+  private static void gauge(MetricSink out, String name, String help, double value) {
     out.single(CONTROLLER + name, Kind.GAUGE, help, value);
   }
 }

@@ -2,9 +2,9 @@ package io.millrace.server.metrics.source;
 
 import io.millrace.log.scrub.ScrubFigures;
 import io.millrace.replication.repair.CorruptionRepairs;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
 
 /// What the scrub has read, and what it found. Kafka has nothing of the kind.
 public final class CorruptionFigures implements MetricSource {
@@ -27,7 +27,7 @@ public final class CorruptionFigures implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     counter(
         out, "batches", "Stored batches that were read again and are sound.", figures.batches());
     counter(out, "bytes", "Stored bytes that were read again.", figures.bytes());
@@ -46,7 +46,7 @@ public final class CorruptionFigures implements MetricSource {
         unrepaired);
   }
 
-  private static void counter(Exposition out, String name, String help, long value) {
+  private static void counter(MetricSink out, String name, String help, long value) {
     out.single("millrace_scrub_" + name + "_total", Kind.COUNTER, help, value);
   }
 }

@@ -3,9 +3,9 @@ package io.millrace.server.metrics.source;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.Disk;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class DiskFigures implements MetricSource {
   private record Room(String path, long freeBytes, long totalBytes) {}
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     List<Room> rooms = new ArrayList<>();
     for (LogDirectory directory : directories.directories()) {
       String path = directory.path().toString();
@@ -75,7 +75,7 @@ public final class DiskFigures implements MetricSource {
   }
 
   private void ofEach(
-      Exposition out, String name, String help, ToLongFunction<LogDirectory> figure) {
+      MetricSink out, String name, String help, ToLongFunction<LogDirectory> figure) {
     out.family(name, Kind.GAUGE, help);
     for (LogDirectory directory : directories.directories()) {
       out.sample(figure.applyAsLong(directory), "directory", directory.path().toString());

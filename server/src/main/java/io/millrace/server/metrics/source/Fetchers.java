@@ -2,8 +2,8 @@ package io.millrace.server.metrics.source;
 
 import io.millrace.replication.Partitions;
 import io.millrace.runtime.Clock;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.server.metrics.Lookback;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,7 +27,7 @@ public final class Fetchers {
     this.before = new Lookback<>(Map.of(), clock.nanos());
   }
 
-  void write(Exposition out, int nodeId, MetadataImage image) {
+  void write(MetricSink out, int nodeId, MetadataImage image) {
     Map<Integer, Long> answered = new TreeMap<>();
     for (TopicImage topic : image.topics().topicsById().values()) {
       for (PartitionRegistration partition : topic.partitions().values()) {

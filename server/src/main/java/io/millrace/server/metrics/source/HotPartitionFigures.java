@@ -1,9 +1,9 @@
 package io.millrace.server.metrics.source;
 
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.hot.HotPartitions;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
 
 /// The skew of partitions that get more than their share.
 public final class HotPartitionFigures implements MetricSource {
@@ -15,7 +15,7 @@ public final class HotPartitionFigures implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     out.family(
         "millrace_partition_skew",
         Kind.GAUGE,

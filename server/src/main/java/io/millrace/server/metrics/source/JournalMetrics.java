@@ -3,9 +3,9 @@ package io.millrace.server.metrics.source;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.journal.JournalFigures;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
 import java.util.function.ToDoubleFunction;
 
 /// The journals of the log directories. Kafka has nothing of the kind.
@@ -18,7 +18,7 @@ public final class JournalMetrics implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     family(out, "syncs_total", "Syncs of the journal.", JournalFigures::syncs);
     family(out, "entries_total", "Partitions served by these syncs.", JournalFigures::entries);
     family(out, "sync_seconds_total", "Time taken by these syncs.", of -> of.syncNanos() / 1e9);
@@ -39,7 +39,7 @@ public final class JournalMetrics implements MetricSource {
   }
 
   private void family(
-      Exposition out, String name, String help, ToDoubleFunction<JournalFigures> figure) {
+      MetricSink out, String name, String help, ToDoubleFunction<JournalFigures> figure) {
     out.family(
         "millrace_journal_" + name, name.endsWith("_total") ? Kind.COUNTER : Kind.GAUGE, help);
     for (LogDirectory directory : directories.directories()) {

@@ -2,10 +2,10 @@ package io.millrace.server.metrics.source;
 
 import io.millrace.replication.Partitions;
 import io.millrace.replication.state.PartitionStatus;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
-import io.millrace.server.metrics.Names;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
+import io.millrace.runtime.metrics.Names;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,7 +20,7 @@ public final class PartitionFigures implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     PartitionRows all = PartitionRows.of(partitions.table().partitions());
     TopicFigures.write(out, partitions.traffic().read());
     replicas(out, all);
@@ -31,7 +31,7 @@ public final class PartitionFigures implements MetricSource {
     ends(out, led);
   }
 
-  private static void replicas(Exposition out, PartitionRows all) {
+  private static void replicas(MetricSink out, PartitionRows all) {
     gauge(out, "partitioncount", "Replicas on this broker.", all.count(_ -> true));
     gauge(
         out,
@@ -60,11 +60,11 @@ public final class PartitionFigures implements MetricSource {
         all.count(PartitionStatus::offline));
   }
 
-  private static void gauge(Exposition out, String name, String help, long value) {
+  private static void gauge(MetricSink out, String name, String help, long value) {
     out.single("kafka_server_replicamanager_" + name, Kind.GAUGE, help, value);
   }
 
-  private static void logs(Exposition out, PartitionRows all) {
+  private static void logs(MetricSink out, PartitionRows all) {
     all.write(
         out, "kafka_log_log_logstartoffset", "First offset.", PartitionStatus::logStartOffset);
     all.write(
@@ -76,7 +76,7 @@ public final class PartitionFigures implements MetricSource {
   }
 
   /// Kafka's brokers tell of every replica, and of what they follow always 0: only leaders do here.
-  private static void partitions(Exposition out, PartitionRows all, PartitionRows led) {
+  private static void partitions(MetricSink out, PartitionRows all, PartitionRows led) {
     led.write(
         out,
         "kafka_cluster_partition_underminisr",
@@ -105,7 +105,7 @@ public final class PartitionFigures implements MetricSource {
   }
 
   /// By the names of the Kafka exporter. Only leaders tell, so that sums over nodes count once.
-  private static void ends(Exposition out, PartitionRows led) {
+  private static void ends(MetricSink out, PartitionRows led) {
     led.write(
         out,
         "kafka_topic_partition_current_offset",
@@ -132,7 +132,7 @@ public final class PartitionFigures implements MetricSource {
     }
   }
 
-  private static void followers(Exposition out, PartitionRows all) {
+  private static void followers(MetricSink out, PartitionRows all) {
     // Seen from the leader, where a follower that is dead shows, too.
     SortedMap<Integer, Long> lags = new TreeMap<>();
     long largest = 0;

@@ -2,9 +2,9 @@ package io.millrace.server.metrics.source;
 
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.state.PartitionStatus;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.Labels;
+import io.millrace.runtime.metrics.Labels;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -53,7 +53,7 @@ final class PartitionRows {
   }
 
   /// A family of gauges, one sample a partition.
-  void write(Exposition out, String name, String help, ToLongFunction<PartitionStatus> of) {
+  void write(MetricSink out, String name, String help, ToLongFunction<PartitionStatus> of) {
     out.family(name, Kind.GAUGE, help);
     for (Row row : rows) {
       out.sampleAt(row.labels(), of.applyAsLong(row.status()));

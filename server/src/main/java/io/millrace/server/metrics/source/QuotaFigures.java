@@ -2,10 +2,10 @@ package io.millrace.server.metrics.source;
 
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.quota.Usage.Reading;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
-import io.millrace.server.metrics.Names;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
+import io.millrace.runtime.metrics.Names;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class QuotaFigures implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     List<Reading> all = quotas.read();
     if (out.names() == Names.CONFLUENT) {
       confluent(out, all);
@@ -63,7 +63,7 @@ public final class QuotaFigures implements MetricSource {
   }
 
   /// Kafka's type is in the name there, not a label.
-  private static void confluent(Exposition out, List<Reading> all) {
+  private static void confluent(MetricSink out, List<Reading> all) {
     for (ClientQuotaType type :
         List.of(ClientQuotaType.PRODUCE, ClientQuotaType.FETCH, ClientQuotaType.REQUEST)) {
       List<Reading> some = all.stream().filter(each -> each.type() == type).toList();
@@ -92,7 +92,7 @@ public final class QuotaFigures implements MetricSource {
   }
 
   private static void family(
-      Exposition out,
+      MetricSink out,
       String name,
       String help,
       List<Reading> all,

@@ -1,11 +1,11 @@
 package io.millrace.server.metrics.source;
 
 import io.millrace.metadata.peer.PeerTraffic;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
+import io.millrace.runtime.metrics.Names;
 import io.millrace.server.metrics.BorrowedMetrics;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
-import io.millrace.server.metrics.MetricSource;
-import io.millrace.server.metrics.Names;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.metrics.KafkaMetric;
@@ -31,7 +31,7 @@ public final class RaftFigures implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     if (out.names() != Names.STRIMZI) {
       return;
     }
@@ -59,7 +59,7 @@ public final class RaftFigures implements MetricSource {
     channel(out, "incoming_byte", "Bytes that they sent.", traffic.receivedBytes());
   }
 
-  private static void channel(Exposition out, String name, String help, long value) {
+  private static void channel(MetricSink out, String name, String help, long value) {
     out.single(CHANNEL + name + "_total", Kind.COUNTER, help, value);
   }
 }

@@ -1,7 +1,7 @@
 package io.millrace.server.metrics.source;
 
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.MetricSource;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.tiering.TierStatus;
 import io.millrace.tiering.Tiering;
 import io.millrace.tiering.host.TierTraffic;
@@ -37,7 +37,7 @@ public final class TierFigures implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     calls(out, TierTraffic.Call.COPY, "remotecopy", "Uploads of segments");
     calls(out, TierTraffic.Call.FETCH, "remotefetch", "Downloads from remote storage");
     calls(out, TierTraffic.Call.DELETE, "remotedelete", "Deletions of remote segments");
@@ -91,26 +91,26 @@ public final class TierFigures implements MetricSource {
     failing(out, led);
     out.single(
         "millrace_tier_cache_bytes",
-        Exposition.Kind.GAUGE,
+        MetricSink.Kind.GAUGE,
         "How much of tier.cache.bytes is taken.",
         tiering.cacheBytes());
   }
 
-  private static void failing(Exposition out, List<TierStatus> led) {
+  private static void failing(MetricSink out, List<TierStatus> led) {
     out.single(
         "millrace_tier_failing_partitions",
-        Exposition.Kind.GAUGE,
+        MetricSink.Kind.GAUGE,
         "Led partitions whose last upload or deletion has failed.",
         led.stream().filter(TierStatus::failing).count());
   }
 
-  private void calls(Exposition out, TierTraffic.Call call, String name, String what) {
+  private void calls(MetricSink out, TierTraffic.Call call, String name, String what) {
     meter(out, call, name + "requests", what + ".", TierTraffic.Totals::requests);
     meter(out, call, name + "errors", what + " that failed.", TierTraffic.Totals::errors);
   }
 
   private void meter(
-      Exposition out,
+      MetricSink out,
       TierTraffic.Call call,
       String name,
       String help,
@@ -123,14 +123,14 @@ public final class TierFigures implements MetricSource {
     samples(out.meter(PREFIX + name, help), byTopic);
   }
 
-  private void gauge(Exposition out, String name, String help, ToLongFunction<TierStatus> of) {
+  private void gauge(MetricSink out, String name, String help, ToLongFunction<TierStatus> of) {
     Map<String, Long> byTopic = new TreeMap<>();
     led.forEach(
         status -> byTopic.merge(status.partition().topic(), of.applyAsLong(status), Long::sum));
-    samples(out.family(name, Exposition.Kind.GAUGE, help), byTopic);
+    samples(out.family(name, MetricSink.Kind.GAUGE, help), byTopic);
   }
 
-  private static void samples(Exposition out, Map<String, Long> byTopic) {
+  private static void samples(MetricSink out, Map<String, Long> byTopic) {
     out.sample(byTopic.values().stream().mapToLong(Long::longValue).sum());
     byTopic.forEach((topic, value) -> out.sample(value, "topic", topic));
   }

@@ -2,8 +2,8 @@ package io.millrace.server.metrics.source;
 
 import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.replication.traffic.TrafficTotals;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
 import java.util.function.ToLongFunction;
 
 /// What went in and out, by topic and in total: Kafka's `BrokerTopicMetrics`, and how often the ISR
@@ -14,7 +14,7 @@ final class TopicFigures {
 
   private TopicFigures() {}
 
-  static void write(Exposition out, TrafficBook.Reading traffic) {
+  static void write(MetricSink out, TrafficBook.Reading traffic) {
     write(out, traffic, "messagesin", "Records appended for clients.", TrafficTotals::recordsIn);
     write(out, traffic, "bytesin", "Bytes appended for clients.", TrafficTotals::bytesIn);
     write(out, traffic, "bytesout", "Bytes read by clients.", TrafficTotals::bytesOut);
@@ -68,7 +68,7 @@ final class TopicFigures {
 
   /// The sum of this process, without a label, and then each topic that has partitions here.
   private static void write(
-      Exposition out,
+      MetricSink out,
       TrafficBook.Reading traffic,
       String name,
       String help,
@@ -78,7 +78,7 @@ final class TopicFigures {
     traffic.byTopic().forEach((topic, sum) -> out.sample(of.applyAsLong(sum), "topic", topic));
   }
 
-  private static void none(Exposition out, String name) {
+  private static void none(MetricSink out, String name) {
     out.family(
             out.names().meter(PREFIX + name),
             Kind.COUNTER,

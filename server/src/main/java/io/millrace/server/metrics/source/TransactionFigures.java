@@ -3,11 +3,11 @@ package io.millrace.server.metrics.source;
 import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.coordination.transaction.TransactionView;
 import io.millrace.runtime.Clock;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSink.Kind;
+import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.api.ClusterView;
-import io.millrace.server.metrics.Exposition;
-import io.millrace.server.metrics.Exposition.Kind;
 import io.millrace.server.metrics.Lookback;
-import io.millrace.server.metrics.MetricSource;
 import java.util.List;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.coordinator.transaction.TransactionState;
@@ -48,7 +48,7 @@ public final class TransactionFigures implements MetricSource {
   }
 
   @Override
-  public void write(Exposition out) {
+  public void write(MetricSink out) {
     gauge(out, "transactional_id_count", "Transactional ids.", known.size());
     long nowMs = clock.wallMs();
     long oldest =
@@ -101,11 +101,11 @@ public final class TransactionFigures implements MetricSource {
         : topic.partitions().values().stream().filter(one -> one.leader == nodeId).count();
   }
 
-  private static void gauge(Exposition out, String name, String help, double value) {
+  private static void gauge(MetricSink out, String name, String help, double value) {
     out.single(PREFIX + name, Kind.GAUGE, help, value);
   }
 
-  private static void counter(Exposition out, String name, String help, long value) {
+  private static void counter(MetricSink out, String name, String help, long value) {
     out.single(PREFIX + name, Kind.COUNTER, help, value);
   }
 }

@@ -2,7 +2,7 @@ package io.millrace.server.metrics.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.metrics.Exposition;
+import io.millrace.runtime.metrics.Exposition;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;

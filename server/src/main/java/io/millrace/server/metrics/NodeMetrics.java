@@ -2,16 +2,17 @@ package io.millrace.server.metrics;
 
 import io.millrace.network.request.connection.RequestPath;
 import io.millrace.runtime.World;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSource;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All figures of a node, gathered when somebody asks: each loop copies its counters in a step of
-/// its own, then the sources write on a worker. Any thread.
-public final class Figures {
+/// All metrics of a node, collected on demand. Thread-safe.
+public final class NodeMetrics {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Figures.class);
+  private static final Logger LOG = LoggerFactory.getLogger(NodeMetrics.class);
 
   private final World world;
   private final RequestPath path;
@@ -19,7 +20,7 @@ public final class Figures {
   private final RequestTimes times;
   private final ConnectionFigures connections;
 
-  public Figures(World world, RequestPath path, List<MetricSource> sources) {
+  public NodeMetrics(World world, RequestPath path, List<MetricSource> sources) {
     this.world = world;
     this.path = path;
     this.sources = List.copyOf(sources);
@@ -27,37 +28,33 @@ public final class Figures {
     this.connections = new ConnectionFigures(path, world.clock());
   }
 
-  /// @param then gets the figures, on a worker
-  public void gather(Consumer<Exposition> then) {
-    gather(Names.STRIMZI, then);
-  }
-
-  /// @param names whose names Kafka's figures get
-  /// @param then gets the figures, on a worker
-  public void gather(Names names, Consumer<Exposition> then) {
+  /// Refreshes the sources and copies each loop's counters. The result writes all metrics on the
+  /// caller's thread, so that a slow sink blocks no thread of the node.
+  public CompletableFuture<MetricSource> collect() {
+    CompletableFuture<MetricSource> result = new CompletableFuture<>();
     Refresh.all(
         sources,
         world.loops().getFirst(),
         () ->
             LoopFigures.gather(
-                path.contexts(),
-                loops -> world.workers().execute(() -> then.accept(written(names, loops)))));
+                path.contexts(), loops -> result.complete(out -> writeAll(out, loops))));
+    return result;
   }
 
-  private Exposition written(Names names, LoopFigures loops) {
-    Exposition out = new Exposition(names);
+  private void writeAll(MetricSink out, LoopFigures loops) {
     write(out, new RequestFigures(loops.traffic(), path.counters()));
     write(out, text -> times.write(text, loops.traffic()));
     write(out, text -> connections.write(text, loops));
     write(
         out, text -> MemoryFigures.write(text, path.memoryUse(loops.heldBytes()), path.counters()));
     sources.forEach(source -> write(out, source));
-    return out;
   }
 
-  private static void write(Exposition out, MetricSource source) {
+  private static void write(MetricSink out, MetricSource source) {
     try {
       source.write(out);
+    } catch (MetricSink.ClosedException e) {
+      throw e;
     } catch (RuntimeException e) {
       // The others' figures are worth having without it.
       LOG.error("{} has no figures", source.getClass().getSimpleName(), e);

@@ -8,7 +8,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.config.ConfigDef;
@@ -16,26 +22,24 @@ import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
-/// The HTTP server of one system: posts to it, with its credentials, over TLS where its URL says
-/// so. Follows no redirection, which could lead the credentials elsewhere. One thread.
-public final class WebServer {
+/// Posts gzip-compressed requests to one receiver. Redirects are not followed, because they could
+/// send the credentials elsewhere. Thread-safe.
+public final class HttpSender {
 
   private static final Duration CONNECT = Duration.ofSeconds(5);
   private static final Duration ANSWER = Duration.ofSeconds(30);
-  private static final long MOST_ANSWER_BYTES = 16 << 20;
+  private static final long MOST_ANSWER_BYTES = 4 << 20;
+
+  /// A mistaken `Retry-After` must not stop the export until the next restart.
+  private static final long MAX_RETRY_AFTER_MS = 3_600_000;
 
   private final String url;
   private final Map<String, String> headers;
   private final @Nullable SSLContext tls;
   private @Nullable HttpClient client;
 
-  /// @param status of HTTP
-  public record Reply(int status, byte[] body) {
-
-    /// Whether the same may be taken later.
-    public boolean isBusy() {
-      return status == 429 || status == 408 || status >= 500;
-    }
+  /// @param retryAfterMs the delay that `Retry-After` requests, or 0
+  public record Reply(int status, byte[] body, long retryAfterMs) {
 
     public boolean isFine() {
       return status >= 200 && status < 300;
@@ -47,7 +51,7 @@ public final class WebServer {
   /// @param headers of each request
   /// @param ssl settings that begin so, as the user gave them
   /// @throws org.apache.kafka.common.KafkaException where one cannot be used
-  public WebServer(String url, Map<String, String> headers, Map<String, Object> ssl) {
+  public HttpSender(String url, Map<String, String> headers, Map<String, Object> ssl) {
     this.url = url.strip().replaceFirst("/+$", "");
     this.headers = Map.copyOf(headers);
     this.tls = ssl.isEmpty() ? null : trust(ssl);
@@ -60,17 +64,44 @@ public final class WebServer {
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path))
-            .timeout(ANSWER)
+            .header("User-Agent", "Millrace")
             .header("Content-Type", type)
             .header("Content-Encoding", "gzip")
             .POST(HttpRequest.BodyPublishers.ofByteArray(packed(body)));
-    headers.forEach(request::header);
-    HttpResponse<byte[]> answer =
+    headers.forEach(request::setHeader);
+    var pending =
         client()
-            .send(
+            .sendAsync(
                 request.build(),
                 BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_ANSWER_BYTES));
-    return new Reply(answer.statusCode(), answer.body());
+    try {
+      // HttpRequest's own timeout would not cover the response body.
+      HttpResponse<byte[]> response = pending.get(ANSWER.toSeconds(), TimeUnit.SECONDS);
+      String retryAfter = response.headers().firstValue("Retry-After").orElse("0");
+      return new Reply(
+          response.statusCode(), response.body(), retryAfterMs(retryAfter, Instant.now()));
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause());
+    } catch (TimeoutException e) {
+      throw new IOException("no response within " + ANSWER.toSeconds() + " s", e);
+    } finally {
+      pending.cancel(true);
+    }
+  }
+
+  /// Parses seconds or an HTTP date. Returns 0 for anything else.
+  static long retryAfterMs(String value, Instant now) {
+    try {
+      long delayMs =
+          value.matches("\\d{1,15}")
+              ? Long.parseLong(value) * 1_000
+              : Duration.between(
+                      now, DateTimeFormatter.RFC_1123_DATE_TIME.parse(value, Instant::from))
+                  .toMillis();
+      return Math.clamp(delayMs, 0, MAX_RETRY_AFTER_MS);
+    } catch (DateTimeParseException _) {
+      return 0;
+    }
   }
 
   private static byte[] packed(byte[] body) throws IOException {
@@ -82,7 +113,7 @@ public final class WebServer {
   }
 
   /// Made when first needed: its classes take their time.
-  private HttpClient client() {
+  private synchronized HttpClient client() {
     HttpClient known = client;
     if (known == null) {
       HttpClient.Builder builder =

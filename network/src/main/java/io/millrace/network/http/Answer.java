@@ -1,4 +1,4 @@
-package io.millrace.console.http;
+package io.millrace.network.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.nio.charset.StandardCharsets;
@@ -13,21 +13,21 @@ import org.jspecify.annotations.Nullable;
 /// An answer that is there whole. Immutable.
 ///
 /// @param headers beside those that every answer has
-record Answer(int status, String type, byte[] body, Map<CharSequence, String> headers) {
+public record Answer(int status, String type, byte[] body, Map<CharSequence, String> headers) {
 
   private static final int TAG_BYTES = 12;
 
-  Answer(int status, String type, byte[] body) {
+  public Answer(int status, String type, byte[] body) {
     this(status, type, body, Map.of());
   }
 
-  static Answer text(int status, String text) {
+  public static Answer text(int status, String text) {
     return new Answer(
         status, "text/plain; charset=utf-8", (text + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
   /// The same with one header more.
-  Answer with(CharSequence name, String value) {
+  public Answer with(CharSequence name, String value) {
     Map<CharSequence, String> more = new LinkedHashMap<>(headers);
     more.put(name, value);
     return new Answer(status, type, body, more);
@@ -36,14 +36,14 @@ record Answer(int status, String type, byte[] body, Map<CharSequence, String> he
   /// This answer, or the word that nothing has changed.
   ///
   /// @param tag of what the browser has
-  Answer unlessKnown(@Nullable String tag) {
+  public Answer unlessKnown(@Nullable String tag) {
     return tag != null && tag.equals(headers.get(HttpHeaderNames.ETAG))
         ? new Answer(304, type, new byte[0], headers)
         : this;
   }
 
   /// The same with a tag by which a browser finds out that nothing has changed.
-  Answer tagged() {
+  public Answer tagged() {
     try {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(body);
       byte[] some = Arrays.copyOf(digest, TAG_BYTES);

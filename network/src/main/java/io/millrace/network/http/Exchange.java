@@ -1,4 +1,4 @@
-package io.millrace.console.http;
+package io.millrace.network.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,17 +23,18 @@ import io.netty.util.concurrent.Future;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One connection of a browser:
+/// One connection of an HTTP client:
 ///
 /// ```
 ///  RESTING --head--> READING --body--> ANSWERING --answer--> RESTING
 ///     any of them --refusal, time, a second request before the answer--> CLOSING
 /// ```
 ///
-/// On the console's loop.
+/// On the server's loop.
 final class Exchange extends ChannelInboundHandlerAdapter {
 
   private enum State {
@@ -45,25 +46,32 @@ final class Exchange extends ChannelInboundHandlerAdapter {
 
   private static final long LINGER_MS = 1_000;
 
-  private final Reception reception;
+  private final HttpRoutes routes;
+  private final Limits limits;
+  private final ServerUsage usage;
   private InetAddress address = InetAddress.getLoopbackAddress();
   private State state = State.RESTING;
   private @Nullable Future<?> deadline;
 
-  private Reception.@Nullable Admitted admitted;
+  private HttpRoute.@Nullable Accepted admitted;
   private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
   private boolean keepAlive = true;
+  private boolean http11;
   private @Nullable Flow flow;
 
-  Exchange(Reception reception) {
-    this.reception = reception;
+  Exchange(HttpRoutes routes, Limits limits, ServerUsage usage) {
+    this.routes = routes;
+    this.limits = limits;
+    this.usage = usage;
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    address = Reception.addressOf(context.channel());
-    if (reception.enter(address)) {
-      closeIn(context.channel(), reception.limits().requestMs());
+    if (context.channel().remoteAddress() instanceof InetSocketAddress remote) {
+      address = remote.getAddress();
+    }
+    if (usage.addConnection(address)) {
+      closeIn(context.channel(), limits.requestMs());
     } else {
       context.close();
     }
@@ -77,7 +85,7 @@ final class Exchange extends ChannelInboundHandlerAdapter {
       waiting.onClosed();
     }
     forgetBody();
-    reception.leave(address);
+    usage.removeConnection(address);
   }
 
   @Override
@@ -113,26 +121,26 @@ final class Exchange extends ChannelInboundHandlerAdapter {
       return;
     }
     state = State.READING;
-    keepAlive = HttpUtil.isKeepAlive(request);
-    closeIn(channel, reception.limits().requestMs());
+    http11 = request.protocolVersion().isKeepAliveDefault();
+    keepAlive = http11 && HttpUtil.isKeepAlive(request);
+    closeIn(channel, limits.requestMs());
     int broken = brokenBy(request.decoderResult());
     if (broken != 0) {
       refuse(channel, Answer.text(broken, "This is no request that can be answered"));
       return;
     }
-    Reception.Admitted next;
+    HttpRoute.Decision decision;
     try {
-      next = reception.judge(Head.of(request), address);
+      decision = routes.admit(Head.of(request), address);
     } catch (IllegalArgumentException _) {
       refuse(channel, Answer.text(400, "The address cannot be read"));
       return;
     }
-    if (next.refusal() != null) {
-      refuse(channel, next.refusal());
-      return;
+    switch (decision) {
+      case HttpRoute.Rejected(Answer response) -> refuse(channel, response);
+      case HttpRoute.Accepted accepted -> admitted = accepted;
     }
-    admitted = next;
-    if (HttpUtil.is100ContinueExpected(request)) {
+    if (state == State.READING && HttpUtil.is100ContinueExpected(request)) {
       channel.writeAndFlush(
           new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
     }
@@ -150,7 +158,7 @@ final class Exchange extends ChannelInboundHandlerAdapter {
   }
 
   private void onBody(Channel channel, HttpContent content) {
-    Reception.Admitted request = admitted;
+    HttpRoute.Accepted request = admitted;
     if (request == null) {
       return;
     }
@@ -160,8 +168,8 @@ final class Exchange extends ChannelInboundHandlerAdapter {
     }
     ByteBuf bytes = content.content();
     int length = bytes.readableBytes();
-    if (body.size() + length > request.mostBytes() || !reception.hold(length)) {
-      refuse(channel, Answer.text(413, "That is more than the console takes"));
+    if (body.size() + length > request.maxBodyBytes() || !usage.reserveBody(length)) {
+      refuse(channel, Answer.text(413, "The request body is too large"));
       return;
     }
     try {
@@ -174,9 +182,9 @@ final class Exchange extends ChannelInboundHandlerAdapter {
       forgetBody();
       state = State.ANSWERING;
       rest();
-      Flow next = new Flow(channel, keepAlive, () -> onAnswered(channel), reception.limits());
+      Flow next = new Flow(channel, keepAlive, http11, () -> onAnswered(channel), limits);
       flow = next;
-      reception.answer(request, whole, next);
+      request.handler().handle(whole, next);
     }
   }
 
@@ -185,7 +193,7 @@ final class Exchange extends ChannelInboundHandlerAdapter {
       state = State.RESTING;
       flow = null;
       admitted = null;
-      closeIn(channel, reception.limits().idleMs());
+      closeIn(channel, limits.idleMs());
     }
   }
 
@@ -216,7 +224,7 @@ final class Exchange extends ChannelInboundHandlerAdapter {
   }
 
   private void forgetBody() {
-    reception.hold(-body.size());
+    usage.releaseBody(body.size());
     body = new ByteArrayOutputStream(0);
   }
 

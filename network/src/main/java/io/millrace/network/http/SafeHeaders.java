@@ -1,4 +1,4 @@
-package io.millrace.console.http;
+package io.millrace.network.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;

@@ -1,19 +1,21 @@
-package io.millrace.console.http;
+package io.millrace.network.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The head of a request, read once.
 ///
 /// @param path decoded, without the query
 /// @param host as the browser names this node, with the port; null where it names none, or several
-record Head(
+public record Head(
     HttpMethod method,
     String path,
     Map<String, List<String>> query,
@@ -21,7 +23,7 @@ record Head(
     HttpHeaders headers) {
 
   private static final int MOST_PARAMETERS = 50;
-  static final String CALLS = "/api/";
+  private static final Pattern GZIP = Pattern.compile("(?i)gzip(\\s*;\\s*q=(1|0\\.0*[1-9]).*)?");
 
   /// @throws IllegalArgumentException where the target is no path
   static Head of(HttpRequest request) {
@@ -43,25 +45,23 @@ record Head(
         request.headers());
   }
 
-  boolean isCall() {
-    return path.startsWith(CALLS);
+  /// Whether `Accept-Encoding` lists gzip with a weight above zero.
+  public boolean acceptsGzip() {
+    return headers.getAll(HttpHeaderNames.ACCEPT_ENCODING).stream()
+        .flatMap(value -> Arrays.stream(value.split(",")))
+        .anyMatch(coding -> GZIP.matcher(coding.strip()).matches());
   }
 
-  /// The name of a call, as [io.millrace.console.call.Routes] has it.
-  String call() {
-    return path.substring(CALLS.length());
-  }
-
-  boolean reads() {
+  public boolean reads() {
     return method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
   }
 
-  @Nullable String parameter(String name) {
+  public @Nullable String parameter(String name) {
     List<String> values = query.get(name);
     return values == null ? null : values.getFirst();
   }
 
-  @Nullable String header(CharSequence name) {
+  public @Nullable String header(CharSequence name) {
     return headers.get(name);
   }
 }

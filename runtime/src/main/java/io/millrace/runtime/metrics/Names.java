@@ -1,4 +1,4 @@
-package io.millrace.server.metrics;
+package io.millrace.runtime.metrics;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,22 +13,13 @@ public enum Names {
   /// `avgidlepercent`.
   CONFLUENT;
 
-  /// What the query of a scrape asks for: `names=confluent`, `names=strimzi`, or nothing. Null for
-  /// names that nobody here knows.
-  static @Nullable Names of(String query) {
-    Names names = STRIMZI;
-    for (String part : query.split("&", -1)) {
-      if (part.startsWith("names=")) {
-        switch (part.substring("names=".length())) {
-          case "strimzi" -> names = STRIMZI;
-          case "confluent" -> names = CONFLUENT;
-          default -> {
-            return null;
-          }
-        }
-      }
-    }
-    return names;
+  /// Parses the `names` parameter of a scrape. Returns null for an unknown scheme.
+  public static @Nullable Names of(@Nullable String parameter) {
+    return switch (parameter == null ? "strimzi" : parameter) {
+      case "strimzi" -> STRIMZI;
+      case "confluent" -> CONFLUENT;
+      default -> null;
+    };
   }
 
   /// What a counter is called that Kafka registers as `…PerSec`.

@@ -1,4 +1,4 @@
-package io.millrace.console.http;
+package io.millrace.network.http;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -9,11 +9,15 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.Future;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -22,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The way of one answer to the browser: whole, or piece by piece at the pace of the browser. Any
 /// thread, one at a time.
-final class Flow {
+public final class Flow {
 
   private enum Stage {
     DUE,
@@ -31,8 +35,11 @@ final class Flow {
     SENT
   }
 
+  private static final int PIECE_BYTES = 32 << 10;
+
   private final Channel channel;
   private final boolean keepAlive;
+  private final boolean chunked;
   private final Runnable onAnswered;
   private final Limits limits;
 
@@ -44,20 +51,22 @@ final class Flow {
   private volatile @Nullable Future<?> late;
 
   /// @param onAnswered the connection can take the next request; on its loop
-  Flow(Channel channel, boolean keepAlive, Runnable onAnswered, Limits limits) {
+  /// @param chunked false for HTTP/1.0, where closing the connection ends a streamed body
+  Flow(Channel channel, boolean keepAlive, boolean chunked, Runnable onAnswered, Limits limits) {
     this.channel = channel;
     this.keepAlive = keepAlive;
+    this.chunked = chunked;
     this.onAnswered = onAnswered;
     this.limits = limits;
   }
 
   /// Whether anything was sent.
-  boolean hasBegun() {
+  public boolean hasBegun() {
     return stage != Stage.DUE;
   }
 
   /// Interrupts who answers: when the browser is gone, or nothing was sent for too long.
-  void interruptInTime(Thread thread) {
+  public void interruptInTime(Thread thread) {
     onGone = thread::interrupt;
     late =
         channel
@@ -72,11 +81,11 @@ final class Flow {
                 TimeUnit.MILLISECONDS);
   }
 
-  boolean isOpen() {
+  public boolean isOpen() {
     return !closed && channel.isActive();
   }
 
-  void send(Answer answer) {
+  public void send(Answer answer) {
     begin(Stage.SENT);
     end(Exchange.response(answer, keepAlive));
   }
@@ -106,12 +115,12 @@ final class Flow {
   }
 
   /// Begins an answer of unknown length.
-  void begin(boolean lines, String type, Map<CharSequence, String> headers) {
+  public void begin(boolean lines, String type, Map<CharSequence, String> headers) {
     begin(lines ? Stage.LINES : Stage.FILE);
     HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     SafeHeaders.set(response.headers(), type);
     headers.forEach((name, value) -> response.headers().set(name, value));
-    response.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+    HttpUtil.setTransferEncodingChunked(response, chunked);
     if (!keepAlive) {
       response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     }
@@ -121,11 +130,33 @@ final class Flow {
   /// Sends a piece. Waits while the browser takes nothing.
   ///
   /// @throws IOException where the browser is gone, or has taken nothing for too long
-  void piece(byte[] bytes) throws IOException {
+  public void piece(byte[] bytes) throws IOException {
     awaitRoom();
     if (bytes.length > 0) {
       channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes)));
     }
+  }
+
+  /// The body of a response that has begun, as a buffered stream. Writes block like [#piece].
+  public OutputStream body() {
+    return new BufferedOutputStream(
+        new OutputStream() {
+          @Override
+          public void write(int value) throws IOException {
+            piece(new byte[] {(byte) value});
+          }
+
+          @Override
+          public void write(byte[] bytes, int from, int length) throws IOException {
+            piece(Arrays.copyOfRange(bytes, from, from + length));
+          }
+        },
+        PIECE_BYTES);
+  }
+
+  /// Closes the connection unless the returned timer is cancelled in time.
+  public Future<?> abortAfter(long timeoutMs) {
+    return channel.eventLoop().schedule(this::abort, timeoutMs, TimeUnit.MILLISECONDS);
   }
 
   private void awaitRoom() throws IOException {
@@ -151,7 +182,7 @@ final class Flow {
   }
 
   /// Ends an answer that grows; does nothing where it was sent whole.
-  void finish() {
+  public void finish() {
     if (stage == Stage.LINES || stage == Stage.FILE) {
       stage = Stage.SENT;
       end(LastHttpContent.EMPTY_LAST_CONTENT);
@@ -159,12 +190,12 @@ final class Flow {
   }
 
   /// Whether a last line can still tell of a failure.
-  boolean takesLines() {
+  public boolean takesLines() {
     return stage == Stage.LINES && isOpen();
   }
 
   /// Breaks off, so that the browser does not take what it has for the whole.
-  void abort() {
+  public void abort() {
     onGone = () -> {};
     channel.close();
   }

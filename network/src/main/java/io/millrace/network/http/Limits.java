@@ -1,4 +1,4 @@
-package io.millrace.console.http;
+package io.millrace.network.http;
 
 /// What browsers may take of the node at most.
 ///
@@ -14,7 +14,7 @@ package io.millrace.console.http;
 /// @param idleMs until a connection without a request is closed
 /// @param callMs until a call is interrupted that has not begun to answer
 /// @param stallMs until a browser that takes nothing of its answer is given up
-record Limits(
+public record Limits(
     int connections,
     int connectionsOfOne,
     int lineBytes,
@@ -28,7 +28,7 @@ record Limits(
     long callMs,
     long stallMs) {
 
-  static final Limits USUAL =
+  public static final Limits USUAL =
       new Limits(
           256, 64, 16 << 10, 16 << 10, 4 << 10, 2 << 20, 16 << 20, 48, 20_000, 90_000, 30_000,
           60_000);

@@ -10,7 +10,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /// One connection to each other broker, made when there is something to ask. Belongs to its loop.
-public final class BrokerLinks {
+public final class BrokerConnections {
 
   private static final int GREETING_TIMEOUT_MS = 2_000;
   private static final int MAX_IN_FLIGHT = 64;
@@ -23,7 +23,8 @@ public final class BrokerLinks {
   private boolean closed;
 
   /// @param clientId told to the others
-  public BrokerLinks(Peers peers, EventLoop loop, String clientId, Supplier<MetadataImage> image) {
+  public BrokerConnections(
+      Peers peers, EventLoop loop, String clientId, Supplier<MetadataImage> image) {
     this.peers = peers;
     this.loop = loop;
     this.clientId = clientId;

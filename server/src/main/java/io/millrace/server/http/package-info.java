@@ -1,0 +1,7 @@
+/// The HTTP routes of every node: `/metrics`, `/livez` and `/readyz`.
+///
+/// Outside the deterministic core: a scrape blocks a virtual thread of its own.
+@NullMarked
+package io.millrace.server.http;
+
+import org.jspecify.annotations.NullMarked;
