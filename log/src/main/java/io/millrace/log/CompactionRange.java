@@ -29,6 +29,7 @@ public record CompactionRange(
   ///   another decision;
   /// - nothing in it is corrupt;
   /// - the log is not tiered: then its leader compacts the remote segments;
+  /// - no remote records remain from when it was: they may need its tombstones and markers;
   /// - it is not the last one with batches, which tells where the log ends.
   ///
   /// @param stableOffset high watermark, or where the earliest undecided transaction begins
@@ -48,6 +49,7 @@ public record CompactionRange(
       boolean isDirty = limit > dirtyFrom;
       if (limit > bound
           || log.config.tier().enabled()
+          || (log.logStartOffset < from && log.snapshots.latestSpare() == from)
           || !segment.corruption().isEmpty()
           || (isDirty && isTooYoung(segment, config.minLagMs(), nowMs))) {
         break;

@@ -11,6 +11,7 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.LogSegments;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.shutdown.Integrity;
+import io.millrace.log.tier.CompactedPrefix;
 import io.millrace.log.writeback.LogPace;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.ShortageException;
@@ -73,6 +74,9 @@ final class LogState {
 
   /// What lies below is compacted in remote storage.
   long supersededBelow;
+
+  /// The result of the last scan; see [Tierable#compactedPrefix].
+  @Nullable CompactedPrefix compactedPrefix;
 
   /// What lies below was compacted before.
   long compactedBelow;

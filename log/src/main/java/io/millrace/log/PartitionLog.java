@@ -377,7 +377,7 @@ public final class PartitionLog {
       count--;
     }
     if (log.config.tier().enabled()) {
-      count = retention.copiedAmong(count);
+      count = retention.copiedAmong(count, tierable().compactedPrefix());
     } else {
       incrementLogStartOffset(log.segments.get(count).baseOffset());
     }
@@ -390,7 +390,7 @@ public final class PartitionLog {
   }
 
   /// Rolls, unless the disk is full.
-  private boolean rolled() throws IOException {
+  boolean rolled() throws IOException {
     try {
       roll();
       return true;

@@ -3,11 +3,14 @@ package io.millrace.log;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.LogSegments;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.tier.CompactedPrefix;
+import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Which segments a log may let go, oldest first: those below the log start offset, and with
 /// `cleanup.policy=delete` those beyond `retention.bytes` and `retention.ms`. A segment goes only
@@ -38,17 +41,25 @@ final class Retention {
   }
 
   /// How many of the first `wanted` segments a tiered log can do without.
-  int copiedAmong(int wanted) throws IOException {
+  ///
+  /// @param prefix is deleted whole or not at all; null if it is not known yet
+  int copiedAmong(int wanted, @Nullable CompactedPrefix prefix) throws IOException {
     int deleted = Math.min(wanted, below(log.logStartOffset));
-    int count = Math.min(wanted, below(log.copiedBelow));
+    long lowestStart = prefix == null ? Long.MAX_VALUE : prefix.endOffset();
     try {
-      while (count > deleted && !(canBeginAt(count) && log.snapshots.keepSpare(baseOf(count)))) {
-        count--;
+      for (int count = Math.min(wanted, below(log.copiedBelow));
+          count > deleted && baseOf(count) >= lowestStart;
+          count--) {
+        if (canBeginAt(count) && log.snapshots.keepSpare(baseOf(count))) {
+          return count;
+        }
       }
     } catch (ShortageException e) {
-      count = mayDropOneWithoutSpare() ? 1 : 0;
+      if (baseOf(1) >= lowestStart && mayDropOneWithoutSpare()) {
+        return Math.max(1, deleted);
+      }
     }
-    return Math.max(count, deleted);
+    return deleted;
   }
 
   /// Whether a start finds the epochs and producers of all that lies before the segment.
@@ -117,6 +128,13 @@ final class Retention {
 
   /// Takes the first `count` segments out of the log; there must be one left.
   RetentionResult delete(int count) throws IOException {
+    Invariant.check(
+        baseOf(count) <= Math.max(log.logStartOffset, log.copiedBelow),
+        "%s: segments below %d are deleted, but the log starts at %d and is copied below %d",
+        log.dir,
+        baseOf(count),
+        log.logStartOffset,
+        log.copiedBelow);
     List<Path> files = new ArrayList<>();
     long bytes = 0;
     for (Segment segment : log.segments.removeFirst(count)) {

@@ -4,6 +4,9 @@ import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentView;
+import io.millrace.log.tier.CompactedPrefix;
+import io.millrace.log.tier.CompactedPrefixScan;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.log.tier.SealedSegment;
 import io.millrace.log.tier.SegmentExport;
@@ -37,6 +40,58 @@ public final class Tierable {
   public void onCopied(long copiedBelow, long compactedBelow) {
     log.copiedBelow = copiedBelow;
     log.supersededBelow = compactedBelow;
+    if (!log.config.tier().enabled()) {
+      log.compactedPrefix = null;
+    }
+  }
+
+  /// Null if the log must be scanned first. Until then nothing is uploaded or deleted locally.
+  public @Nullable CompactedPrefix compactedPrefix() {
+    long start = log.localStartOffset();
+    // Local retention has deleted segments, so it has deleted the whole prefix.
+    boolean offloaded = start > log.logStartOffset && log.snapshots.latestSpare() == start;
+    if (log.compactedBelow <= start && (offloaded || !log.config.compact())) {
+      return CompactedPrefix.NONE;
+    }
+    CompactedPrefix scanned = log.compactedPrefix;
+    return scanned != null && scanned.revision() == log.revision() ? scanned : null;
+  }
+
+  /// Prepares a scan, whose result goes to [#onScanned].
+  public CompactedPrefixScan scan() {
+    List<SegmentView> views = new ArrayList<>();
+    for (int i = 0; i < log.segments.count(); i++) {
+      views.add(
+          new SegmentView(
+              log.disk, log.segments.get(i), log.segments.endOffset(i, log.nextOffset)));
+    }
+    return new CompactedPrefixScan(
+        views, log.segments.first().baseOffset(), log.nextOffset, log.revision());
+  }
+
+  public void onScanned(CompactedPrefix prefix) {
+    log.compactedPrefix = prefix;
+  }
+
+  /// Rolls the active segment if it begins below the offset, unless the disk is full or the log
+  /// damaged.
+  public void sealBelow(long offset) throws IOException {
+    if (log.segments.active().baseOffset() < offset && log.damage.isEmpty()) {
+      owner.rolled();
+    }
+  }
+
+  /// Whether the log may be new, or left by a crash during or right after [#beginBehind].
+  ///
+  /// Such a log has no local records. Unlike a log that is fully offloaded, it lacks the epochs of
+  /// the remote records or ends in an open transaction. Only decided transactions are uploaded, so
+  /// that transaction's marker was lost.
+  public boolean mayNeedPrefix() {
+    long end = log.nextOffset;
+    return end == log.localStartOffset()
+        && (log.epochs.epochForOffset(end - 1) < 0
+            || log.producers.active().stream()
+                .anyMatch(producer -> producer.currentTxnStartOffset() >= 0));
   }
 
   /// The segments with batches that end above `from` and at or below `to`.

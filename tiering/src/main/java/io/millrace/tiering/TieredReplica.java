@@ -36,6 +36,7 @@ final class TieredReplica implements RemoteLog {
   private final ChainKeeper keeper;
   private final Prefixes prefixes;
   private final Runnable wake;
+  private final CompactedPrefixScanner scanner;
   private @Nullable Leadership leadership;
 
   /// Whether an empty replica that is elected asks what remote storage has.
@@ -57,6 +58,7 @@ final class TieredReplica implements RemoteLog {
     this.keeper = new ChainKeeper(partition, catalog);
     this.prefixes = new Prefixes(host, catalog, partition.id());
     this.wake = partition.tier()::wakeReaders;
+    this.scanner = new CompactedPrefixScanner(host, partition);
   }
 
   Partition partition() {
@@ -69,6 +71,7 @@ final class TieredReplica implements RemoteLog {
   void look(boolean expire) {
     maybeCheck();
     maybeLeaveTier();
+    scanner.maybeScan();
     if (leadership != null && !leadership.reign().lasts()) {
       leadership.close();
       // The next leader epoch does not wait for a store that hangs. A deletion does.

@@ -22,6 +22,11 @@
 /// 3. The catalog names a segment from before its upload until after its objects are deleted.
 /// 4. A catalog that is not read yet says nothing. Only
 ///    [io.millrace.tiering.catalog.Catalog#confirm] shows that a segment is missing.
+/// 5. Locally compacted segments are never read after the segments of another replica
+///    ([io.millrace.log.tier.CompactedPrefix]).
+/// 6. A record is missing from the live segments only if they hold its replacement, including that
+///    record's commit marker. The store alone therefore holds a past state of the partition.
+/// 7. Expiry removes only segments beyond `retention.ms` or `retention.bytes`.
 @NullMarked
 package io.millrace.tiering;
 

@@ -1,10 +1,13 @@
 package io.millrace.log.producer;
 
+import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +76,21 @@ public final class ProducerSnapshot {
     return producers == null
         ? 0
         : producers.stream().mapToLong(it -> it.producerId).reduce(0, Math::max);
+  }
+
+  /// The first offset of each open transaction in a snapshot, by producer id.
+  public static Map<Long, Long> openTransactions(byte[] content) throws IOException {
+    List<ProducerState> producers = read(content);
+    if (producers == null) {
+      throw new IOException("the producer snapshot is corrupt");
+    }
+    Map<Long, Long> open = new TreeMap<>();
+    for (ProducerState producer : producers) {
+      if (producer.currentTxnFirstOffset >= 0) {
+        open.put(producer.producerId, producer.currentTxnFirstOffset);
+      }
+    }
+    return open;
   }
 
   static boolean holdsChecksum(byte[] content) {

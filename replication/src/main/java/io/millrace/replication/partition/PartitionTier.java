@@ -55,9 +55,9 @@ public final class PartitionTier {
 
   /// Whether a replica that is elected has to wait for [#leadBehind]. Under the guard.
   boolean mustCheck() {
-    return replica.log.logEndOffset() == 0
-        && replica.state.leaderEpoch() > checkedEpoch
-        && remote() != null;
+    return replica.state.leaderEpoch() > checkedEpoch
+        && remote() != null
+        && replica.log.tierable().mayNeedPrefix();
   }
 
   /// The leader epoch in which this replica waits for [#leadBehind]; -1 where it does not.
@@ -72,14 +72,19 @@ public final class PartitionTier {
 
   /// Lets the replica lead. Blocks for the disk where there is a prefix.
   ///
-  /// @param prefix what remote storage has, null for nothing
-  public void leadBehind(@Nullable LogPrefix prefix, int leaderEpoch) {
+  /// @param stored what remote storage has, null for nothing
+  public void leadBehind(@Nullable LogPrefix stored, int leaderEpoch) {
     LeaderState state;
+    LogPrefix prefix;
     synchronized (replica) {
       if (waitingEpoch() != leaderEpoch) {
         return;
       }
       state = replica.state;
+      prefix =
+          stored == null
+              ? null
+              : stored.forLog(replica.log.logStartOffset(), replica.log.logEndOffset());
       if (prefix == null) {
         checkedEpoch = leaderEpoch;
       } else {
@@ -92,6 +97,9 @@ public final class PartitionTier {
           () -> {
             replica.log.tierable().beginBehind(prefix);
             abortOpenTransactions(leaderEpoch);
+            synchronized (replica) {
+              checkedEpoch = leaderEpoch;
+            }
           });
     }
     partition.apply(state);

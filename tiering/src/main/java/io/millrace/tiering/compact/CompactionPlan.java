@@ -50,7 +50,7 @@ public record CompactionPlan(List<Chain.Link> links, long dirtyFrom, LogConfig c
         : null;
   }
 
-  long endOffset() {
+  public long endOffset() {
     return links.getLast().to();
   }
 

@@ -1,12 +1,16 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.producer.ProducerSnapshot;
 import io.millrace.log.tier.SegmentExport;
+import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.compact.CompactedGroup;
 import io.millrace.tiering.compact.CompactionPlan;
 import io.millrace.tiering.compact.RemoteCompaction;
+import io.millrace.tiering.host.TierHost;
+import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.RemoteCache;
 import io.millrace.tiering.read.TierView;
 import io.millrace.tiering.store.Completion;
@@ -34,6 +38,12 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
   private boolean busy;
 
   private @Nullable Result waiting;
+
+  /// The result of the last [#begin], which saves reading the same snapshot again.
+  private @Nullable RemoteStable remoteStable;
+
+  /// @param offset every transaction that began below it has its marker below `chainEnd`
+  private record RemoteStable(long chainEnd, long offset) {}
 
   private record Result(CompactedGroup group, Completion<Done> then) {}
 
@@ -63,14 +73,23 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
                 == view.chain().links().size();
     return possible
         ? CompactionPlan.decide(
-            view.chain(), view.partition().lastStableOffset(), view.config(), reign.host().nowMs())
+            view.chain(), stableOffset(view), view.config(), reign.host().nowMs())
         : null;
+  }
+
+  private long stableOffset(TierView view) {
+    long local = view.partition().lastStableOffset();
+    return remoteStable != null && remoteStable.chainEnd == view.chain().endOffset()
+        ? Math.min(local, remoteStable.offset)
+        : local;
   }
 
   private static boolean isCompacted(TierView view) {
     return view.config().compact() && view.config().tier().copies();
   }
 
+  /// A restore aborts transactions whose markers are not in the store, so their records must not
+  /// replace older values yet (invariant 6). The last segment's producer snapshot lists them.
   private void begin() {
     TierView view = reign.view();
     CompactionPlan plan = view == null ? null : plan(view);
@@ -79,15 +98,42 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
       end();
       return;
     }
-    new RemoteCompaction(
-            reign.host(),
-            cache,
-            view.chain(),
-            plan,
-            local,
-            this,
-            reign.host().control().then(_ -> end(), this::onFailed))
-        .begin();
+    Chain chain = view.chain();
+    TierHost host = reign.host();
+    host.store()
+        .readIndex(
+            chain.links().getLast().segment().metadata(),
+            IndexType.PRODUCER_SNAPSHOT,
+            host.control()
+                .then(snapshot -> onSnapshot(chain, plan, local, snapshot), this::onFailed));
+  }
+
+  private void onSnapshot(
+      Chain chain, CompactionPlan wanted, RemoteCompaction.LocalEnd local, byte[] snapshot) {
+    try {
+      remoteStable = new RemoteStable(chain.endOffset(), firstOpenOffset(snapshot));
+    } catch (IOException e) {
+      onFailed(e);
+      return;
+    }
+    long stable = Math.min(wanted.endOffset(), remoteStable.offset);
+    CompactionPlan plan = CompactionPlan.decide(chain, stable, wanted.config(), wanted.nowMs());
+    if (plan == null) {
+      end();
+      return;
+    }
+    Invariant.check(
+        plan.endOffset() <= stable,
+        "I6: %s is compacted beyond offset %d",
+        reign.partition(),
+        stable);
+    Completion<Done> then = reign.host().control().then(_ -> end(), this::onFailed);
+    new RemoteCompaction(reign.host(), cache, chain, plan, local, this, then).begin();
+  }
+
+  private static long firstOpenOffset(byte[] snapshot) throws IOException {
+    return ProducerSnapshot.openTransactions(snapshot).values().stream()
+        .reduce(Long.MAX_VALUE, Math::min);
   }
 
   private static RemoteCompaction.@Nullable LocalEnd localEnd(TierView view) {

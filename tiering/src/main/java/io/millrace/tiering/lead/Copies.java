@@ -2,37 +2,100 @@ package io.millrace.tiering.lead;
 
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.config.TierConfig;
+import io.millrace.log.tier.CompactedPrefix;
 import io.millrace.log.tier.SealedSegment;
 import io.millrace.log.tier.SegmentExport;
+import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.read.TierView;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore.Done;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the sealed segments of a log, oldest first. A segment is copied when its records are
 /// committed, decided and durable, and `remote.copy.lag.*` lets it (KIP-1241).
-record Copies(Reign reign) implements Duty {
+///
+/// Segments that were compacted locally are copied as one unit: see [StagedPrefix].
+final class Copies implements Duty {
+
+  private final Reign reign;
+  private @Nullable StagedPrefix staging;
+
+  Copies(Reign reign) {
+    this.reign = reign;
+  }
+
+  /// Whether the segment is stored and waits to become live with others.
+  boolean isStaged(RemoteSegment segment) {
+    return staging != null && staging.contains(segment);
+  }
 
   @Override
   public @Nullable Task decide(TierView view) {
-    List<SealedSegment> uncopied = view.config().tier().copies() ? view.uncopied() : List.of();
-    if (uncopied.isEmpty()) {
+    CompactedPrefix prefix =
+        view.config().tier().copies()
+            ? TierView.ask(view.partition(), log -> log.tierable().compactedPrefix())
+            : null;
+    if (staging != null && !staging.refresh(view, prefix)) {
+      staging = null;
+    }
+    if (prefix == null) {
       return null;
     }
-    SealedSegment next = uncopied.getFirst();
-    Long settled = TierView.ask(view.partition(), log -> log.tierable().settledBelow());
-    boolean due =
-        isDue(
+    if (staging != null) {
+      return decideStaged(view, prefix, staging);
+    }
+    SealedSegment next = nextSettled(view, view.copiedBelow());
+    if (next == null
+        || !isDue(
             view.config(),
             reign.host().nowMs() - next.timestampMs(),
-            view.localBytesFrom(next.endOffset()));
+            view.localBytesFrom(next.endOffset()))) {
+      return null;
+    }
     // Segments before it may be empty, and are not copied.
     long start = Math.min(next.baseOffset(), view.copiedBelow());
-    return due && settled != null && next.endOffset() <= settled
-        ? then -> copy(next, start, then)
-        : null;
+    if (Math.max(start, view.localStartOffset()) >= prefix.endOffset()) {
+      return then -> copy(next, start, Upload::begin, then);
+    }
+    staging = new StagedPrefix(reign, prefix, prefixStart(view));
+    return decideStaged(view, prefix, staging);
+  }
+
+  /// Offsets that an earlier leader copied are copied again: it may have compacted differently.
+  private static long prefixStart(TierView view) {
+    return view.localStartOffset();
+  }
+
+  private @Nullable Task decideStaged(TierView view, CompactedPrefix prefix, StagedPrefix staged) {
+    if (staged.isComplete()) {
+      return view.isStartSettled() ? then -> staged.publish(view, then) : null;
+    }
+    view.partition()
+        .query(reign.leaderEpoch(), (log, _) -> log.tierable().sealBelow(prefix.completeAt()));
+    SealedSegment next = nextSettled(view, staged.endOffset());
+    if (next == null) {
+      return null;
+    }
+    Consumer<Upload> stage =
+        upload ->
+            upload.stage(stored -> {
+              staged.add(stored);
+              upload.then().onDone(Done.DONE);
+            });
+    return then -> copy(next, Math.min(next.baseOffset(), staged.endOffset()), stage, then);
+  }
+
+  /// The first segment that ends above the offset, if it is committed, decided and durable.
+  private static @Nullable SealedSegment nextSettled(TierView view, long offset) {
+    return TierView.ask(
+        view.partition(),
+        log -> {
+          long end = Math.min(view.partition().lastStableOffset(), log.tierable().settledBelow());
+          return log.tierable().sealed(offset, end).stream().findFirst().orElse(null);
+        });
   }
 
   /// @param newerBytes of the segments behind it
@@ -45,7 +108,8 @@ record Copies(Reign reign) implements Duty {
         || (lagBytes >= 0 && newerBytes >= lagBytes);
   }
 
-  private void copy(SealedSegment segment, long startOffset, Completion<Done> then) {
+  private void copy(
+      SealedSegment segment, long startOffset, Consumer<Upload> start, Completion<Done> then) {
     SegmentExport export = TierView.ask(reign.partition(), log -> log.tierable().export(segment));
     if (export == null) {
       then.onFailed(
@@ -71,6 +135,7 @@ record Copies(Reign reign) implements Duty {
         .files()
         .submit(
             () -> Parcel.pack(export, startOffset, reign.partition()::suspect),
-            reign.then(parcel -> new Upload(reign, parcel, List.of(), null, end).begin(), end));
+            reign.then(
+                parcel -> start.accept(new Upload(reign, parcel, List.of(), null, end)), end));
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierHost;
@@ -37,6 +38,8 @@ final class Deletion {
 
   void begin() {
     for (RemoteSegment segment : segments) {
+      Invariant.check(
+          segment.isDiscarded(), "I3: the %s is deleted before it is discarded", segment);
       Completion<Done> outcome = host.control().then(_ -> onDeleted(segment), this::onFailed);
       host.store()
           .delete(

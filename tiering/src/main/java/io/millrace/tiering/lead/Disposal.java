@@ -4,10 +4,15 @@ import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.read.TierView;
+import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.SegmentStore.Done;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +22,12 @@ final class Disposal {
 
   private final Reign reign;
   private final Manifests manifests;
+  private final Copies copies;
 
-  Disposal(Reign reign, Manifests manifests) {
+  Disposal(Reign reign, Manifests manifests, Copies copies) {
     this.reign = reign;
     this.manifests = manifests;
+    this.copies = copies;
   }
 
   Duty.@Nullable Task decideDiscard(TierView view) {
@@ -33,17 +40,40 @@ final class Disposal {
     boolean settled =
         view.isStartSettled()
             && (tiered || view.log().logStartOffset() == view.log().localStartOffset());
-    // No upload of this leader is under way now, so one that is not finished never will be.
-    List<Change> changes =
+    boolean dropsAll = !tiered && allReplicasAreInSync(view);
+    // No upload of this leader is under way now, so one that is neither live nor staged has failed.
+    // The newest go first: if tiering is enabled again halfway, the rest has no gap.
+    List<RemoteSegment> unused =
         view.segments().all().stream()
-            .filter(segment -> !segment.isDiscarded())
+            .filter(segment -> !segment.isDiscarded() && !copies.isStaged(segment))
             .filter(segment ->
-                !segment.isLive() || (settled && (!tiered || isSpare(segment, serving, view))))
+                !segment.isLive() || (settled && (dropsAll || isSpare(segment, serving, view))))
+            .sorted(Comparator.comparingLong(RemoteSegment::endOffset).reversed())
             .limit(Catalog.MOST_CHANGES)
+            .toList();
+    return unused.isEmpty() ? null : then -> discard(view, unused, then);
+  }
+
+  /// An offline replica may never see that tiering was disabled. If it is enabled again, that
+  /// replica still needs the remote copies of the segments that it deleted.
+  private boolean allReplicasAreInSync(TierView view) {
+    TopicIdPartition id = view.partition().id();
+    PartitionRegistration state =
+        reign.catalog().image().topics().getPartition(id.topicId(), id.partition());
+    return state != null && state.isr.length == state.replicas.length;
+  }
+
+  private void discard(TierView view, List<RemoteSegment> unused, Completion<Done> then) {
+    long start = view.log().logStartOffset();
+    if (view.config().tier().enabled() || start < view.localStartOffset()) {
+      new Coverage(view.segments().all(), Set.of(), unused).check(start);
+    }
+    reign.write(
+        unused.stream()
             .map(segment ->
                 Change.of(reign.host(), segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED))
-            .toList();
-    return changes.isEmpty() ? null : then -> reign.write(changes, then);
+            .toList(),
+        then);
   }
 
   private static boolean isSpare(RemoteSegment segment, Set<Uuid> serving, TierView view) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 interface Duty {
 
-  /// The next piece of this work; null where there is none. Writes nothing.
+  /// The next piece of this work; null where there is none. Changes neither catalog nor store.
   @Nullable Task decide(TierView view);
 
   /// Begun in the step that decided it, or never.

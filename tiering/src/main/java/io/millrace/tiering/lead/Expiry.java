@@ -1,6 +1,8 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.log.config.LogConfig;
+import io.millrace.runtime.Invariant;
+import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.TierView;
 import java.util.stream.Stream;
 
@@ -20,9 +22,28 @@ final class Expiry {
     if (config.delete() && config.tier().enabled() && view.isWhole()) {
       long bytes = view.chain().bytes() + view.localBytesFrom(view.copiedBelow());
       start = Math.max(start, decideStart(() -> spans(view).iterator(), bytes, config, nowMs));
+      checkExpired(view.chain(), start, bytes, config, nowMs);
     }
     if (start > view.log().logStartOffset() || !view.isStartSettled()) {
       view.partition().tier().raiseStart(start);
+    }
+  }
+
+  /// Asserts that every remote segment below the new start is beyond a retention limit.
+  private static void checkExpired(
+      Chain chain, long start, long logBytes, LogConfig config, long nowMs) {
+    long left = logBytes;
+    for (Chain.Link link : chain.links()) {
+      if (link.from() >= start) {
+        return;
+      }
+      left -= link.bytes();
+      Invariant.check(
+          (config.retentionBytes() >= 0 && left >= config.retentionBytes())
+              || (config.retentionMs() >= 0
+                  && link.segment().timestampMs() < nowMs - config.retentionMs()),
+          "I7: the %s expires within its retention",
+          link.segment());
     }
   }
 

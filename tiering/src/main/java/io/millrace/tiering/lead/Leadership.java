@@ -47,9 +47,10 @@ public final class Leadership {
     this.gaps = new Gaps(reign);
     this.compactions = new Compactions(reign, cache, compacting, this::look);
     Manifests manifests = new Manifests(reign);
-    Disposal disposal = new Disposal(reign, manifests);
+    Copies copies = new Copies(reign);
+    Disposal disposal = new Disposal(reign, manifests, copies);
     slots.add(new Slot("discard remote segments", disposal::decideDiscard));
-    slots.add(new Slot("copy a segment to remote storage", new Copies(reign)));
+    slots.add(new Slot("copy a segment to remote storage", copies));
     slots.add(new Slot("store a compacted segment", compactions));
     slots.add(new Slot("write its manifest", manifests));
     slots.add(new Slot("delete remote segments", disposal::decideDeletion));

@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -44,6 +46,11 @@ record Upload(
   private static final Logger LOG = LoggerFactory.getLogger(Upload.class);
 
   void begin() {
+    stage(this::publish);
+  }
+
+  /// Stores the segment without making it live. Failures go to `then`.
+  void stage(Consumer<RemoteLogSegmentMetadata> onStored) {
     if (!reign.lasts()) {
       then.onFailed(overtaken());
       return;
@@ -65,10 +72,10 @@ record Upload(
             segment.size(),
             parcel.epochs(),
             noneAborted);
-    reign.write(List.of(new Change(begun, null)), reign.then(_ -> store(begun), then));
+    reign.write(List.of(new Change(begun, null)), reign.then(_ -> store(begun, onStored), then));
   }
 
-  private void store(RemoteLogSegmentMetadata begun) {
+  private void store(RemoteLogSegmentMetadata begun, Consumer<RemoteLogSegmentMetadata> onStored) {
     if (!mayGoOn(begun)) {
       then.onFailed(overtaken());
       return;
@@ -77,7 +84,8 @@ record Upload(
     Completion<Optional<CustomMetadata>> stored =
         host.control()
             .then(
-                custom -> commit(begun, custom.orElse(null)), failure -> withdraw(begun, failure));
+                custom -> commit(begun, custom.orElse(null), onStored),
+                failure -> withdraw(begun, failure));
     host.store()
         .upload(
             begun,
@@ -90,16 +98,22 @@ record Upload(
                     stored));
   }
 
-  private void commit(RemoteLogSegmentMetadata begun, @Nullable CustomMetadata custom) {
+  static RemoteLogSegmentMetadataUpdate finished(
+      TierHost host, RemoteLogSegmentMetadata segment, @Nullable CustomMetadata custom) {
+    return new RemoteLogSegmentMetadataUpdate(
+        segment.remoteLogSegmentId(),
+        host.nowMs(),
+        Optional.ofNullable(custom),
+        RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
+        host.brokerId());
+  }
+
+  private void commit(
+      RemoteLogSegmentMetadata begun,
+      @Nullable CustomMetadata custom,
+      Consumer<RemoteLogSegmentMetadata> onStored) {
     TierHost host = reign.host();
-    RemoteLogSegmentMetadataUpdate finished =
-        new RemoteLogSegmentMetadataUpdate(
-            begun.remoteLogSegmentId(),
-            host.nowMs(),
-            Optional.ofNullable(custom),
-            RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
-            host.brokerId());
-    RemoteLogSegmentMetadata stored = begun.createWithUpdates(finished);
+    RemoteLogSegmentMetadata stored = begun.createWithUpdates(finished(host, begun, custom));
     if (custom != null && custom.value().length > host.settings().customMetadataBytes()) {
       withdraw(
           stored,
@@ -110,11 +124,18 @@ record Upload(
     } else if (!mayGoOn(begun)) {
       withdraw(stored, overtaken());
     } else {
-      List<Change> changes = new ArrayList<>(List.of(new Change(finished, compacted)));
-      replaced.forEach(
-          old -> changes.add(Change.of(host, old, RemoteLogSegmentState.DELETE_SEGMENT_STARTED)));
-      reign.write(changes, reign.then(_ -> onReplayed(stored), then));
+      onStored.accept(stored);
     }
+  }
+
+  private void publish(RemoteLogSegmentMetadata stored) {
+    TierHost host = reign.host();
+    List<Change> changes = new ArrayList<>();
+    changes.add(
+        new Change(finished(host, stored, stored.customMetadata().orElse(null)), compacted));
+    replaced.forEach(
+        old -> changes.add(Change.of(host, old, RemoteLogSegmentState.DELETE_SEGMENT_STARTED)));
+    reign.write(changes, reign.then(_ -> onReplayed(stored), then));
   }
 
   private void onReplayed(RemoteLogSegmentMetadata stored) {
@@ -136,7 +157,16 @@ record Upload(
         && segments != null
         && segments.get(begun.remoteLogSegmentId().id()) instanceof RemoteSegment named
         && !named.isDiscarded()
-        && replaced.stream().allMatch(old -> segments.isLive(old.id()));
+        && replaced.stream().allMatch(old -> segments.isLive(old.id()))
+        && losesNoOffsets(begun, segments);
+  }
+
+  /// Invariant 2. A source may serve more offsets now than when the pass began, if a segment that
+  /// overlapped it was discarded meanwhile.
+  private boolean losesNoOffsets(RemoteLogSegmentMetadata begun, PartitionSegments segments) {
+    return replaced.isEmpty()
+        || new Coverage(segments.all(), Set.of(begun.remoteLogSegmentId().id()), replaced)
+            .isCompleteFrom(reign.partition().logStartOffset());
   }
 
   /// For a segment that can never be live. The next leader may have deleted it before it arrived.

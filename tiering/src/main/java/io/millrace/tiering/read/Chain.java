@@ -2,6 +2,7 @@ package io.millrace.tiering.read;
 
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Compacted;
 import io.millrace.tiering.catalog.RemoteSegment;
 import java.nio.ByteBuffer;
@@ -111,6 +112,21 @@ public record Chain(List<Link> links, boolean gapsAreLost, long bytes, long miss
   /// The first offset behind it; 0 where it is empty.
   public long endOffset() {
     return links.isEmpty() ? 0 : links.getLast().to;
+  }
+
+  /// Asserts invariant 1 of [io.millrace.tiering]: local retention relies on [#endOffset] alone.
+  void checkContiguousFrom(long localStartOffset) {
+    long next = localStartOffset;
+    for (Link link : from(localStartOffset)) {
+      RemoteSegment segment = link.segment;
+      Invariant.check(
+          segment.isLive() && segment.startOffset() <= next && link.to <= segment.endOffset(),
+          "I1: the %s is not a live copy of offsets %d to %d",
+          segment,
+          next,
+          link.to - 1);
+      next = link.to;
+    }
   }
 
   Chain withGapsLost(boolean lost) {

@@ -67,6 +67,7 @@ public final class ChainKeeper {
     if (current == null || !now.basis.equals(basis)) {
 
       current = Chain.of(segments.all(), now.extent).withGapsLost(now.basis.gapsAreLost);
+      current.checkContiguousFrom(now.extent.localStartOffset());
       basis = now.basis;
       chain = current;
       partition.tier().wakeReaders();

@@ -18,6 +18,10 @@ public record TierView(
     PartitionSegments segments,
     Chain chain) {
 
+  public long localStartOffset() {
+    return log.localStartOffset();
+  }
+
   /// The first local offset without a remote copy.
   public long copiedBelow() {
     return Math.max(chain.endOffset(), log.localStartOffset());
