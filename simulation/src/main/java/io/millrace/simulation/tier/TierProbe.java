@@ -232,6 +232,10 @@ final class TierProbe {
         new TopicIdPartition(image.topics().getTopic(topic.topic()).id(), topic.partition()));
   }
 
+  long copiedBelow(TieredTopic topic) {
+    return catalog.copiedBelow(history(topic));
+  }
+
   /// What is not at rest yet.
   Optional<String> offender() {
     Map<History, Partition> leaders = new LinkedHashMap<>();

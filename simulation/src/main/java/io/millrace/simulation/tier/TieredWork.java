@@ -11,6 +11,7 @@ import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.audit.tier.EveryOffsetReadable;
 import io.millrace.simulation.audit.tier.History;
 import io.millrace.simulation.audit.tier.ObjectsMatchCatalog;
+import io.millrace.simulation.audit.tier.StoreHoldsPastState;
 import io.millrace.simulation.audit.tier.TierFacts;
 import io.millrace.simulation.audit.tier.TieredTopic;
 import io.millrace.simulation.bucket.StoreFault;
@@ -18,6 +19,7 @@ import io.millrace.simulation.bucket.StoreWeather;
 import io.millrace.simulation.bucket.VirtualObjectStore;
 import io.millrace.simulation.client.SimulatedClient;
 import io.millrace.simulation.client.admin.TierOperator;
+import io.millrace.simulation.client.admin.TieringSwitch;
 import io.millrace.simulation.client.tier.ColdReader;
 import io.millrace.simulation.client.tier.TierWriter;
 import io.millrace.simulation.cluster.SimulatedCluster;
@@ -45,7 +47,7 @@ public final class TieredWork implements TierFacts {
           "log.retention.check.interval.ms", "500");
 
   private static final List<TieredTopic> READ =
-      List.of(TieredTopic.ARCHIVE, TieredTopic.LATEST, TieredTopic.WINDOW);
+      List.of(TieredTopic.ARCHIVE, TieredTopic.LATEST, TieredTopic.LATE, TieredTopic.WINDOW);
   private static final long QUIET_NANOS = 500_000_000L;
 
   private final VirtualWorld world;
@@ -54,6 +56,7 @@ public final class TieredWork implements TierFacts {
   private final TierProbe probe;
   private final StoreWeather weather;
   private final TierOperator operator;
+  private final RestoreDrills drills;
   private final List<SimulatedClient> clients = new ArrayList<>();
   private final List<ColdReader> auditors = new ArrayList<>();
 
@@ -79,12 +82,16 @@ public final class TieredWork implements TierFacts {
     // Each new segment costs some ten syncs.
     int segmentMs = cluster.hasQuickDisks() ? 1_500 : 5_000;
     this.operator = new TierOperator(machine, bootstrap, scenario, segmentMs, this, timeline);
+    this.drills = new RestoreDrills(machine, probe, READ);
     clients.add(operator);
+    clients.add(new TieringSwitch(machine, bootstrap, scenario, this, timeline));
     for (TieredTopic topic : TieredTopic.values()) {
-      clients.add(new TierWriter(machine, bootstrap, topic, false));
+      // Two transactional writers, so that transactions overlap.
+      int writers = topic == TieredTopic.ARCHIVE || topic.isCompacted() ? 3 : 1;
+      for (int number = 0; number < writers; number++) {
+        clients.add(new TierWriter(machine, bootstrap, topic, number));
+      }
     }
-    clients.add(new TierWriter(machine, bootstrap, TieredTopic.ARCHIVE, true));
-    clients.add(new TierWriter(machine, bootstrap, TieredTopic.LATEST, true));
     for (TieredTopic topic : READ) {
       clients.add(new ColdReader(machine, bootstrap, topic, this, false));
       auditors.add(new ColdReader(machine, bootstrap, topic, this, true));
@@ -105,6 +112,7 @@ public final class TieredWork implements TierFacts {
       throw Progress.missed("the tiered topics are not created");
     }
     weather.change();
+    drills.schedule();
   }
 
   /// After every event.
@@ -124,6 +132,10 @@ public final class TieredWork implements TierFacts {
   /// Reads everything back, from a store that answers later than a fetch waits.
   public void audit(Predicate<BooleanSupplier> await) {
     awaitRest(await);
+    if (!await.test(() -> drills.incomplete().isEmpty())) {
+      throw StoreHoldsPastState.failed(
+          drills.incomplete().orElseThrow(), "ends before the last remote offset");
+    }
     weather.settle(StoreFault.SLOW);
     auditors.forEach(ColdReader::start);
     if (!await.test(() -> auditors.stream().allMatch(ColdReader::isIdle))) {
@@ -147,6 +159,7 @@ public final class TieredWork implements TierFacts {
   /// Adds what was reached, by name.
   public void tell(Map<String, Long> figures) {
     figures.put("remote segments", probe.copies());
+    figures.put("partition restores", drills.restores());
     figures.put("store faults", weather.spoiled());
   }
 

@@ -11,6 +11,8 @@ final class TierMutants {
   private static final String KILLS = "nodes=1 seconds=20 workloads=tiered faults=kill";
   private static final String ELECTIONS = "nodes=3 workloads=tiered faults=kill,restart";
 
+  private static final String MOVES = "nodes=3 seconds=20 workloads=tiered faults=none";
+
   private TierMutants() {}
 
   private static Mutant of(String name, String scenario, long seed, String by, Edit... edits) {
@@ -74,7 +76,8 @@ final class TierMutants {
             CALM,
             1,
             "RemoteDataStays",
-            in("tiering.compact.GroupWriter", "finish").isOff("Link.from", 1)),
+            in("tiering.compact.GroupWriter", "finish").isOff("Link.from", 1),
+            in("tiering.lead.Coverage", "holds").returns(true)),
         of(
             "trims the catalog's records of live segments",
             KILLS,
@@ -87,7 +90,8 @@ final class TierMutants {
             CALM,
             1,
             "CopiedBeforeDropped",
-            in("log.Retention", "copiedAmong").misreads("copiedBelow", Long.MAX_VALUE)),
+            in("log.Retention", "copiedAmong").misreads("copiedBelow", Long.MAX_VALUE),
+            in("log.Retention", "delete").doesNotCall("check")),
         of(
             "calls remote offsets out of range",
             CALM,
@@ -101,6 +105,30 @@ final class TierMutants {
             CALM,
             1,
             "LatestValuesStay",
-            in("tiering.compact.RemoteCompaction", "onMapped").takes("tombstoneMs", 0L)));
+            in("tiering.compact.RemoteCompaction", "onMapped").takes("tombstoneMs", 0L)),
+        of(
+            "joins segments of replicas that compacted differently",
+            MOVES,
+            1,
+            "StoreHoldsPastState",
+            in("tiering.lead.Copies", "prefixStart").calls("copiedBelow", "localStartOffset")),
+        of(
+            "publishes part of a locally compacted log",
+            CALM,
+            1,
+            "StoreHoldsPastState",
+            in("log.tier.CompactedPrefix", "endOffset").returns(0L)),
+        of(
+            "compacts by transactions whose markers are only local",
+            CALM,
+            1,
+            "StoreHoldsPastState",
+            in("tiering.lead.Compactions", "firstOpenOffset").returns(Long.MAX_VALUE)),
+        of(
+            "stops at the first abort although transactions overlap",
+            CALM,
+            1,
+            "SameCommittedRecords",
+            in("tiering.read.ChainReader", "aborted").calls("lastOffset", "lastStableOffset")));
   }
 }

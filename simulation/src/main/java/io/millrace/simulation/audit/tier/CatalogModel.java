@@ -83,7 +83,7 @@ public final class CatalogModel {
   }
 
   /// The first offset from the partition's start on that no live segment has.
-  long copiedBelow(History partition) {
+  public long copiedBelow(History partition) {
     long end = partition.startOffset();
     for (RemoteLogSegmentMetadata segment :
         all().stream()

@@ -15,7 +15,7 @@ public final class CopiedBeforeDropped {
   public static void dropped(
       History history, CatalogModel catalog, String node, long localStartOffset) {
     long copied = catalog.copiedBelow(history);
-    if (copied < localStartOffset) {
+    if (copied < localStartOffset && !history.tieringWasDisabled()) {
       throw history.broken(
           CopiedBeforeDropped.class,
           node

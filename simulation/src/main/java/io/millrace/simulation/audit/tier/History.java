@@ -25,6 +25,9 @@ public final class History {
   /// What a `read_committed` consumer gets, by offset.
   private final NavigableMap<Long, Record> visible = new TreeMap<>();
 
+  /// For each visible record of a transaction, the offset of its commit marker.
+  private final Map<Long, Long> markers = new HashMap<>();
+
   /// By key, the offset of its last visible record.
   private final Map<ByteBuffer, Long> latest = new HashMap<>();
 
@@ -37,6 +40,7 @@ public final class History {
   private long startOffset;
   private long endOffset;
   private long deletableBelow;
+  private boolean tieringWasDisabled;
 
   public History(TopicIdPartition id) {
     this.id = id;
@@ -46,8 +50,8 @@ public final class History {
     return id;
   }
 
-  boolean isOf(TieredTopic topic) {
-    return id.topic().equals(topic.topic());
+  TieredTopic topic() {
+    return TieredTopic.named(id.topic());
   }
 
   /// The highest log start that any replica has had.
@@ -69,6 +73,7 @@ public final class History {
       if (decided != null
           && ControlRecordType.parse(batch.iterator().next().key()) == ControlRecordType.COMMIT) {
         decided.forEach(this::show);
+        decided.forEach(record -> markers.put(record.offset(), batch.baseOffset()));
       } else if (wasSeen) {
         throw broken(
             SameCommittedRecords.class,
@@ -109,6 +114,16 @@ public final class History {
     deletableBelow = Math.max(deletableBelow, offset);
   }
 
+  /// A request to disable tiering is sent. It permits the deletion of all remote records.
+  public void onDisablingTiering() {
+    tieringWasDisabled = true;
+    onDeleting(Long.MAX_VALUE);
+  }
+
+  boolean tieringWasDisabled() {
+    return tieringWasDisabled;
+  }
+
   long deletableBelow() {
     return deletableBelow;
   }
@@ -127,9 +142,16 @@ public final class History {
     return visible.subMap(from, Math.max(from, to));
   }
 
+  /// The records from `from` on that were committed when the log ended at `end`.
+  List<Record> committedAt(long from, long end) {
+    return visible(from, end).values().stream()
+        .filter(record -> markers.getOrDefault(record.offset(), -1L) < end)
+        .toList();
+  }
+
   /// Whether compaction may drop the record for a later one of its key.
   boolean isSuperseded(Record record) {
-    return isOf(TieredTopic.LATEST) && latest.getOrDefault(record.key(), -1L) > record.offset();
+    return topic().isCompacted() && latest.getOrDefault(record.key(), -1L) > record.offset();
   }
 
   InvariantBroken broken(Class<?> invariant, String what) {

@@ -18,7 +18,7 @@ public final class LatestValuesStay {
       History history, long from, long to, List<Record> records, long latestMs) {
     for (Record missing : SameCommittedRecords.missing(history, from, to, records)) {
       boolean expired =
-          !missing.hasValue() && latestMs - missing.timestamp() >= TieredTopic.TOMBSTONE_MS;
+          !missing.hasValue() && latestMs - missing.timestamp() >= history.topic().tombstoneMs();
       if (!expired && !history.isSuperseded(missing)) {
         throw history.broken(
             LatestValuesStay.class,

@@ -10,7 +10,7 @@ public final class RemoteDataStays {
   /// The catalog has discarded a live segment.
   public static void discarded(
       History history, CatalogModel catalog, RemoteLogSegmentMetadata segment) {
-    if (catalog.copiedBelow(history) <= segment.endOffset()) {
+    if (catalog.copiedBelow(history) <= segment.endOffset() && !history.tieringWasDisabled()) {
       throw history.broken(RemoteDataStays.class, "nothing replaces " + segment);
     }
   }

@@ -25,7 +25,7 @@ public final class StartMovesByRight {
 
   private static boolean hasExpired(History history, long offset, long latestMs) {
     long left = history.batchesFrom(offset).stream().mapToLong(RecordBatch::sizeInBytes).sum();
-    return history.isOf(TieredTopic.WINDOW)
+    return history.topic() == TieredTopic.WINDOW
         && (left + UNCOMMITTED_BYTES >= TieredTopic.RETENTION_BYTES
             || history.visible(offset - 1, offset).values().stream()
                 .anyMatch(last -> latestMs - last.timestamp() > TieredTopic.RETENTION_MS));

@@ -11,6 +11,8 @@ public enum TieredTopic {
   ARCHIVE,
   /// Has transactions and tombstones, and is compacted.
   LATEST,
+  /// Like [#LATEST], but compacted locally until an operator enables tiering.
+  LATE,
   /// Has retention by size and by age. Half of it stays on disk, too.
   WINDOW,
   /// Is deleted and created again.
@@ -18,7 +20,18 @@ public enum TieredTopic {
 
   static final long RETENTION_BYTES = 6_000;
   static final long RETENTION_MS = 15_000;
-  static final long TOMBSTONE_MS = 4_000;
+
+  public boolean isCompacted() {
+    return this == LATEST || this == LATE;
+  }
+
+  long tombstoneMs() {
+    return this == LATE ? 200 : 4_000;
+  }
+
+  static TieredTopic named(String topic) {
+    return valueOf(topic.substring(topic.indexOf('-') + 1).toUpperCase(Locale.ROOT));
+  }
 
   public String topic() {
     return "tiered-" + name().toLowerCase(Locale.ROOT);
@@ -30,7 +43,7 @@ public enum TieredTopic {
 
   public Map<String, String> settings(int segmentMs) {
     Map<String, String> all = new TreeMap<>();
-    all.put("remote.storage.enable", "true");
+    all.put("remote.storage.enable", Boolean.toString(this != LATE));
     all.put("segment.ms", Integer.toString(segmentMs));
     // Replicas begin their segments at different offsets, so the copies of two leaders overlap.
     all.put("segment.jitter.ms", Integer.toString(segmentMs / 2));
@@ -39,9 +52,13 @@ public enum TieredTopic {
     if (this == WINDOW) {
       all.put("retention.bytes", Long.toString(RETENTION_BYTES));
       all.put("retention.ms", Long.toString(RETENTION_MS));
-    } else if (this == LATEST) {
+    } else if (isCompacted()) {
       all.put("cleanup.policy", "compact");
-      all.put("delete.retention.ms", Long.toString(TOMBSTONE_MS));
+      all.put("delete.retention.ms", Long.toString(tombstoneMs()));
+    }
+    if (this == LATE) {
+      all.put("min.cleanable.dirty.ratio", "0.01");
+      all.put("remote.log.delete.on.disable", "true");
     }
     return all;
   }

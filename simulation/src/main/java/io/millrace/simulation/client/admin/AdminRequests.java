@@ -69,17 +69,23 @@ final class AdminRequests {
   }
 
   static IncrementalAlterConfigsRequestData set(String name, String value) {
+    return set(name, Map.of(TopicConfig.RETENTION_MS_CONFIG, value));
+  }
+
+  static IncrementalAlterConfigsRequestData set(String name, Map<String, String> settings) {
     IncrementalAlterConfigsRequestData.AlterConfigsResource resource =
         new IncrementalAlterConfigsRequestData.AlterConfigsResource()
             .setResourceType(TOPIC)
             .setResourceName(name);
-    resource
-        .configs()
-        .add(
-            new IncrementalAlterConfigsRequestData.AlterableConfig()
-                .setName(TopicConfig.RETENTION_MS_CONFIG)
-                .setConfigOperation(SET)
-                .setValue(value));
+    new TreeMap<>(settings)
+        .forEach((key, value) ->
+            resource
+                .configs()
+                .add(
+                    new IncrementalAlterConfigsRequestData.AlterableConfig()
+                        .setName(key)
+                        .setConfigOperation(SET)
+                        .setValue(value)));
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     request.resources().add(resource);
     return request;

@@ -144,8 +144,7 @@ public final class TierOperator extends RestlessClient {
   private void delete(TieredTopic topic) {
     if (topic == TieredTopic.DOOMED) {
       send(anyBroker(), AdminRequests.delete(topic.topic()), "deletes " + topic);
-    } else if (topic != TieredTopic.LATEST
-        && scenario.workloads().contains(Workload.DELETE_RECORDS)) {
+    } else if (!topic.isCompacted() && scenario.workloads().contains(Workload.DELETE_RECORDS)) {
       History history = facts.history(topic);
       long offset = random.nextLong(history.startOffset(), history.endOffset() + 1);
       history.onDeleting(offset);

@@ -163,7 +163,7 @@ public final class ColdReader extends RestlessClient {
   private void take(Poll poll) {
     History history = facts.history(topic);
     List<Record> committed = poll.committedRecords();
-    if (topic == TieredTopic.LATEST) {
+    if (topic.isCompacted()) {
       LatestValuesStay.fetched(
           history, position, poll.next(), committed, clock.wallMs() + facts.clocksApartMs());
     } else {

@@ -28,6 +28,7 @@ public final class TierWriter implements SimulatedClient {
   private static final int TRANSACTION_TIMEOUT_MS = 8_000;
   private static final int BATCHES_A_TRANSACTION = 6;
   private static final int KEYS = 40;
+  private static final int MS_PER_NEW_KEY = 150;
   private static final int VALUE_BYTES = 50;
 
   private final ClusterClient cluster;
@@ -39,13 +40,14 @@ public final class TierWriter implements SimulatedClient {
   private boolean stopped;
   private boolean idle;
 
-  public TierWriter(World world, List<String> bootstrap, TieredTopic topic, boolean transactional) {
-    String name = topic.topic() + (transactional ? "-transactions" : "-writer");
+  /// @param number of this writer in its topic; all but number 0 use transactions
+  public TierWriter(World world, List<String> bootstrap, TieredTopic topic, int number) {
+    String name = topic.topic() + "-writer-" + number;
     this.cluster = new ClusterClient(world, world.loops().getFirst(), name, bootstrap);
     this.coordinator = new CoordinatorLink(cluster, CoordinatorType.TRANSACTION, name);
     this.clock = world.clock();
     this.topic = topic;
-    this.transactional = transactional;
+    this.transactional = number > 0;
   }
 
   @Override
@@ -127,10 +129,12 @@ public final class TierWriter implements SimulatedClient {
   }
 
   private SimpleRecord record() {
-    byte[] key = {(byte) cluster.random().nextInt(KEYS)};
+    // A moving key range: no later write hides a deleted key that has come back.
+    long firstKey = topic == TieredTopic.LATE ? clock.wallMs() / MS_PER_NEW_KEY : 0;
+    byte[] key = {(byte) (firstKey + cluster.random().nextInt(KEYS))};
     byte[] value = new byte[VALUE_BYTES];
     cluster.random().nextBytes(value);
-    boolean tombstone = topic == TieredTopic.LATEST && cluster.random().nextInt(3) == 0;
+    boolean tombstone = topic.isCompacted() && cluster.random().nextInt(3) == 0;
     return new SimpleRecord(clock.wallMs(), key, tombstone ? null : value);
   }
 
