@@ -171,8 +171,8 @@ public final class WebConsole implements AutoCloseable {
   /// All calls, one line for each kind.
   static Routes routes(
       NodeView node, NodeClients clients, RecordSettings records, String version, String signIn) {
-    Reports reports = new Reports(clients.forReports());
-    Cluster cluster = new Cluster(node, clients, reports);
+    Reports reports = new Reports(node);
+    Cluster cluster = new Cluster(node, reports);
     SessionCall session = new SessionCall(node, version, signIn);
     Routes routes = new Routes();
     routes.get(

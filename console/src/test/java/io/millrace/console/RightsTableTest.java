@@ -9,7 +9,6 @@ import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.records.HandWrittenCall;
 import io.millrace.console.records.RecordSettings;
-import io.millrace.console.report.Reporter;
 import io.millrace.server.Node;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -125,7 +124,7 @@ class RightsTableTest {
             "User:ANONYMOUS",
             "audit.log.file",
             audit.toString());
-    try (Node node = TestNodes.start(dir.resolve("data"), settings, List.of(new Reporter()))) {
+    try (Node node = TestNodes.start(dir.resolve("data"), settings, List.of())) {
       try (NodeClients clients = new NodeClients(node.view())) {
         fill(clients);
         awaitText(audit, "CreateAcls");

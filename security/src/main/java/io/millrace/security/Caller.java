@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Who makes a request. Immutable, any thread.
 ///
-/// @param api what is requested, as the audit log names it
+/// @param api what is requested
 /// @param listener the listener that the client has connected to
 /// @param address of the client, also where another broker forwards its request
 /// @param clientId as the client calls itself; null when it does not
 /// @param software as ApiVersions named it, or [ClientInformation#EMPTY]
+/// @param requestName for the audit log: the name of the API, or the path of a management operation
 public record Caller(
     ApiKeys api,
     KafkaPrincipal principal,
@@ -22,10 +23,27 @@ public record Caller(
     SecurityProtocol protocol,
     InetAddress address,
     @Nullable String clientId,
-    ClientInformation software) {
+    ClientInformation software,
+    String requestName) {
 
   /// Known by its identity, so that nobody can claim to be it.
   private static final KafkaPrincipal THIS_NODE = new KafkaPrincipal("Node", "this");
+
+  public Caller(
+      ApiKeys api,
+      KafkaPrincipal principal,
+      ListenerName listener,
+      SecurityProtocol protocol,
+      InetAddress address,
+      @Nullable String clientId,
+      ClientInformation software) {
+    this(api, principal, listener, protocol, address, clientId, software, api.name);
+  }
+
+  /// The same caller under another [#requestName].
+  public Caller named(String name) {
+    return new Caller(api, principal, listener, protocol, address, clientId, software, name);
+  }
 
   /// This node itself, for what a client's request makes it do on its own account.
   public Caller node() {

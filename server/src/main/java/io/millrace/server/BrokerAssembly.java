@@ -154,7 +154,7 @@ final class BrokerAssembly {
 
   /// The APIs that clients may ask this broker for.
   ApiTable apis(NodeApis apis, List<Addition> additions) {
-    return apis.broker(partitions, coordinators, hot, additions);
+    return apis.broker(partitions, coordinators, additions);
   }
 
   /// What this broker hosts. Any thread.

@@ -19,7 +19,6 @@ import io.millrace.server.api.ReplicaAdmission;
 import io.millrace.server.api.TopicCreation;
 import io.millrace.server.api.config.BrokerLoggers;
 import io.millrace.server.api.config.Loggers;
-import io.millrace.server.api.config.TrafficHandler;
 import io.millrace.server.api.controller.ControllerApis;
 import io.millrace.server.api.controller.ControllerCalls;
 import io.millrace.server.api.controller.ControllerForwarder;
@@ -43,9 +42,7 @@ import io.millrace.server.api.transaction.Transactions;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.ModuleSettings;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.hot.HotPartitions;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.replica.ReplicaSelector;
@@ -153,11 +150,8 @@ final class NodeApis {
   }
 
   /// The APIs of broker listeners.
-  ApiTable broker(
-      Partitions partitions,
-      Coordinators coordinators,
-      HotPartitions hot,
-      List<Addition> additions) {
+  ApiTable broker(Partitions partitions, Coordinators coordinators, List<Addition> additions) {
+
     Forwarder forwarder =
         new ReplicaAdmission(
             forwarder(),
@@ -193,11 +187,7 @@ final class NodeApis {
         coordinators.transactions()::shardOf,
         world.clock());
     additions.forEach(addition -> addition.addTo(apis));
-    ApiTable built =
-        apis.build()
-            .around(
-                Set.of(ApiKeys.DESCRIBE_CONFIGS),
-                settings -> new TrafficHandler(settings, hot, cluster, authorization));
+    ApiTable built = apis.build();
     for (Addition addition : additions) {
       built = addition.around(built);
     }

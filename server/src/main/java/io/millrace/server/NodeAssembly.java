@@ -10,6 +10,7 @@ import io.millrace.metadata.format.FormatOutcome;
 import io.millrace.metadata.format.FormatRequest;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.peer.ClusterPeers;
+import io.millrace.network.management.OperationDispatcher;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.quota.PluggedQuotas;
 import io.millrace.network.request.Request.ListenerRole;
@@ -17,7 +18,6 @@ import io.millrace.network.request.connection.ApiTable;
 import io.millrace.network.request.connection.RequestPath;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.replication.hosted.TopicTable;
-import io.millrace.replication.session.FetchSessions;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.TlsSettings;
@@ -93,6 +93,7 @@ public final class NodeAssembly {
   private @Nullable NodeApis apis;
   private @Nullable NodeAuthorizer authorizer;
   private @Nullable NodeAudit audit;
+  private @Nullable ManagementAssembly management;
   private String clusterId = "";
   private volatile @Nullable ApiTable brokerApis;
   private volatile @Nullable ApiTable controllerApis;
@@ -182,6 +183,7 @@ public final class NodeAssembly {
               onFault);
       assemble(identity, logs, quorumNode, peers, users, rights, onReady);
       observe(observed);
+      serveManagement(quorumNode, peers, observed);
     } catch (ConfigException e) {
       abandon();
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
@@ -204,6 +206,37 @@ public final class NodeAssembly {
     brokerApis = brokerApis == null ? null : observed.over(brokerApis);
     controllerApis = controllerApis == null ? null : observed.over(controllerApis);
     metrics.add(observed.figures());
+  }
+
+  private void serveManagement(QuorumNode quorumNode, ClusterPeers peers, NodeAudit observed) {
+    BrokerAssembly brokerSide = broker;
+    var assembled =
+        new ManagementAssembly(
+            world,
+            configs,
+            quorumNode,
+            peers.brokers(),
+            this::seen,
+            rights(),
+            observed::changed,
+            userRequests::ask);
+    management = assembled;
+    if (brokerSide == null) {
+      assembled.registerForConsole();
+    } else {
+      assembled.registerBuiltIn(brokerSide, Invariant.present(apis, "APIs").fetchSessions());
+      brokerApis = assembled.around(table(ListenerRole.BROKER));
+    }
+  }
+
+  /// After [#open].
+  ManagementAssembly management() {
+    return Invariant.present(management, "management API");
+  }
+
+  /// The management API. After [#open].
+  public OperationDispatcher operations() {
+    return management().dispatcher();
   }
 
   private MetadataImage seen() {
@@ -386,15 +419,6 @@ public final class NodeAssembly {
     return broker;
   }
 
-  List<FetchSessions.Place> readers() {
-    NodeApis served = apis;
-    return served == null ? List.of() : served.fetchSessions().places();
-  }
-
-  boolean hasLostController() {
-    return Invariant.present(quorum, "quorum").raft().hasLostLeader();
-  }
-
   String clusterId() {
     return clusterId;
   }
@@ -457,8 +481,10 @@ public final class NodeAssembly {
       QuorumNode quorumNode, java.util.function.Consumer<@Nullable IOException> onStopped) {
     long brokerEpoch = quorumNode.brokerEpoch();
     close(ListenerRole.BROKER);
+    management().close();
     BrokerAssembly brokerSide = broker;
     if (brokerSide != null) {
+
       brokerSide.close();
     }
     NodeAuthorizer rights = authorizer;

@@ -1,17 +1,20 @@
 package io.millrace.server;
 
 import io.millrace.metadata.peer.Peers;
+import io.millrace.network.management.ChangeHandler;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
 import io.millrace.security.SignInObserver;
 import io.millrace.server.audit.AuditLog;
 import io.millrace.server.audit.AuditTopic;
 import io.millrace.server.config.AuditSettings;
 import io.millrace.server.config.NodeConfig;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,12 @@ record NodeAudit(@Nullable AuditLog log) {
 
   ApiTable over(ApiTable apis) {
     return log == null ? apis : log.over(apis);
+  }
+
+  void changed(Caller caller, ChangeHandler.AuditEntry entry, String id, Errors result) {
+    if (log != null) {
+      log.changed(caller, entry, id, result);
+    }
   }
 
   /// Tells how many events there were, and how many were lost.

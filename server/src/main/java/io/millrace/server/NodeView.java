@@ -1,11 +1,8 @@
 package io.millrace.server;
 
-import io.millrace.coordination.group.GroupView;
 import io.millrace.network.http.HttpRoutes;
+import io.millrace.network.management.OperationDispatcher;
 import io.millrace.replication.hosted.TopicTable;
-import io.millrace.replication.repair.Unrepaired;
-import io.millrace.replication.session.FetchSessions;
-import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
@@ -14,15 +11,11 @@ import io.millrace.server.audit.AuditLog;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.http.NodeRoutes;
+import io.millrace.server.management.HealthService;
 import io.millrace.server.metrics.NodeMetrics;
-import io.millrace.tiering.TierStatus;
-import io.millrace.tiering.Tiering;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataImage;
 
@@ -49,9 +42,13 @@ public final class NodeView {
     return assembly.settings();
   }
 
-  /// Whether this node has had no contact with an active controller for several seconds.
-  public boolean hasLostController() {
-    return assembly.hasLostController();
+  /// The management API.
+  public OperationDispatcher operations() {
+    return assembly.operations();
+  }
+
+  public HealthService health() {
+    return assembly.management().health();
   }
 
   public String clusterId() {
@@ -67,46 +64,6 @@ public final class NodeView {
   /// What this broker hosts.
   public TopicTable hosted() {
     return assembly.hosted();
-  }
-
-  /// The groups that this broker coordinates in one partition of the offsets topic.
-  public CompletableFuture<List<GroupView>> groups(TopicPartition shard) {
-    BrokerAssembly broker = assembly.brokerSide();
-    return broker == null
-        ? CompletableFuture.completedFuture(List.of())
-        : broker.coordinators().groups().groups(shard);
-  }
-
-  /// The tiered partitions that this broker leads.
-  public CompletableFuture<List<TierStatus>> tiered() {
-    BrokerAssembly broker = assembly.brokerSide();
-    Tiering tiering = broker == null ? null : broker.tiering();
-    return tiering == null ? CompletableFuture.completedFuture(List.of()) : later(tiering::status);
-  }
-
-  /// Corrupt batches of this broker's replicas that could not be repaired.
-  public CompletableFuture<List<Unrepaired>> unrepaired() {
-    BrokerAssembly broker = assembly.brokerSide();
-    return broker == null
-        ? CompletableFuture.completedFuture(List.of())
-        : later(broker.partitions().repairs()::unrepaired);
-  }
-
-  private static <T> CompletableFuture<T> later(Consumer<Consumer<T>> question) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
-    question.accept(answer::complete);
-    return answer;
-  }
-
-  /// Where consumers are that read from this broker.
-  public List<FetchSessions.Place> readers() {
-    return assembly.readers();
-  }
-
-  /// What went in and out of this broker's partitions.
-  public TrafficBook traffic() {
-    BrokerAssembly broker = assembly.brokerSide();
-    return broker == null ? new TrafficBook() : broker.partitions().traffic();
   }
 
   public Authorization rights() {

@@ -1,5 +1,6 @@
 package io.millrace.admin.health;
 
+import io.millrace.admin.api.ApiJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,25 +71,9 @@ public record Diagnosis(
     return problems.stream().anyMatch(problem -> problem.kind() == ProblemKind.BROKER_SILENT);
   }
 
-  /// For programs.
+  /// The fields of the [HealthReport].
   public Map<String, Object> toJson() {
-    return Problem.object(
-        "healthy",
-        healthy(),
-        "writable",
-        unwritable.isEmpty(),
-        "readable",
-        unreadable.isEmpty(),
-        "unwritable",
-        unwritable.size(),
-        "unreadable",
-        unreadable.size(),
-        "problems",
-        problems.stream().map(Problem::toJson).toList(),
-        "skipped",
-        skipped.stream()
-            .map(it -> Problem.object("check", it.check, "reason", it.reason))
-            .toList());
+    return ApiJson.toMap(HealthReport.of(this));
   }
 
   /// For people: the verdict, then each problem with its remedy.

@@ -1,14 +1,21 @@
 package io.millrace.admin.health;
 
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.report.BrokerReports;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /// Collects [Observation]s with Kafka's admin client.
 public final class Observations {
+
+  /// Enough for two reports that each wait for an unresponsive broker.
+  private static final int TIMEOUT_MS = 7_000;
 
   private Observations() {}
 
@@ -22,6 +29,14 @@ public final class Observations {
       Thread.currentThread().interrupt();
       return Observation.unknown("interrupted");
     }
+  }
+
+  /// Blocks until the brokers have reported on tiered storage and corrupt records.
+  public static Observation<StoredRecords> storedRecords(Admin admin) {
+    var client = new ManagementClient(admin, TIMEOUT_MS);
+    var tiered = client.read(BrokerReports.TIERED, new NoParameters()).toCompletionStage();
+    var corrupt = client.read(BrokerReports.CORRUPT, new NoParameters()).toCompletionStage();
+    return await(tiered.thenCombine(corrupt, StoredRecords::of).toCompletableFuture());
   }
 
   private static String reason(Throwable failure) {

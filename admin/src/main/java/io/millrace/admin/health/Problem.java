@@ -1,9 +1,7 @@
 package io.millrace.admin.health;
 
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /// Something that is wrong with a cluster, and what to do about it.
@@ -27,31 +25,6 @@ public record Problem(
 
   public Problem at(Collection<Integer> affected) {
     return new Problem(kind, text, remedy, partitions, List.copyOf(affected));
-  }
-
-  /// An object of these names and values, in this order.
-  static Map<String, Object> object(Object... namesAndValues) {
-    Map<String, Object> object = new LinkedHashMap<>();
-    for (int i = 0; i < namesAndValues.length; i += 2) {
-      object.put(namesAndValues[i].toString(), namesAndValues[i + 1]);
-    }
-    return object;
-  }
-
-  Map<String, Object> toJson() {
-    return object(
-        "severity",
-        kind.isError() ? "error" : "warning",
-        "kind",
-        kind.id(),
-        "text",
-        text,
-        "remedy",
-        remedy,
-        "partitions",
-        partitions.stream().map(Object::toString).toList(),
-        "brokers",
-        brokers);
   }
 
   void addTo(List<String> lines) {

@@ -1,9 +1,9 @@
 package io.millrace.admin.health;
 
 import java.util.List;
-import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 
 /// The controllers' quorum as its leader describes it.
 ///
@@ -29,35 +29,59 @@ public record QuorumView(
   /// @param askedMs this machine's clock when the leader was asked
   /// @param answeredMs the same when it had answered
   public static QuorumView of(QuorumInfo quorum, long askedMs, long answeredMs) {
-    ReplicaState leader =
-        quorum.voters().stream()
+    return of(
+        new DescribeQuorumResponseData.PartitionData()
+            .setLeaderId(quorum.leaderId())
+            .setLeaderEpoch(Math.toIntExact(quorum.leaderEpoch()))
+            .setHighWatermark(quorum.highWatermark())
+            .setCurrentVoters(quorum.voters().stream().map(QuorumView::state).toList())
+            .setObservers(quorum.observers().stream().map(QuorumView::state).toList()),
+        askedMs,
+        answeredMs);
+  }
+
+  /// The same from the response itself.
+  public static QuorumView of(
+      DescribeQuorumResponseData.PartitionData quorum, long askedMs, long answeredMs) {
+    var leader =
+        quorum.currentVoters().stream()
             .filter(voter -> voter.replicaId() == quorum.leaderId())
             .findFirst()
             .orElse(null);
     long end = leader == null ? quorum.highWatermark() : leader.logEndOffset();
-    long leaderTimeMs = leader == null ? -1 : time(leader.lastFetchTimestamp());
+    long leaderTimeMs = leader == null ? -1 : leader.lastFetchTimestamp();
+    // The local clock may have been set back in between.
+    long localTimeMs = Math.clamp(leaderTimeMs, Math.min(askedMs, answeredMs), answeredMs);
     return new QuorumView(
         quorum.leaderId(),
-        Math.toIntExact(quorum.leaderEpoch()),
+        quorum.leaderEpoch(),
         leaderTimeMs,
-        leaderTimeMs < 0 ? 0 : leaderTimeMs - Math.clamp(leaderTimeMs, askedMs, answeredMs),
-        members(quorum.voters(), end),
+        leaderTimeMs < 0 ? 0 : leaderTimeMs - localTimeMs,
+        members(quorum.currentVoters(), end),
         members(quorum.observers(), end));
   }
 
-  private static List<Member> members(List<ReplicaState> replicas, long end) {
+  private static DescribeQuorumResponseData.ReplicaState state(ReplicaState replica) {
+    return new DescribeQuorumResponseData.ReplicaState()
+        .setReplicaId(replica.replicaId())
+        .setLogEndOffset(replica.logEndOffset())
+        .setLastFetchTimestamp(replica.lastFetchTimestamp().orElse(-1));
+  }
+
+  private static List<Member> members(
+      List<DescribeQuorumResponseData.ReplicaState> replicas, long end) {
     return replicas.stream()
-        .map(each -> new Member(each.replicaId(), lag(each, end), time(each.lastFetchTimestamp())))
+        .map(it ->
+            new Member(
+                it.replicaId(),
+                it.logEndOffset() < 0 ? -1 : end - it.logEndOffset(),
+                it.lastFetchTimestamp()))
         .toList();
   }
 
   /// Records that it lacks; -1 while the leader has not heard of it.
   public static long lag(ReplicaState replica, long end) {
     return replica.logEndOffset() < 0 ? -1 : end - replica.logEndOffset();
-  }
-
-  private static long time(OptionalLong timestamp) {
-    return timestamp.orElse(-1);
   }
 
   /// For how long the leader has not heard of a node, -1 where it cannot tell.

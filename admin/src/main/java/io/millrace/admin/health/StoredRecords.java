@@ -1,5 +1,6 @@
 package io.millrace.admin.health;
 
+import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.report.CorruptRange;
 import io.millrace.admin.report.TieredPartition;
 import java.util.Collection;
@@ -17,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// @param corrupt by the broker's id
 public record StoredRecords(
     Map<Integer, List<TieredPartition>> tiered, Map<Integer, List<CorruptRange>> corrupt) {
+
+  public static StoredRecords of(
+      ClusterReport<List<TieredPartition>> tiered, ClusterReport<List<CorruptRange>> corrupt) {
+    return new StoredRecords(tiered.brokers(), corrupt.brokers());
+  }
 
   /// What the leaders of tiered partitions cannot do with the store, and why.
   public Map<TopicPartition, String> storeFailures() {

@@ -6,7 +6,6 @@ import io.millrace.admin.health.Observation;
 import io.millrace.admin.health.Observations;
 import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.QuorumView;
-import io.millrace.admin.health.StoredRecords;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
@@ -22,8 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
-import java.util.function.IntPredicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -99,7 +96,7 @@ public record ClusterHealth(
   /// Looks at as much as the user may see.
   public static Look look(Admin admin) {
     try {
-      return judge(admin, _ -> Observation.unknown("run millrace health"));
+      return judge(admin);
     } catch (CommandFailure e) {
       if (!(e.getCause() instanceof AuthorizationException)) {
         throw e;
@@ -133,13 +130,12 @@ public record ClusterHealth(
     try (Admin admin = Admin.create(impatient(config))) {
       var soon = new DescribeClusterOptions().timeoutMs(2 * REQUEST_TIMEOUT_MS);
       Failures.await("cluster", admin.describeCluster(soon).clusterId());
-      Function<IntPredicate, Observation<StoredRecords>> stored =
-          brokers -> StoredQuestion.ask(admin, config, brokers);
-      Look look = judge(admin, stored);
+
+      Look look = judge(admin);
       // A broker that has just died is in the metadata still, and the controller may have lost its
       // quorum unawares. By now both are known.
       if (look.health.hasQuorum() && look.health.diagnosis().hasSilentBroker()) {
-        look = judge(admin, stored);
+        look = judge(admin);
       }
       return look.health;
     } catch (KafkaException e) {
@@ -160,20 +156,26 @@ public record ClusterHealth(
     return Math.min(Integer.parseInt(one.toString()), Integer.parseInt(other.toString()));
   }
 
-  private static Look judge(
-      Admin admin, Function<IntPredicate, Observation<StoredRecords>> stored) {
+  private static Look judge(Admin admin) {
     QuorumStatus quorum = QuorumQuestion.ask(admin);
     boolean active = quorum.active().isPresent();
     ObservedCluster cluster =
         active ? ObservedCluster.ofAnswering(admin) : ObservedCluster.ofBrokers(admin);
-    var hot = HotReport.ofAll(admin, HOT_TIMEOUT_MS);
+    // These two checks would wait for the silent broker again, and delay the more urgent result.
+    boolean allRespond =
+        cluster.brokers().values().stream()
+            .allMatch(it -> it.isFenced() || cluster.directories().containsKey(it.id()));
+    String silent = "a broker does not respond";
     var snapshot =
         new HealthSnapshot(
             cluster,
             quorum,
             MinInSync.of(admin, cluster, !active),
-            stored.apply(cluster.directories()::containsKey),
-            Observations.await(hot).map(HotHealth::problems));
+            allRespond ? Observations.storedRecords(admin) : Observation.unknown(silent),
+            allRespond
+                ? Observations.await(HotReport.ofAll(admin, HOT_TIMEOUT_MS))
+                    .map(HotHealth::problems)
+                : Observation.unknown(silent));
     return new Look(cluster, of(cluster, snapshot), true);
   }
 

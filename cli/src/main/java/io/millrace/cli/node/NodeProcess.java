@@ -7,7 +7,6 @@ import io.millrace.cli.command.Logging;
 import io.millrace.cli.command.Version;
 import io.millrace.cli.logging.ProcessLoggers;
 import io.millrace.console.WebConsole;
-import io.millrace.console.report.Reporter;
 import io.millrace.export.Exports;
 import io.millrace.server.Node;
 import io.millrace.server.NodeStartException;
@@ -112,7 +111,7 @@ final class NodeProcess {
         ProcessLoggers.ofThisProcess().copyTo(exports::line);
         exports.start();
       }
-      return Node.start(config, format.options(), List.of(exports, new Reporter()));
+      return Node.start(config, format.options(), List.of(exports));
     } catch (InvalidConfiguration e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), "", e);
     } catch (NodeStartException e) {

@@ -1,5 +1,6 @@
 package io.millrace.cli.tier;
 
+import io.millrace.admin.health.Observations;
 import io.millrace.admin.health.StoredRecords;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
@@ -8,7 +9,6 @@ import io.millrace.cli.client.TopicWords;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
-import io.millrace.cli.health.StoredQuestion;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -51,7 +51,7 @@ final class TierStatus extends AdminCommand {
     var lastRemote = GroupOffsets.list(admin, partitions, OffsetSpec.latestTiered());
     var ends = GroupOffsets.list(admin, partitions, OffsetSpec.latest());
     var failures =
-        StoredQuestion.ask(admin, clientConfig, _ -> true)
+        Observations.storedRecords(admin)
             .known()
             .map(StoredRecords::storeFailures)
             .orElse(Map.of());

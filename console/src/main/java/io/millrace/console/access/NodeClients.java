@@ -37,20 +37,8 @@ public final class NodeClients implements ClusterClients, AutoCloseable {
   private final IdleClient<Admin> admin =
       new IdleClient<>(IDLE, this::open, open -> open.close(Duration.ZERO));
 
-  private final AllBrokers forReports;
-  private final AllBrokers forHealth;
-
   public NodeClients(NodeView node) {
     this.node = node;
-    this.forReports = allBrokers(TIMEOUT_MS / 4);
-    this.forHealth = allBrokers(TIMEOUT_MS / 2);
-  }
-
-  private AllBrokers allBrokers(int timeoutMs) {
-    return new AllBrokers(
-        node,
-        new IdleClient<>(
-            IDLE, () -> new BrokerClient(connection(), timeoutMs), BrokerClient::close));
   }
 
   @Override
@@ -136,21 +124,9 @@ public final class NodeClients implements ClusterClients, AutoCloseable {
     return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
-  /// Waits two seconds for a broker.
-  public AllBrokers forReports() {
-    return forReports;
-  }
-
-  /// Waits four seconds, and behind no report: a broker without an answer is told as silent.
-  public AllBrokers forHealth() {
-    return forHealth;
-  }
-
   /// Ends the shared clients; the next call makes others.
   @Override
   public void close() {
     admin.close();
-    forReports.close();
-    forHealth.close();
   }
 }

@@ -1,51 +1,32 @@
 package io.millrace.console.figures;
 
 import io.millrace.admin.health.Diagnosis;
-import io.millrace.admin.health.HealthSnapshot;
 import io.millrace.admin.health.Observation;
-import io.millrace.admin.health.Observations;
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.QuorumView;
 import io.millrace.admin.health.StoredRecords;
-import io.millrace.console.access.NodeClients;
+import io.millrace.admin.report.TrafficReport;
 import io.millrace.console.report.Reports;
-import io.millrace.console.report.TrafficReport;
 import io.millrace.server.NodeView;
-import io.millrace.server.hot.advice.HotHealth;
-import io.millrace.server.hot.advice.HotReport;
+import io.millrace.server.management.HealthService;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
-import org.apache.kafka.clients.admin.QuorumInfo;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicsImage;
 
 /// Brokers, disks, traffic and quorum, and what is wrong with them. Any thread that may block.
 public final class Cluster {
 
-  private static final int TIMEOUT_MS = 4_000;
-
   private final NodeView node;
-  private final NodeClients clients;
-  private final Kept<QuorumStatus> quorum = new Kept<>(2_000, this::askQuorum);
+
+  private final Kept<QuorumStatus> quorum;
   private final Kept<Map<Integer, Map<String, LogDirDescription>>> disks;
-  private final Kept<Observation<List<Problem>>> hot =
-      new Kept<>(
-          20_000,
-          () ->
-              Observations.await(HotReport.ofAll(admin(), TIMEOUT_MS))
-                  .map(HotHealth::problemsWithoutKeys));
-  private final Kept<StoredRecords> stored;
+  private final Kept<Observation<List<Problem>>> hot;
+  private final Kept<Observation<StoredRecords>> stored;
   private final Kept<Diagnosis> whole;
 
   private final Kept<Traffic> traffic;
@@ -54,11 +35,13 @@ public final class Cluster {
   /// When each problem was seen first; those that are gone are forgotten.
   private final Map<List<Object>, Long> since = new HashMap<>();
 
-  public Cluster(NodeView node, NodeClients clients, Reports reports) {
+  public Cluster(NodeView node, Reports reports) {
     this.node = node;
-    this.clients = clients;
-    this.disks = new Kept<>(5_000, new Disks(clients)::ask);
-    this.stored = new Kept<>(10_000, reports::stored);
+    HealthService health = node.health();
+    this.quorum = new Kept<>(2_000, () -> Reports.await(health.quorum().status(Reports.NODE)));
+    this.disks = new Kept<>(5_000, () -> Reports.await(health.disks().directories(Reports.NODE)));
+    this.stored = new Kept<>(10_000, () -> Reports.await(health.stored(Reports.NODE)));
+    this.hot = new Kept<>(20_000, () -> Reports.await(health.hotPartitions(Reports.NODE)));
     this.whole = Kept.ofAllTopics(node, 2_000, () -> diagnose(_ -> true));
     Traffic all = new Traffic();
     this.traffic =
@@ -93,10 +76,6 @@ public final class Cluster {
     return traffic.get();
   }
 
-  private Admin admin() {
-    return clients.admin();
-  }
-
   /// Empty unless an active controller has responded.
   public Optional<QuorumView> quorum() throws InterruptedException {
     return quorum.get().active();
@@ -108,7 +87,7 @@ public final class Cluster {
   }
 
   public StoredRecords stored() throws InterruptedException {
-    return stored.get();
+    return stored.get().known().orElseGet(() -> new StoredRecords(Map.of(), Map.of()));
   }
 
   /// What is wrong, by the topics that somebody may see.
@@ -122,41 +101,9 @@ public final class Cluster {
   }
 
   private Diagnosis diagnose(Predicate<String> seen) throws InterruptedException {
-    MetadataImage image = node.image();
-    String listener = node.config().listeners().interBroker().value();
-    ImageFacts facts = ImageFacts.of(image.cluster(), topics(), listener, disks.get(), seen);
-    return Diagnosis.of(
-        new HealthSnapshot(
-            facts,
-            quorum.get(),
-            minInSync(image, facts.topics().keySet()),
-            Observation.of(stored.get().restrictedTo(seen)),
-            hot.get().map(all -> visible(all, seen))));
-  }
-
-  private static List<Problem> visible(List<Problem> problems, Predicate<String> seen) {
-    return problems.stream()
-        .filter(problem -> problem.partitions().stream().allMatch(it -> seen.test(it.topic())))
-        .toList();
-  }
-
-  private Map<String, Integer> minInSync(MetadataImage image, Set<String> names) {
-    String key = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
-    String usual =
-        image
-            .configs()
-            .configProperties(new ConfigResource(ConfigResource.Type.BROKER, ""))
-            .getProperty(key, String.valueOf(node.config().values().getInt(key)));
-    Map<String, Integer> found = new HashMap<>();
-    for (String topic : names) {
-      String set =
-          image
-              .configs()
-              .configProperties(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-              .getProperty(key, usual);
-      found.put(topic, Integer.parseInt(set));
-    }
-    return found;
+    return node.health()
+        .diagnose(
+            new HealthService.Inputs(quorum.get(), disks.get(), stored.get(), hot.get()), seen);
   }
 
   private synchronized void note(Diagnosis now) {
@@ -172,22 +119,5 @@ public final class Cluster {
   /// Since when somebody looks at this problem.
   public synchronized Optional<Long> since(Problem problem) {
     return Optional.ofNullable(since.get(identity(problem)));
-  }
-
-  private QuorumStatus askQuorum() throws InterruptedException {
-    long askedMs = System.currentTimeMillis();
-    try {
-      QuorumInfo info =
-          clients
-              .admin()
-              .describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(TIMEOUT_MS))
-              .quorumInfo()
-              .get();
-      return new QuorumStatus.Active(QuorumView.of(info, askedMs, System.currentTimeMillis()));
-    } catch (ExecutionException _) {
-      return node.hasLostController()
-          ? new QuorumStatus.NoLeader()
-          : new QuorumStatus.Unknown("the request to the controller failed or timed out");
-    }
   }
 }

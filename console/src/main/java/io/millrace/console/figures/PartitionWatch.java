@@ -1,6 +1,6 @@
 package io.millrace.console.figures;
 
-import io.millrace.console.report.LedPartition;
+import io.millrace.admin.report.LedPartition;
 import io.millrace.console.report.Reports;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

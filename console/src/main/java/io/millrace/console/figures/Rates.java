@@ -1,6 +1,6 @@
 package io.millrace.console.figures;
 
-import io.millrace.console.report.TrafficReport.Counts;
+import io.millrace.admin.report.TrafficReport.Counts;
 
 /// Records and bytes that clients write in a second, and bytes that they read.
 public record Rates(double records, double in, double out) {

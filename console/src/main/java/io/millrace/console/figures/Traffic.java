@@ -1,9 +1,9 @@
 package io.millrace.console.figures;
 
-import io.millrace.console.report.TopicReport;
-import io.millrace.console.report.TrafficReport;
-import io.millrace.console.report.TrafficReport.Counts;
-import io.millrace.console.report.TrafficReport.Sample;
+import io.millrace.admin.report.TopicReport;
+import io.millrace.admin.report.TrafficReport;
+import io.millrace.admin.report.TrafficReport.Counts;
+import io.millrace.admin.report.TrafficReport.Sample;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.millrace.console.group;
 
 import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.report.CoordinatedGroup;
 import io.millrace.console.group.GroupFacts.Member;
-import io.millrace.console.report.CoordinatedGroup;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,13 +1,13 @@
 package io.millrace.console.group;
 
 import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.report.CoordinatedGroup;
+import io.millrace.admin.report.LedPartition;
+import io.millrace.admin.report.ReaderPlace;
 import io.millrace.console.figures.History;
 import io.millrace.console.figures.Kept;
 import io.millrace.console.group.Arrivals.Waiting;
 import io.millrace.console.group.Ends.Extent;
-import io.millrace.console.report.CoordinatedGroup;
-import io.millrace.console.report.LedPartition;
-import io.millrace.console.report.ReaderPlace;
 import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
 import java.time.Duration;

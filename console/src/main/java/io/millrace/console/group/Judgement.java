@@ -1,9 +1,9 @@
 package io.millrace.console.group;
 
+import io.millrace.admin.report.ReaderPlace;
 import io.millrace.console.figures.History;
 import io.millrace.console.group.Arrivals.Waiting;
 import io.millrace.console.group.Ends.Extent;
-import io.millrace.console.report.ReaderPlace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

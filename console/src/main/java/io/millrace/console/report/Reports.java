@@ -1,95 +1,78 @@
 package io.millrace.console.report;
 
-import io.millrace.admin.health.StoredRecords;
-import io.millrace.admin.report.CorruptRange;
-import io.millrace.admin.report.TieredPartition;
-import io.millrace.console.access.Brokers;
-import java.io.IOException;
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.report.AuditTail;
+import io.millrace.admin.report.BrokerReports;
+import io.millrace.admin.report.CoordinatedGroup;
+import io.millrace.admin.report.LedPartition;
+import io.millrace.admin.report.ReaderPlace;
+import io.millrace.admin.report.TrafficReport;
+import io.millrace.console.access.NodeRights;
+import io.millrace.security.Caller;
+import io.millrace.server.NodeView;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.IntFunction;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DescribeConfigsRequest;
-import org.apache.kafka.common.requests.DescribeConfigsResponse;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/// Asks brokers for their reports. Results are by the broker's id. A broker that does not answer,
-/// or is too old to know reports, is missing. Any thread that may block.
-public final class Reports {
+/// Calls management operations as this node; pages filter the results for their users. Results are
+/// by broker id, without the brokers that did not respond. Blocks; thread-safe.
+public class Reports {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Reports.class);
+  public static final Caller NODE =
+      NodeRights.caller(
+              KafkaPrincipal.ANONYMOUS, InetAddress.getLoopbackAddress(), ApiKeys.DESCRIBE_CONFIGS)
+          .node();
 
-  private final Brokers brokers;
+  private final NodeView node;
 
-  public Reports(Brokers brokers) {
-    this.brokers = brokers;
+  public Reports(NodeView node) {
+    this.node = node;
   }
 
   public Map<Integer, TrafficReport> traffic() throws InterruptedException {
-    return ask(Report.TRAFFIC, _ -> List.of(), TrafficReport::parse);
+    return read(BrokerReports.TRAFFIC, new NoParameters());
   }
 
   public Map<Integer, List<LedPartition>> partitions(List<String> topics)
       throws InterruptedException {
-    return ask(
-        Report.PARTITIONS, _ -> topics, text -> text.lines().map(LedPartition::parse).toList());
+    return topics.isEmpty()
+        ? Map.of()
+        : read(BrokerReports.PARTITIONS, new BrokerReports.Topics(topics));
   }
 
   public Map<Integer, List<ReaderPlace>> readers(List<String> topics) throws InterruptedException {
-    return ask(Report.READERS, _ -> topics, text -> text.lines().map(ReaderPlace::parse).toList());
+    return topics.isEmpty()
+        ? Map.of()
+        : read(BrokerReports.FETCH_POSITIONS, new BrokerReports.Topics(topics));
   }
 
   public Map<Integer, List<CoordinatedGroup>> groups() throws InterruptedException {
-    return ask(
-        Report.GROUPS, _ -> List.of(), text -> text.lines().map(CoordinatedGroup::parse).toList());
+    return read(BrokerReports.GROUPS, new NoParameters());
   }
 
-  public StoredRecords stored() throws InterruptedException {
-    return new StoredRecords(tiered(), unrepaired());
-  }
-
-  private Map<Integer, List<TieredPartition>> tiered() throws InterruptedException {
-    return ask(
-        Report.TIERED, _ -> List.of(), text -> text.lines().map(TieredLines::parse).toList());
-  }
-
-  private Map<Integer, List<CorruptRange>> unrepaired() throws InterruptedException {
-    return ask(
-        Report.CORRUPT, _ -> List.of(), text -> text.lines().map(CorruptBatches::parse).toList());
-  }
-
-  /// @param positions up to which each broker's file is known
+  /// @param positions up to which each broker's file has been read
   public Map<Integer, AuditTail> changes(Map<Integer, Long> positions) throws InterruptedException {
-    return ask(
-        Report.CHANGES,
-        broker -> List.of(String.valueOf(positions.getOrDefault(broker, 0L))),
-        text -> AuditTail.parse(text.lines().toList()));
+    return read(BrokerReports.AUDIT_CHANGES, AuditTail.Request.of(positions));
   }
 
-  private <T> Map<Integer, T> ask(
-      Report report, IntFunction<List<String>> arguments, Function<String, T> parser)
+  private <Q, T> Map<Integer, T> read(Operation<Q, ClusterReport<T>> operation, Q request)
       throws InterruptedException {
-    Map<Integer, T> found = new TreeMap<>();
+    return await(node.operations().read(NODE, operation, request)).brokers();
+  }
+
+  /// Waits for a management call, and throws its failure as it is.
+  public static <T> T await(Future<T> call) throws InterruptedException {
     try {
-      Map<Integer, DescribeConfigsResponse> answers =
-          brokers.ask(
-              broker -> new DescribeConfigsRequest.Builder(report.request(arguments.apply(broker))),
-              DescribeConfigsResponse.class);
-      answers.forEach((broker, answer) -> {
-        for (var result : answer.data().results()) {
-          if (result.errorCode() == Errors.NONE.code()) {
-            found.put(broker, parser.apply(Report.text(result)));
-          } else {
-            LOG.debug("broker {} gives no report {}: {}", broker, report, result.errorMessage());
-          }
-        }
-      });
-    } catch (IOException e) {
-      LOG.warn("The brokers give no reports: {}", e.getMessage());
+      return call.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new KafkaException(e);
     }
-    return found;
   }
 }

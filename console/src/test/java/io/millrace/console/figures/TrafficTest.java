@@ -2,10 +2,10 @@ package io.millrace.console.figures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.console.report.TopicReport;
-import io.millrace.console.report.TrafficReport;
-import io.millrace.console.report.TrafficReport.Counts;
-import io.millrace.console.report.TrafficReport.Sample;
+import io.millrace.admin.report.TopicReport;
+import io.millrace.admin.report.TrafficReport;
+import io.millrace.admin.report.TrafficReport.Counts;
+import io.millrace.admin.report.TrafficReport.Sample;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

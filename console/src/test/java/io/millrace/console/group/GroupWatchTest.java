@@ -3,9 +3,10 @@ package io.millrace.console.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.millrace.admin.report.CoordinatedGroup;
+import io.millrace.admin.report.LedPartition;
 import io.millrace.console.TestNodes;
 import io.millrace.console.access.NodeClients;
-import io.millrace.console.report.Reporter;
 import io.millrace.console.report.Reports;
 import io.millrace.server.Node;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class GroupWatchTest {
   @ValueSource(booleans = {true, false})
   void groupsLookTheSameWhetherTheirBrokerReportsOrNot(boolean reporting, @TempDir Path dir)
       throws Exception {
-    try (Node node = start(dir, reporting);
+    try (Node node = start(dir);
         NodeClients clients = new NodeClients(node.view());
         var member =
             clients.consumer(
@@ -48,7 +49,7 @@ class GroupWatchTest {
       member.subscribe(List.of(ORDERS.topic()));
       assertThat(member.poll(Duration.ofMinutes(1))).isNotEmpty();
       member.commitSync(at(2));
-      Reports reports = new Reports(clients.forReports());
+      Reports reports = reporting ? new Reports(node.view()) : withoutReports(node);
 
       assertThat(new GroupWatch(node.view(), clients, reports).views().values())
           .extracting(GroupView::row)
@@ -62,16 +63,13 @@ class GroupWatchTest {
   @Test
   void aGroupWhoseNextRecordIsDeletedIsAsLateAsTheOldestThatIsLeft(@TempDir Path dir)
       throws Exception {
-    try (Node node = start(dir, true);
+    try (Node node = start(dir);
         NodeClients clients = new NodeClients(node.view())) {
       writeThreeRecords(clients);
       clients.admin().alterConsumerGroupOffsets(RESTING, at(0)).all().get();
       clients.admin().deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(2))).all().get();
 
-      assertThat(
-              new GroupWatch(node.view(), clients, new Reports(clients.forReports()))
-                  .views()
-                  .values())
+      assertThat(new GroupWatch(node.view(), clients, new Reports(node.view())).views().values())
           .extracting(GroupView::row)
           .singleElement()
           .satisfies(row -> {
@@ -85,11 +83,8 @@ class GroupWatchTest {
     return Map.of(ORDERS, new OffsetAndMetadata(offset));
   }
 
-  private static Node start(Path dir, boolean reporting) throws Exception {
-    return TestNodes.start(
-        dir,
-        Map.of("offsets.topic.num.partitions", "3"),
-        reporting ? List.of(new Reporter()) : List.of());
+  private static Node start(Path dir) throws Exception {
+    return TestNodes.start(dir, Map.of("offsets.topic.num.partitions", "3"), List.of());
   }
 
   private static void writeThreeRecords(NodeClients clients) throws Exception {
@@ -99,5 +94,20 @@ class GroupWatchTest {
         producer.send(new ProducerRecord<>(ORDERS.topic(), new byte[1])).get();
       }
     }
+  }
+
+  /// As with brokers of an earlier release.
+  private static Reports withoutReports(Node node) {
+    return new Reports(node.view()) {
+      @Override
+      public Map<Integer, List<CoordinatedGroup>> groups() {
+        return Map.of();
+      }
+
+      @Override
+      public Map<Integer, List<LedPartition>> partitions(List<String> topics) {
+        return Map.of();
+      }
+    };
   }
 }

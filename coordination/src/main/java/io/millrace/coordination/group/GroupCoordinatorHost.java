@@ -151,12 +151,9 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         .thenApply(_ -> parts.stream().flatMap(part -> part.resultNow().stream()).toList());
   }
 
-  /// The groups of one partition of the offsets topic; none where it is not loaded here. Any
-  /// thread.
+  /// The groups of one partition of the offsets topic; fails if it is not loaded here. Any thread.
   public CompletableFuture<List<GroupView>> groups(TopicPartition shard) {
-    return runtime
-        .scheduleReadOperation("look-at-groups", shard, GroupView::of)
-        .exceptionally(_ -> List.of());
+    return runtime.scheduleReadOperation("look-at-groups", shard, GroupView::of);
   }
 
   public GroupCoordinatorConfig config() {

@@ -42,7 +42,7 @@ final class AuditEvent {
     return with("user", caller.principal().toString())
         .from(caller.address(), caller.listener().value())
         .with("client", caller.clientId())
-        .with("request", caller.api().name);
+        .with("request", caller.requestName());
   }
 
   /// The line without its end.

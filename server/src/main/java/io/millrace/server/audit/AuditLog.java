@@ -1,5 +1,6 @@
 package io.millrace.server.audit;
 
+import io.millrace.network.management.ChangeHandler;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
@@ -125,13 +126,25 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
   }
 
   void changed(Caller caller, Changes.Change change) {
+    write(event(caller, change));
+  }
+
+  /// A change made through the management API.
+  public void changed(Caller caller, ChangeHandler.AuditEntry entry, String id, Errors result) {
     write(
-        event("change")
-            .by(caller)
-            .with("resource", change.resource())
-            .with("name", change.name())
-            .with("what", change.what())
-            .with("result", change.error().name()));
+        event(
+                caller,
+                new Changes.Change(entry.resource().name(), entry.name(), entry.what(), result))
+            .with("id", id));
+  }
+
+  private AuditEvent event(Caller caller, Changes.Change change) {
+    return event("change")
+        .by(caller)
+        .with("resource", change.resource())
+        .with("name", change.name())
+        .with("what", change.what())
+        .with("result", change.error().name());
   }
 
   /// What a user has done by another way than one of the requests that are told of anyway.

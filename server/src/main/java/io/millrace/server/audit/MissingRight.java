@@ -28,7 +28,7 @@ record MissingRight(
         caller.address().getHostAddress(),
         caller.listener().value(),
         caller.clientId(),
-        caller.api().name,
+        caller.requestName(),
         operation.name(),
         type.name(),
         name);

@@ -222,37 +222,18 @@ public final class HotPartitions implements ImageListener {
     lane.execute(() -> ask(List.of(topic), found -> onEnd.accept(found.getFirst())));
   }
 
-  /// Figures of all topics of the cluster that have a hot partition.
+  /// The traffic of those candidates that have a hot partition.
   ///
   /// @param onEnd called once, on any thread
-  public void askHot(Consumer<List<TopicTraffic>> onEnd) {
-    lane.execute(() -> {
-      MetadataImage now = image.get();
-      Map<Integer, List<String>> questions = new TreeMap<>();
-      now.cluster()
-          .brokers()
-          .forEach((id, broker) -> {
-            if (id != nodeId && !broker.fenced()) {
-              questions.put(id, List.of(TrafficQuestion.HOT_HERE));
-            }
-          });
-      askHotHere(here ->
-          survey.ask(
-              now,
-              questions,
-              answers -> {
-                Set<String> topics = new TreeSet<>(here);
-                answers.forEach(answer -> topics.addAll(answer.keySet()));
-                topics.removeIf(topic -> partitions(now, topic) == 0);
-                List<String> first = topics.stream().limit(MOST_TOPICS).toList();
-                lane.execute(() ->
-                    ask(
-                        first,
-                        found ->
-                            onEnd.accept(
-                                found.stream().filter(topic -> !topic.hot().isEmpty()).toList())));
-              }));
-    });
+  public void askHot(Set<String> candidates, Consumer<List<TopicTraffic>> onEnd) {
+    MetadataImage now = image.get();
+    List<String> first =
+        candidates.stream().filter(topic -> partitions(now, topic) > 0).limit(MOST_TOPICS).toList();
+    lane.execute(() ->
+        ask(
+            first,
+            found ->
+                onEnd.accept(found.stream().filter(topic -> !topic.hot().isEmpty()).toList())));
   }
 
   /// Names of the topics of which this broker leads a hot partition at this moment.

@@ -1,5 +1,7 @@
 package io.millrace.server.hot;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -46,6 +48,7 @@ public final class RecordKey {
   }
 
   /// For files and programs: letters, digits and `-_.~` as they are, other bytes as `%XX`.
+  @JsonValue
   public String encoded() {
     StringBuilder text = new StringBuilder(bytes.length + 8);
     HexFormat hex = HexFormat.of().withUpperCase();
@@ -63,6 +66,7 @@ public final class RecordKey {
   }
 
   /// @throws IllegalArgumentException where [#encoded] cannot have written it
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static RecordKey decode(String encoded) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(encoded.length());
     for (int i = 0; i < encoded.length(); i++) {

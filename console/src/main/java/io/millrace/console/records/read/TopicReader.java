@@ -1,8 +1,8 @@
 package io.millrace.console.records.read;
 
+import io.millrace.admin.client.BrokerClient;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
-import io.millrace.console.access.BrokerClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,0 +1,24 @@
+package io.millrace.admin.api;
+
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// The reports of all brokers. Each registered broker is in exactly one of the two maps.
+///
+/// @param brokers reports by broker id
+/// @param unavailable why a report is missing, by broker id
+public record ClusterReport<T>(
+    SortedMap<Integer, T> brokers, SortedMap<Integer, String> unavailable) {
+
+  public static <T> ClusterReport<T> of(int broker, T report) {
+    return new ClusterReport<>(new TreeMap<>(Map.of(broker, report)), new TreeMap<>());
+  }
+
+  public <U> ClusterReport<U> map(Function<T, U> mapper) {
+    SortedMap<Integer, U> mapped = new TreeMap<>();
+    brokers.forEach((id, report) -> mapped.put(id, mapper.apply(report)));
+    return new ClusterReport<>(mapped, unavailable);
+  }
+}

@@ -1,0 +1,44 @@
+package io.millrace.network.management;
+
+import io.millrace.admin.api.RequestParser;
+import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/// The caller of an operation. Handlers use it to omit resources that the caller may not see.
+public record OperationContext(Caller caller, Authorization authorization) {
+
+  /// A denial is not audited: the caller has not named the resource.
+  public boolean may(AclOperation operation, ResourceType type, String name) {
+    return caller.isNode()
+        || authorization.allows(caller, operation, type, name, Authorization.Refusal.QUIET);
+  }
+
+  public boolean seesTopic(String topic) {
+    return may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+  }
+
+  /// For a resource that the caller has named. A denial is audited.
+  ///
+  /// @throws AuthorizationException if the ACL is missing
+  public void require(AclOperation operation, ResourceType type, String name) {
+    if (!caller.isNode() && !authorization.allows(caller, operation, type, name)) {
+      Errors error =
+          switch (type) {
+            case TOPIC -> Errors.TOPIC_AUTHORIZATION_FAILED;
+            case GROUP -> Errors.GROUP_AUTHORIZATION_FAILED;
+            default -> Errors.CLUSTER_AUTHORIZATION_FAILED;
+          };
+      throw error.exception(
+          "This operation requires "
+              + operation
+              + " on "
+              + type
+              + " "
+              + RequestParser.quote(name)
+              + ".");
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.millrace.network.management;
+
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.api.RequestParser;
+import io.millrace.runtime.Invariant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// All management operations of a broker. Filled while the node is assembled, read-only afterwards.
+public final class OperationRegistry {
+
+  /// @param change null for a read
+  record Entry<Q, R>(
+      Operation<Q, R> operation,
+      OperationHandler<Q, R> handler,
+      @Nullable ChangeHandler<Q, R> change) {}
+
+  private final Map<String, Entry<?, ?>> byPath = new TreeMap<>();
+  private final BrokerFanOut brokers;
+
+  public OperationRegistry(BrokerFanOut brokers) {
+    this.brokers = brokers;
+  }
+
+  /// Adds a read that the receiving broker answers itself.
+  public <Q, R> void read(Operation<Q, R> operation, OperationHandler<Q, R> handler) {
+    add(new Entry<>(operation, handler, null));
+  }
+
+  /// Adds a read that the receiving broker collects from all brokers.
+  ///
+  /// @param local returns this broker's report promptly, without requests to other brokers
+  /// @param visible removes from a report what the caller may not see
+  public <Q, T> void perBroker(
+      Operation<Q, ClusterReport<T>> operation,
+      Function<Q, CompletionStage<T>> local,
+      BiFunction<OperationContext, T, T> visible) {
+    read(operation.local(), (_, request) -> local.apply(request).thenApply(brokers::ownReport));
+    read(
+        operation,
+        (context, request) ->
+            brokers
+                .collect(operation.local(), request, local)
+                .thenApply(all -> all.map(report -> visible.apply(context, report))));
+  }
+
+  /// The same for a report whose rows each belong to a topic.
+  public <Q, T> void perBrokerRows(
+      Operation<Q, ClusterReport<List<T>>> operation,
+      Function<Q, CompletionStage<List<T>>> local,
+      Function<T, String> topic) {
+    perBroker(
+        operation,
+        local,
+        (context, rows) ->
+            rows.stream().filter(row -> context.seesTopic(topic.apply(row))).toList());
+  }
+
+  /// Adds an unfiltered read from all brokers, for use inside a node that is not a broker.
+  public <Q, T> void remote(Operation<Q, ClusterReport<T>> operation) {
+    perBroker(
+        operation,
+        _ -> CompletableFuture.failedFuture(Errors.BROKER_NOT_AVAILABLE.exception()),
+        (_, report) -> report);
+  }
+
+  public <Q, P> void change(Operation<Q, P> operation, ChangeHandler<Q, P> handler) {
+    add(new Entry<>(operation, handler::plan, handler));
+  }
+
+  private void add(Entry<?, ?> entry) {
+    Operation<?, ?> operation = entry.operation;
+    Invariant.check(
+        (operation.kind() == Operation.Kind.CHANGE) == (entry.change != null),
+        "an operation's handler matches its kind");
+    Invariant.check(byPath.put(operation.path(), entry) == null, "operation paths are unique");
+  }
+
+  /// Sorted by path.
+  public List<Operation<?, ?>> operations() {
+    return byPath.values().stream().<Operation<?, ?>>map(Entry::operation).toList();
+  }
+
+  /// @throws ResourceNotFoundException if no operation has this path
+  public Operation<?, ?> operation(String path) {
+    return entry(path).operation;
+  }
+
+  @SuppressWarnings("unchecked") // A path determines its types.
+  <Q, R> Entry<Q, R> entry(Operation<Q, R> operation) {
+    return (Entry<Q, R>) entry(operation.path());
+  }
+
+  private Entry<?, ?> entry(String path) {
+    Entry<?, ?> entry = byPath.get(path);
+    if (entry == null) {
+      throw new ResourceNotFoundException(
+          "Unknown operation " + RequestParser.quote(path) + ". See /millrace/v1/openapi.");
+    }
+    return entry;
+  }
+}

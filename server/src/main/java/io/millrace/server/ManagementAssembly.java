@@ -1,0 +1,170 @@
+package io.millrace.server;
+
+import io.millrace.admin.api.OpenApi;
+import io.millrace.admin.replica.ReplicaPlan;
+import io.millrace.admin.report.BrokerReports;
+import io.millrace.metadata.QuorumNode;
+import io.millrace.metadata.peer.Peers;
+import io.millrace.network.management.BrokerFanOut;
+import io.millrace.network.management.ChangeAdapter;
+import io.millrace.network.management.ChangeCoordinator;
+import io.millrace.network.management.OperationDispatcher;
+import io.millrace.network.management.OperationRegistry;
+import io.millrace.network.management.ReadAdapter;
+import io.millrace.network.request.connection.ApiTable;
+import io.millrace.replication.Partitions;
+import io.millrace.replication.hosted.TopicTable;
+import io.millrace.replication.session.FetchSessions;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.World;
+import io.millrace.security.Authorization;
+import io.millrace.server.config.AuditSettings;
+import io.millrace.server.config.ConfigView;
+import io.millrace.server.hot.HotPartitions;
+import io.millrace.server.management.AuditReports;
+import io.millrace.server.management.DirectoryProbe;
+import io.millrace.server.management.GroupReports;
+import io.millrace.server.management.HealthService;
+import io.millrace.server.management.HotKeyOperations;
+import io.millrace.server.management.LegacyAliases;
+import io.millrace.server.management.LocalApis;
+import io.millrace.server.management.PartitionReports;
+import io.millrace.server.management.QuorumProbe;
+import io.millrace.server.management.ReplicationFactorChange;
+import io.millrace.server.management.TierReports;
+import io.millrace.server.management.TrafficReports;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.image.MetadataImage;
+
+/// Assembles a broker's management API and registers the built-in operations.
+final class ManagementAssembly {
+
+  private static final int REPORT_TIMEOUT_MS = 3_000;
+
+  /// A broker may itself wait five seconds for other leaders before it names its hot topics.
+  private static final int HOT_TOPICS_TIMEOUT_MS = 6_000;
+
+  private final World world;
+  private final ConfigView configs;
+  private final int nodeId;
+  private final Peers peers;
+  private final Supplier<MetadataImage> image;
+  private final LocalApis apis;
+  private final EventLoop loop;
+  private final OperationDispatcher dispatcher;
+  private final HealthService health;
+  private final List<Runnable> onClose = new ArrayList<>();
+
+  ManagementAssembly(
+      World world,
+      ConfigView configs,
+      QuorumNode quorum,
+      Peers peers,
+      Supplier<MetadataImage> image,
+      Authorization authorization,
+      ChangeCoordinator.Audit audit,
+      LocalApis local) {
+    this.world = world;
+    this.configs = configs;
+    this.nodeId = configs.node().nodeId();
+    this.peers = peers;
+    this.image = image;
+
+    loop = world.backgroundLoop("management");
+    this.apis = configs.node().roles().broker() ? local : throughBroker();
+    var changes =
+        new ChangeCoordinator(
+            fanOut(OperationDispatcher.TIMEOUT_MS),
+            configs.node().listeners().interBroker(),
+            loop,
+            audit);
+    dispatcher =
+        new OperationDispatcher(
+            new OperationRegistry(fanOut(REPORT_TIMEOUT_MS)), authorization, loop, changes);
+    // Its own connections: a slow report must not make a broker appear unresponsive.
+    var disks = new DirectoryProbe(apis, fanOut(DirectoryProbe.TIMEOUT_MS));
+    health =
+        new HealthService(
+            dispatcher,
+            new QuorumProbe(apis, quorum.raft()::hasLostLeader, world.clock(), loop),
+            disks,
+            configs,
+            image);
+  }
+
+  private BrokerFanOut fanOut(int timeoutMs) {
+    var brokers = new BrokerFanOut(nodeId, image, peers, world.loops().getLast(), loop, timeoutMs);
+    onClose.add(brokers::close);
+    return brokers;
+  }
+
+  private LocalApis throughBroker() {
+    BrokerFanOut brokers = fanOut(DirectoryProbe.TIMEOUT_MS);
+    return (_, request) -> brokers.send(brokers.firstBroker(), request);
+  }
+
+  /// A dedicated controller serves no operation to clients, but its console reads the reports.
+  void registerForConsole() {
+    OperationRegistry registry = dispatcher.registry();
+    registry.remote(BrokerReports.TRAFFIC);
+    registry.remote(BrokerReports.PARTITIONS);
+    registry.remote(BrokerReports.FETCH_POSITIONS);
+    registry.remote(BrokerReports.GROUPS);
+    registry.remote(BrokerReports.TIERED);
+    registry.remote(BrokerReports.CORRUPT);
+    registry.remote(BrokerReports.AUDIT_CHANGES);
+    var hot = new HotPartitions(world, nodeId, peers, () -> TopicTable.EMPTY, image, loop);
+    new HotKeyOperations(hot, fanOut(HOT_TOPICS_TIMEOUT_MS), image).register(registry);
+  }
+
+  void registerBuiltIn(BrokerAssembly broker, FetchSessions sessions) {
+    OperationRegistry registry = dispatcher.registry();
+    Partitions partitions = broker.partitions();
+    var traffic = new TrafficReports(partitions, world.clock(), loop);
+    onClose.add(traffic::close);
+    traffic.register(registry);
+    health.register(registry);
+    new PartitionReports(partitions, sessions, image).register(registry);
+    new GroupReports(partitions, broker.coordinators().groups()::groups, loop).register(registry);
+    new TierReports(broker.tiering()).register(registry);
+    new AuditReports(world, nodeId, AuditSettings.of(configs.node().values().originals()).file())
+        .register(registry);
+    new HotKeyOperations(broker.hotPartitions(), fanOut(HOT_TOPICS_TIMEOUT_MS), image)
+        .register(registry);
+    registry.change(
+        ReplicaPlan.OPERATION, new ReplicationFactorChange(apis, health.disks(), image));
+    registry.read(
+        OpenApi.OPERATION,
+        (_, _) -> CompletableFuture.completedFuture(OpenApi.of(registry.operations())));
+  }
+
+  /// Serves the operations on the Kafka port. Goes outside the table's audit handlers, which would
+  /// log a management change as a change of topic settings.
+  ApiTable around(ApiTable table) {
+    var aliases = new LegacyAliases(dispatcher, nodeId);
+    return table
+        .around(
+            Set.of(ApiKeys.DESCRIBE_CONFIGS),
+            regular -> new ReadAdapter(regular, dispatcher, aliases::resolve))
+        .around(
+            Set.of(ApiKeys.INCREMENTAL_ALTER_CONFIGS),
+            regular -> new ChangeAdapter(regular, dispatcher));
+  }
+
+  OperationDispatcher dispatcher() {
+    return dispatcher;
+  }
+
+  HealthService health() {
+    return health;
+  }
+
+  void close() {
+    onClose.forEach(Runnable::run);
+  }
+}

@@ -1,0 +1,123 @@
+package io.millrace.server.management;
+
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.health.HealthReport;
+import io.millrace.admin.health.HealthSnapshot;
+import io.millrace.admin.health.ImageFacts;
+import io.millrace.admin.health.Observation;
+import io.millrace.admin.health.Problem;
+import io.millrace.admin.health.QuorumStatus;
+import io.millrace.admin.health.StoredRecords;
+import io.millrace.admin.report.BrokerReports;
+import io.millrace.network.management.Deadlines;
+import io.millrace.network.management.OperationDispatcher;
+import io.millrace.network.management.OperationRegistry;
+import io.millrace.security.Caller;
+import io.millrace.server.config.ConfigView;
+import io.millrace.server.hot.advice.HotHealth;
+import io.millrace.server.hot.advice.HotReport;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.image.MetadataImage;
+
+/// Collects a [HealthSnapshot] on a broker, and serves `health`. The console caches the inputs
+/// separately and then calls [#diagnose]. Thread-safe.
+public record HealthService(
+    OperationDispatcher dispatcher,
+    QuorumProbe quorum,
+    DirectoryProbe disks,
+    ConfigView configs,
+    Supplier<MetadataImage> image) {
+
+  private static final int TIMEOUT_MS = 4_000;
+
+  /// The parts of a snapshot that take requests to other nodes.
+  public record Inputs(
+      QuorumStatus quorum,
+      Map<Integer, Map<String, LogDirDescription>> directories,
+      Observation<StoredRecords> stored,
+      Observation<List<Problem>> hotPartitions) {}
+
+  public void register(OperationRegistry registry) {
+    registry.read(
+        HealthReport.OPERATION,
+        (context, _) ->
+            collect(context.caller())
+                .thenApplyAsync(
+                    inputs -> HealthReport.of(diagnose(inputs, context::seesTopic)),
+                    dispatcher.loop()));
+  }
+
+  private CompletionStage<Inputs> collect(Caller caller) {
+    var status = quorum.status(caller);
+    var directories = disks.directories(caller);
+    var stored = stored(caller.node());
+    var hot = hotPartitions(caller.node());
+    return CompletableFuture.allOf(status, directories, stored, hot)
+        .thenApply(_ ->
+            new Inputs(
+                status.resultNow(), directories.resultNow(), stored.resultNow(), hot.resultNow()));
+  }
+
+  public CompletableFuture<Observation<StoredRecords>> stored(Caller caller) {
+    var tiered = dispatcher.read(caller, BrokerReports.TIERED, new NoParameters());
+    var corrupt = dispatcher.read(caller, BrokerReports.CORRUPT, new NoParameters());
+    return observe(tiered.thenCombine(corrupt, StoredRecords::of));
+  }
+
+  /// Without keys, since health does not require READ on topics.
+  public CompletableFuture<Observation<List<Problem>>> hotPartitions(Caller caller) {
+    return observe(
+        dispatcher
+            .read(caller, HotKeyOperations.HOT, new NoParameters())
+            .thenApply(hot ->
+                HotHealth.problemsWithoutKeys(hot.topics().stream().map(HotReport::new).toList())));
+  }
+
+  private <T> CompletableFuture<Observation<T>> observe(CompletionStage<T> input) {
+    return Deadlines.run(dispatcher.loop(), TIMEOUT_MS, () -> input)
+        .handle((value, failure) ->
+            failure == null
+                ? Observation.of(value)
+                : Observation.unknown(String.valueOf(failure.getMessage())));
+  }
+
+  /// @param topics those that the user may describe
+  public Diagnosis diagnose(Inputs inputs, Predicate<String> topics) {
+    MetadataImage now = image.get();
+    String listener = configs.node().listeners().interBroker().value();
+    var facts = ImageFacts.of(now.cluster(), now.topics(), listener, inputs.directories, topics);
+    Map<String, Integer> minInSync = new TreeMap<>();
+    facts.topics().keySet().forEach(topic -> minInSync.put(topic, minInSync(now, topic)));
+    Predicate<Problem> visible =
+        problem -> problem.partitions().stream().map(TopicPartition::topic).allMatch(topics);
+    return Diagnosis.of(
+        new HealthSnapshot(
+            facts,
+            inputs.quorum,
+            minInSync,
+            inputs.stored.map(stored -> stored.restrictedTo(topics)),
+            inputs.hotPartitions.map(hot -> hot.stream().filter(visible).toList())));
+  }
+
+  private int minInSync(MetadataImage now, String topic) {
+    String key = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
+    String override =
+        now.configs()
+            .configProperties(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+            .getProperty(key);
+    return override == null
+        ? configs.current().values().getInt(key)
+        : Integer.parseInt(override.trim());
+  }
+}
