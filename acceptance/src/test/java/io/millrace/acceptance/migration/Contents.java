@@ -45,7 +45,11 @@ public final class Contents {
     all.put("cluster", List.of(get(admin.describeCluster().clusterId())));
     all.put("cluster config", configOf(admin, new ConfigResource(ConfigResource.Type.BROKER, "")));
     all.put("broker config", configOf(admin, new ConfigResource(ConfigResource.Type.BROKER, "1")));
-    List<String> names = get(admin.listTopics().names()).stream().sorted().toList();
+    List<String> names =
+        get(admin.listTopics().names()).stream()
+            .filter(name -> !name.equals("__remote_log_metadata"))
+            .sorted()
+            .toList();
     all.put("topics", names);
     for (TopicDescription topic : get(admin.describeTopics(names).allTopicNames()).values()) {
       all.put("topic " + topic.name(), topic(admin, topic));

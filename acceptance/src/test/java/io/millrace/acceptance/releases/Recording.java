@@ -10,6 +10,7 @@ import io.millrace.acceptance.harness.NodeInPlace;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
 import io.millrace.acceptance.harness.Suite;
 import io.millrace.acceptance.migration.Contents;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -221,13 +222,22 @@ class Recording {
     }
   }
 
+  @Test
+  void powerCut() throws IOException {
+    try (FormatTwoNode node = new FormatTwoNode(release)) {
+      long durableBytes = node.write();
+      keep(FormatTwoNode.NAME, node.cluster(), () -> node.cutPower(durableBytes));
+      Archive.pack(List.of(node.store()), release.file("store.zip"));
+    }
+  }
+
   /// Writes down what the cluster serves, ends it, and packs its directories.
-  private void keep(String name, Cluster cluster, Runnable end) throws IOException {
+  private void keep(String name, Cluster cluster, Closeable end) throws IOException {
     Map<String, List<String>> contents = Contents.of(cluster.clients());
     new ObjectMapper()
         .enable(SerializationFeature.INDENT_OUTPUT)
         .writeValue(release.file(name + ".json").toFile(), contents);
-    end.run();
+    end.close();
     Archive.pack(cluster.logDirs(), release.file(name + ".zip"));
   }
 }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.migration.Contents;
 import io.millrace.acceptance.wire.Connection;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Today's build starts on a copy of what each kept commit left behind after a kill, serves all of
 /// it, and goes on with it.
 @OnlyMillrace
+@Smoke
 class StoredDataTest {
   @ParameterizedTest
   @MethodSource("io.millrace.acceptance.releases.Release#all")
@@ -66,12 +68,60 @@ class StoredDataTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("io.millrace.acceptance.releases.FormatTwoNode#releases")
+  void journalStoreUsersAclsAndQuotasOutlastAPowerCut(Release release) throws IOException {
+    try (FormatTwoNode node = new FormatTwoNode(release)) {
+      Archive.unpack(release.file("store.zip"), List.of(node.store()));
+      serves(node.encrypting(), release, FormatTwoNode.NAME);
+
+      try (Clients alice = node.alice()) {
+        assertThat(get(alice.admin().listTopics().names())).containsExactly("plain");
+      }
+      assertThat(node.run("quota list --json")).contains("alice", "1234567");
+      goesOn(node.cluster(), "synced", "plain", "encrypted");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.millrace.acceptance.releases.FormatTwoNode#releases")
+  void aNewClusterRestoresTheStore(Release release) throws IOException {
+    try (FormatTwoNode node = new FormatTwoNode(release)) {
+      Archive.unpack(release.file("store.zip"), List.of(node.store()));
+      Cluster cluster = node.encrypting().with("log.cleaner.backoff.ms", "3600000").start();
+
+      node.run(
+          "tier restore --execute",
+          "--store",
+          node.store().toUri().toString(),
+          "--set",
+          "tier.encryption.key.file=" + node.keys());
+
+      SortedMap<String, List<String>> restored = Contents.of(cluster.clients());
+      SortedMap<String, List<String>> written = recorded(release, FormatTwoNode.NAME);
+      for (String topic : FormatTwoNode.TIERED) {
+        for (String heading : List.of("records " + topic, "committed offsets " + topic)) {
+          // The active segment, with two records at most, was only local.
+          List<String> all = written.get(heading);
+          assertThat(restored.get(heading))
+              .as(heading)
+              .containsAll(all.subList(0, all.size() - 2))
+              .isSubsetOf(all);
+        }
+      }
+    }
+  }
+
+  private static SortedMap<String, List<String>> recorded(Release release, String name)
+      throws IOException {
+    return new ObjectMapper()
+        .readValue(
+            release.file(name + ".json").toFile(),
+            new TypeReference<TreeMap<String, List<String>>>() {});
+  }
+
   private static void serves(Cluster cluster, Release release, String name) throws IOException {
-    SortedMap<String, List<String>> expected =
-        new ObjectMapper()
-            .readValue(
-                release.file(name + ".json").toFile(),
-                new TypeReference<TreeMap<String, List<String>>>() {});
+    SortedMap<String, List<String>> expected = recorded(release, name);
     Archive.unpack(release.file(name + ".zip"), cluster.logDirs());
     cluster.with("log.cleaner.backoff.ms", "3600000").start();
     Contents.same("today's build", lasting(Contents.of(cluster.clients())), lasting(expected));

@@ -1,0 +1,200 @@
+package io.millrace.acceptance.releases;
+
+import static io.millrace.acceptance.harness.Clients.get;
+
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
+import io.millrace.acceptance.harness.FreePorts;
+import io.millrace.acceptance.harness.Suite;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+
+/// A node with the data of format 2: a journal, a tiered store, users, ACLs and quotas.
+final class FormatTwoNode implements AutoCloseable {
+  static final String NAME = "power-cut";
+  static final List<String> TIERED = List.of("plain", "compacted", "encrypted");
+
+  private final Release release;
+  private final Cluster cluster = Cluster.ofOne();
+  private final Path store = Suite.scratchDirectory("store");
+  private final String saslAddress = "127.0.0.1:" + FreePorts.choose(1).getFirst();
+
+  FormatTwoNode(Release release) {
+    this.release = release;
+    String listeners =
+        "PLAINTEXT://" + cluster.node(1).bootstrap() + ",SASL_PLAINTEXT://" + saslAddress;
+    cluster
+        .with("listeners", listeners + ",CONTROLLER://" + cluster.node(1).controller())
+        .with("advertised.listeners", listeners)
+        .with(
+            "listener.security.protocol.map",
+            "PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT")
+        .with("sasl.enabled.mechanisms", "SCRAM-SHA-256")
+        .with("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+        .with("super.users", "User:ANONYMOUS")
+        .with("tier.store", store.toUri().toString())
+        .with("rlmm.config.remote.log.metadata.topic.num.partitions", "2")
+        .with("remote.log.manager.task.interval.ms", "100")
+        .with("log.retention.check.interval.ms", "100");
+  }
+
+  /// The releases that have such data; a source of parameters.
+  static Stream<Release> releases() {
+    return Release.all().stream().filter(each -> Files.exists(each.file(NAME + ".zip")));
+  }
+
+  Cluster cluster() {
+    return cluster;
+  }
+
+  Path store() {
+    return store;
+  }
+
+  Path keys() {
+    return release.file("files/tier.keys");
+  }
+
+  Cluster encrypting() {
+    return cluster.with("tier.encryption.key.file", keys().toString());
+  }
+
+  /// Clients that authenticate as the recorded user.
+  Clients alice() throws IOException {
+    String password = Files.readString(release.file("files/password.txt")).strip();
+    return new Clients(
+        saslAddress,
+        Map.of(
+            "security.protocol",
+            "SASL_PLAINTEXT",
+            "sasl.mechanism",
+            "SCRAM-SHA-256",
+            "sasl.jaas.config",
+            "org.apache.kafka.common.security.scram.ScramLoginModule required username=alice password=\"%s\";"
+                .formatted(password)));
+  }
+
+  /// Runs a command against the node and returns its output.
+  String run(String line, String... more) {
+    List<String> words = new ArrayList<>(List.of(line.split(" ")));
+    words.addAll(List.of(more));
+    words.addAll(List.of("-b", cluster.node(1).bootstrap()));
+    return Commands.run(words).expectSuccess().out();
+  }
+
+  /// Starts a new node and writes all data.
+  ///
+  /// @return the size of the synced topic's segment before the records that the journal holds
+  long write() throws IOException {
+    cluster
+        .asNew()
+        .with("log.cleaner.backoff.ms", "100")
+        .with("log.initial.task.delay.ms", "0")
+        .start();
+    Writing writing = new Writing(cluster.clients(), 1);
+    run(
+        "user add alice --mechanism SCRAM-SHA-256 --password-file",
+        release.file("files/password.txt").toString());
+    run("acl allow alice read topic plain");
+    run("quota set user alice producer_byte_rate=1234567");
+
+    tiered(writing, "plain", "delete");
+    writing.records("plain", 1, 0, 3, "batch.size", 0);
+    writing.endedTransactions("plain");
+    writing.records("plain", 1, 20, 30, "batch.size", 0);
+    awaitLocalStart("plain", 18);
+    tiered(writing, "compacted", "compact");
+    writing.records("compacted", 1, 0, 20, "batch.size", 0);
+    writing.tombstones("compacted", 20, "key-1", "key-2");
+    writing.records("compacted", 1, 23, 25);
+    awaitLocalStart("compacted", 20);
+    Await.until(
+        "the topic is compacted",
+        () -> cluster.clients().readAll("compacted").size(),
+        size -> size <= 7);
+
+    cluster.node(1).stop();
+    encrypting().start();
+    tiered(writing, "encrypted", "delete");
+    writing.records("encrypted", 1, 0, 10, "batch.size", 0);
+    awaitLocalStart("encrypted", 8);
+
+    writing.topic("synced", 1, "flush.messages", "1");
+    writing.records("synced", 1, 0, 3, "batch.size", 0);
+    Path journal = syncedSegment().getParent().resolveSibling(".millrace_journal");
+    Await.untilTrue("the journal exists", () -> Files.exists(journal));
+    writing.records("synced", 1, 3, 10, "batch.size", 0);
+    long durableBytes = Files.size(syncedSegment());
+    writing.records("synced", 1, 10, 30, "batch.size", 0);
+    return durableBytes;
+  }
+
+  /// Kills the node and leaves the files as a power cut does: another boot id, and a segment
+  /// without the bytes that were only in the page cache.
+  void cutPower(long durableBytes) throws IOException {
+    cluster.node(1).kill();
+    try (FileChannel segment = FileChannel.open(syncedSegment(), StandardOpenOption.WRITE)) {
+      segment.truncate(durableBytes);
+    }
+    for (Path directory : cluster.logDirs()) {
+      Path note = directory.resolve(".millrace_boot");
+      Files.writeString(note, Files.readString(note).replaceFirst("boot.id=.*", "boot.id=earlier"));
+    }
+  }
+
+  private static void tiered(Writing writing, String topic, String policy) {
+    writing.topic(
+        topic,
+        1,
+        "remote.storage.enable",
+        "true",
+        "cleanup.policy",
+        policy,
+        "segment.ms",
+        "1000",
+        "local.retention.bytes",
+        "1",
+        "min.cleanable.dirty.ratio",
+        "0.01",
+        "delete.retention.ms",
+        Long.toString(Long.MAX_VALUE));
+  }
+
+  private void awaitLocalStart(String topic, long offset) {
+    TopicPartition partition = new TopicPartition(topic, 0);
+    Await.until(
+        topic + " is remote",
+        () ->
+            get(cluster
+                    .clients()
+                    .admin()
+                    .listOffsets(Map.of(partition, OffsetSpec.earliestLocal()))
+                    .partitionResult(partition))
+                .offset(),
+        start -> start >= offset);
+  }
+
+  private Path syncedSegment() {
+    return cluster.logDirs().stream()
+        .map(directory -> directory.resolve("synced-0/00000000000000000000.log"))
+        .filter(Files::exists)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+    Suite.delete(store);
+  }
+}
