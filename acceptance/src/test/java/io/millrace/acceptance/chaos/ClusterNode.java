@@ -3,6 +3,7 @@ package io.millrace.acceptance.chaos;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.harness.SystemPrograms;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,7 +80,7 @@ final class ClusterNode {
       }
     }
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        new ProcessBuilder(SystemPrograms.checked(command))
             .redirectInput(new File("/dev/null"))
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile()))
             .redirectErrorStream(true);

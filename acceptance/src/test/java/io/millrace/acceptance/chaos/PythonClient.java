@@ -1,6 +1,7 @@
 package io.millrace.acceptance.chaos;
 
 import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.harness.SystemPrograms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ final class PythonClient implements AutoCloseable {
       command.add(Suite.basedir().resolve("clients/python/chaos.py").toString());
       command.addAll(List.of(arguments));
       process =
-          new ProcessBuilder(command)
+          new ProcessBuilder(SystemPrograms.checked(command))
               .redirectOutput(out.toFile())
               .redirectError(err.toFile())
               .start();

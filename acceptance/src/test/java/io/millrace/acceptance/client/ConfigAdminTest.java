@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
+import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.harness.Suite;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Configuration as the admin client sees it: Kafka's names, sources, synonyms and checks, for
 /// topics, brokers and groups, and changes that take effect at once.
+@Smoke
 class ConfigAdminTest {
   private static final ConfigResource BROKER = new ConfigResource(Type.BROKER, "1");
   private static final ConfigResource ALL_BROKERS = new ConfigResource(Type.BROKER, "");

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.harness.Suite;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What the admin client does to topics, partitions and their records.
+@Smoke
 class TopicAdminTest {
   @RegisterExtension static final Broker broker = Broker.judged();
 

@@ -9,6 +9,7 @@ import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /// The audit log of a secure node, in its file and in its topic.
 @OnlyMillrace
+@Smoke
 class AuditLogTest {
   private static final Path DIRECTORY = Suite.scratchDirectory("audit");
   private static final int PORT = FreePorts.choose(1).getFirst();

@@ -8,6 +8,7 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Whatever is deleted, moved, or made again: no counter that `/metrics` shows ever falls. A
 /// monitoring system takes a fall for a restart, and shows all that was ever counted as one spike.
 @OnlyMillrace
+@Smoke
 class CountersTest {
 
   @RegisterExtension

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -96,6 +97,15 @@ class PackagesTest {
         Await.until("the node", () -> admin.describeCluster().nodes().get(), it -> !it.isEmpty());
       }
       assertThat(node.terminate().awaitEnd(Duration.ofSeconds(30)).exitCode()).isIn(0, 143);
+    }
+  }
+
+  @Test
+  void theToolsAreNotOnTheClassPathOfANode() throws IOException {
+    try (JarFile jar = new JarFile(DISTRIBUTION.resolve("lib/millrace.jar").toFile())) {
+      assertThat(jar.getManifest().getMainAttributes().getValue("Class-Path"))
+          .contains("millrace-server")
+          .doesNotContain("millrace-simulation", "millrace-benchmark", "millrace-fuzz");
     }
   }
 

@@ -8,6 +8,7 @@ import io.millrace.acceptance.harness.KafkaTool;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,6 +66,15 @@ class SecureDevTest {
     line.addAll(List.of("-b", BOOTSTRAP));
     Path given = Files.writeString(DIRECTORY.resolve("input"), input);
     return ofUser(line.toArray(String[]::new)).reading(given).run();
+  }
+
+  @Smoke
+  @Test
+  void recordsTravelOverTlsWithAPassword() throws IOException {
+    command("secret\n", "produce", "over-tls").expectSuccess();
+
+    assertThat(command("", "consume", "over-tls", "--from-beginning", "-e").expectSuccess().lines())
+        .containsExactly("secret");
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /// `millrace user` at a cluster that nobody can reach without a password. Its first user was made
 /// when it was formatted.
 @OnlyMillrace
+@Smoke
 class UserCommandTest {
 
   private static final Path DIRECTORY = Suite.scratchDirectory("users");

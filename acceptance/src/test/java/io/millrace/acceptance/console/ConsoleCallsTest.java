@@ -4,6 +4,7 @@ import io.millrace.acceptance.harness.Broker;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Smoke;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Answers of a console that need no browser.
 @OnlyMillrace
+@Smoke
 class ConsoleCallsTest {
   private static final int PORT = FreePorts.chooseOne();
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Smoke;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /// A topic with `cleanup.policy=compact` shrinks to what was said last of each key, and tells
 /// everybody the same before and after.
+@Smoke
 class CompactionTest {
 
   private static final int ACCOUNTS = 50;

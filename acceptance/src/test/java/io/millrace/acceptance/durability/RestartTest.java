@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Smoke;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// A broker that was stopped cleanly or killed comes back with its topics, configuration, records,
 /// deleted records, commits, group configuration and producer sequences, at the same address and as
 /// the same cluster.
+@Smoke
 class RestartTest {
   private static final String GROUP = "restarted";
 

@@ -136,7 +136,7 @@ public final class Program {
       Path out = Files.createTempFile(Suite.scratch(), "program", ".out");
       Path err = Files.createTempFile(Suite.scratch(), "program", ".err");
       ProcessBuilder builder =
-          new ProcessBuilder(command)
+          new ProcessBuilder(SystemPrograms.checked(command))
               .redirectInput(input != null ? input.toFile() : new File("/dev/null"))
               .redirectOutput(out.toFile())
               .redirectError(err.toFile());

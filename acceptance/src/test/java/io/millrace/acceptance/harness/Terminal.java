@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,14 +37,16 @@ public final class Terminal implements AutoCloseable {
       // not.
       Process process =
           new ProcessBuilder(
-                  "env",
-                  "--default-signal",
-                  "script",
-                  "--quiet",
-                  "--return",
-                  "--command",
-                  command,
-                  "/dev/null")
+                  SystemPrograms.checked(
+                      List.of(
+                          "env",
+                          "--default-signal",
+                          "script",
+                          "--quiet",
+                          "--return",
+                          "--command",
+                          command,
+                          "/dev/null")))
               .redirectOutput(screen.toFile())
               .redirectErrorStream(true)
               .start();

@@ -3,6 +3,7 @@ package io.millrace.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,9 +55,18 @@ class OsProcessTest {
 
   /// A process that does nothing.
   private static final class ProcessFixture {
+    public static void main() throws IOException {
+      System.in.readAllBytes();
+    }
+
     static Process sleeping() {
       try {
-        return new ProcessBuilder("sleep", "60").start();
+        return new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                ProcessFixture.class.getName())
+            .start();
       } catch (IOException e) {
         throw new AssertionError(e);
       }
