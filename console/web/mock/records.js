@@ -99,6 +99,11 @@ export async function search(q, response) {
 export function one(q) {
   const record = RECORDS.find((r) => `${r.partition}.${r.offset}` === q.get('at'));
   if (!record) return undefined;
+  if (q.has('draft')) {
+    const part = ({ text = '' }) => ({ base64: Buffer.from(text).toString('base64') });
+    const headers = record.headers.map(({ name, value }) => ({ name, value: part(value) }));
+    return { draft: { key: part(record.key), value: part(record.value), headers } };
+  }
   let { text, form } = record.value;
   const as = q.get('as');
   if (as === 'hex') [form, text] = ['hex', Buffer.from(text).toString('hex').replace(/(..)/g, '$1 ')];

@@ -27,8 +27,13 @@ function fields(record: RecordRow): Fields | null {
   return found;
 }
 
+/** Whether the record has any of these fields. If not, its whole value spans the columns. */
+export const fitsColumns = (record: RecordRow, columns: Column[]): boolean =>
+  columns.some((column) => column.name && fields(record)?.has(column.name));
+
 export function cell(record: RecordRow, column: string): string {
   if (record.value.form === 'null') return column ? '' : 'null';
+  if (!column && !record.value.text) return record.value.masked ? '(masked)' : '(empty)';
   const text = (column ? fields(record)?.get(column) : record.value.text?.replace(/\s*\n\s*/g, ' ')) ?? '';
   return plain(text.length > 400 ? text.slice(0, 400) : text);
 }

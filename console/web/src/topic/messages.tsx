@@ -1,4 +1,4 @@
-/** Records of all partitions, newest first: searched, followed, opened, sent again. */
+/** Records of all partitions: searched, followed, opened, sent again. */
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { columnsOf } from './columns';
 import { Export } from './export';
@@ -28,6 +28,7 @@ export function Messages({ topic }: { topic: string }) {
     to: null,
     at: start,
     follow,
+    order: !follow && query.get('order') === 'oldest' ? 'oldest' : null,
   };
   const search = useSearch(question, typing);
   const field = useRef<HTMLInputElement>(null);
@@ -46,12 +47,24 @@ export function Messages({ topic }: { topic: string }) {
           ref={field}
           class="ask"
           value={question.q ?? ''}
-          placeholder="Words   key:DFW   delay>60   p:1 o:5396   h:trace=…"
+          placeholder="text   key:DFW   delay > 60   a OR b   /regex/   p:1 o:5396"
           aria-label="Search all partitions"
           spellcheck={false}
           onInput={(event) => ask(event.currentTarget.value)}
         />
         <SinceField since={query.get('since')} now={nodeNow()} choose={(since) => go(withQuery({ since }), true)} />
+        <select
+          aria-label="Order"
+          value={question.order ?? ''}
+          disabled={follow}
+          onChange={(event) => {
+            setStart(null);
+            go(withQuery({ order: event.currentTarget.value || null, at: null }), true);
+          }}
+        >
+          <option value="">Newest first</option>
+          <option value="oldest">Oldest first</option>
+        </select>
         <button
           aria-pressed={follow}
           onClick={() => {

@@ -19,7 +19,7 @@ export function Progress({ search, question, newest }: { search: Search; questio
         {search.error ? (
           <Say level="bad">{plain(search.error)}</Say>
         ) : question.follow ? (
-          `New records as they come, ${count(search.rows.length)} so far.`
+          `Live tail: ${many(search.rows.length, 'new record')}.`
         ) : question.q ? (
           <>
             {count(search.rows.length)} found
@@ -28,13 +28,13 @@ export function Progress({ search, question, newest }: { search: Search; questio
           </>
         ) : question.at ? (
           <>
-            From partition {question.at.replace('.', ', offset ')} back.{' '}
+            Starting at partition {question.at.replace('.', ', offset ')}.{' '}
             <button class="text" onClick={newest}>
-              See the newest
+              Show all
             </button>
           </>
         ) : (
-          'Newest first, all partitions.'
+          `${question.order ? 'Oldest' : 'Newest'} first, all partitions.`
         )}{' '}
         {running && question.q && (
           <button class="text" onClick={search.stop}>
@@ -47,32 +47,32 @@ export function Progress({ search, question, newest }: { search: Search; questio
 }
 
 const ENDS: Partial<Record<End['reason'], string>> = {
-  key: 'This is the partition where the Java client puts the key.',
-  time: 'This took a minute.',
+  key: 'Only the partition of the Java client’s default partitioner was searched.',
+  time: 'The search paused after one minute.',
   unavailable: 'Partitions without a leader were not searched.',
-  replaced: 'Another page of yours took over.',
+  replaced: 'Stopped, because you started a search in another tab.',
 };
 
 export function Ended({ end, more }: { end: End; more: () => void }) {
   return (
     <p class="soft">
       {ENDS[end.reason]} {end.unreadable ? `${many(end.unreadable, 'batch', 'batches')} could not be read. ` : ''}
-      {end.cursor && <button onClick={more}>{end.reason === 'key' ? 'Search the others, too' : 'Search further back'}</button>}
+      {end.cursor && <button onClick={more}>{end.reason === 'key' ? 'Search the other partitions' : 'Load more'}</button>}
     </p>
   );
 }
 
 export function Nothing({ question }: { question: Question }) {
-  if (question.follow) return <Empty>Nothing new yet.</Empty>;
+  if (question.follow) return <Empty>No new records yet.</Empty>;
   if (question.q || question.from)
     return (
       <Empty>
-        Nothing found. Fewer words, or <a href={withQuery({ since: null, q: null })}>all records</a>?
+        No records match. <a href={withQuery({ since: null, q: null })}>Clear the filters</a>
       </Empty>
     );
   return (
     <Empty>
-      This topic is empty. <a href={withQuery({ do: 'send' })}>Send a record</a>, or let a producer write.
+      This topic is empty. <a href={withQuery({ do: 'send' })}>Send a record</a>, or start a producer.
     </Empty>
   );
 }

@@ -1,4 +1,4 @@
-import { cell, widthOf, type Column } from './columns';
+import { cell, fitsColumns, widthOf, type Column } from './columns';
 import { LongBody, Row, useSight } from '../parts/rows';
 import { withQuery } from '../route';
 import type { RecordRow } from '../server/answers';
@@ -18,7 +18,7 @@ interface Shown {
 
 export function RecordTable({ rows, columns, open, q }: Shown) {
   const sight = useSight(rows.length, ROW_PX);
-  const days = rows.length > 0 && !today(rows[rows.length - 1]!.time);
+  const days = rows.length > 0 && !(today(rows[0]!.time) && today(rows.at(-1)!.time));
   const words = wordsOf(q);
   useStore(localTime);
   return (
@@ -64,13 +64,19 @@ export function RecordTable({ rows, columns, open, q }: Shown) {
               <td class="n wide-only">{row.partition}</td>
               <td class="n wide-only">{digits(row.offset)}</td>
               <td class="mono">
-                <Marked text={row.key.form === 'null' ? '–' : plain(row.key.text ?? '')} words={words} />
+                <Marked text={row.key.form === 'null' ? '–' : plain(row.key.text ?? (row.key.masked ? '••••' : ''))} words={words} />
               </td>
-              {columns.map((column, c) => (
-                <td key={column.name} class={`mono ${align(columns, c)}`}>
-                  <Marked text={cell(row, column.name)} words={words} />
+              {fitsColumns(row, columns) ? (
+                columns.map((column, c) => (
+                  <td key={column.name} class={`mono ${align(columns, c)}`}>
+                    <Marked text={cell(row, column.name)} words={words} />
+                  </td>
+                ))
+              ) : (
+                <td class="mono" colSpan={columns.length}>
+                  <Marked text={cell(row, '')} words={words} />
                 </td>
-              ))}
+              )}
             </Row>
           );
         }}
@@ -91,9 +97,10 @@ const align = (columns: Column[], i: number) => (columns[i]!.number && i < colum
 /** The plain words of a search, and what its fields ask for. */
 function wordsOf(q: string | null): RegExp | null {
   const words = (q ?? '')
-    .split(/\s+/)
+    .replace(/\s*([<>=!~]+)\s*/g, '$1')
+    .split(/[\s()]+/)
     .map((word) => word.replace(/^(key:|h:[^=]*=|[\w.]+=)/, ''))
-    .filter((word) => word.length > 1 && !/^[po]:|[<>]/.test(word))
+    .filter((word) => word.length > 1 && !/^[po]:|^(OR|AND)$|[<>~]/.test(word))
     .map((word) => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   return words.length ? new RegExp(`(${words.join('|')})`, 'gi') : null;
 }

@@ -12,6 +12,7 @@ export interface Question {
   /** The record that the list begins with, `P.OFFSET`. */
   at: string | null;
   follow: boolean;
+  order: 'oldest' | null;
 }
 
 interface State {

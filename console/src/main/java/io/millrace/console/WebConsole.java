@@ -44,7 +44,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -197,8 +196,7 @@ public final class WebConsole implements AutoCloseable {
     new RecordCalls(
             clients,
             records,
-            (visitor, topic, what) ->
-                AuditNotes.of(node, visitor, ApiKeys.FETCH, "TOPIC", topic, what))
+            (visitor, api, topic, what) -> AuditNotes.of(node, visitor, api, "TOPIC", topic, what))
         .addTo(routes);
     return routes;
   }

@@ -5,11 +5,13 @@ import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.records.read.Reach;
 import io.millrace.console.records.read.TopicReader;
+import io.millrace.console.records.view.RecordDraft;
 import io.millrace.console.records.view.TopicView;
 import java.io.IOException;
 import java.util.Map;
 
-/// `GET message`: one record whole, in the form that the visitor likes.
+/// `GET message`: one record whole, in the form that the visitor likes. With `draft=1`, the record
+/// for the editor.
 record MessageCall(Reading reading) implements CallHandler {
 
   @Override
@@ -19,7 +21,10 @@ record MessageCall(Reading reading) implements CallHandler {
     Place place = Place.parse(call.parameter("at"));
     try (TopicReader reader = reading.open(topic)) {
       RecordLookup found = RecordLookup.of(reader, place, Reach.WHOLE);
-      call.answer(Map.of("record", view.whole(found.record(), found.transaction())));
+      call.answer(
+          "1".equals(call.parameter("draft"))
+              ? Map.of("draft", RecordDraft.of(found.record(), view))
+              : Map.of("record", view.whole(found.record(), found.transaction())));
     }
   }
 }

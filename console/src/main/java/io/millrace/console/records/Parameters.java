@@ -4,6 +4,7 @@ import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Call;
 import io.millrace.console.records.read.Reach;
 import io.millrace.console.records.read.TopicReader;
+import io.millrace.console.records.search.Order;
 import io.millrace.console.records.search.Places;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -13,18 +14,21 @@ final class Parameters {
 
   private Parameters() {}
 
-  /// `from` and `to`, in ms, and `at`, the record that a search begins with.
+  /// `from` and `to`, in ms, `order`, and `at`, the record that a search begins with.
   static Places.Bounds bounds(Call call, TopicReader reader)
       throws CallFailure, IOException, InterruptedException {
     Long from = time(call, "from");
     Long to = time(call, "to");
+    Order order = Order.parse(call.parameter("order"));
     String at = call.parameter("at");
     if (at == null || at.isEmpty()) {
-      return new Places.Bounds(from, to, null, 0);
+      return new Places.Bounds(from, to, null, 0, order);
     }
     Place place = Place.parse(at);
     long time = RecordLookup.of(reader, place, Reach.SEARCH).record().timestamp();
-    return new Places.Bounds(from, time + 1, place.partition(), place.offset());
+    return order == Order.NEWEST_FIRST
+        ? new Places.Bounds(from, time + 1, place.partition(), place.offset(), order)
+        : new Places.Bounds(time, to, place.partition(), place.offset(), order);
   }
 
   private static @Nullable Long time(Call call, String name) throws CallFailure {

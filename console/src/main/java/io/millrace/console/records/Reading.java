@@ -12,6 +12,7 @@ import io.millrace.console.records.value.Form;
 import io.millrace.console.records.value.Values;
 import io.millrace.console.records.view.TopicView;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// What all calls need that read records.
@@ -60,13 +61,18 @@ record Reading(
     return TopicReader.open(clients, pace, topic);
   }
 
+  /// The topic with its masks applied.
+  TopicView view(String topic) {
+    return new TopicView(topic, values, masks.in(topic), null);
+  }
+
   /// What the visitor sees of the topic. `unmask=1` shows all of it to those who may do everything
   /// with the topic, and is noted.
   TopicView view(Call call, String topic) throws CallFailure {
     TopicMasks hidden = masks.in(topic);
     if (!hidden.isNone() && "1".equals(call.parameter("unmask"))) {
       call.visitor().require(AclOperation.ALL, ResourceType.TOPIC, topic);
-      audit.note(call.visitor(), topic, "read unmasked");
+      audit.note(call.visitor(), ApiKeys.FETCH, topic, "read unmasked");
       hidden = TopicMasks.NONE;
     }
     return new TopicView(topic, values, hidden, Form.chosen(call.parameter("as")));

@@ -10,8 +10,10 @@ import io.millrace.console.records.value.Values;
 public final class RecordCalls {
 
   private final Reading reading;
+  private final boolean hasRegistry;
 
   public RecordCalls(ClusterClients clients, RecordSettings settings, AuditTrail audit) {
+    hasRegistry = settings.registry() != null;
     reading =
         new Reading(
             clients,
@@ -28,6 +30,6 @@ public final class RecordCalls {
         .get("messages/export", new ExportCall(reading))
         .get("message", new MessageCall(reading))
         .plan("send", new SendPlanner(reading))
-        .plan("send-back", new SendBackPlanner(reading));
+        .plan("send-back", new SendBackPlanner(reading, hasRegistry));
   }
 }

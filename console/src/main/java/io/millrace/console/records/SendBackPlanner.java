@@ -12,12 +12,12 @@ import io.millrace.console.records.change.SendBack;
 import io.millrace.console.records.change.Survey;
 import io.millrace.console.records.read.TopicLayout;
 import io.millrace.console.records.read.TopicReader;
-import io.millrace.console.records.view.TopicView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /// Plans `send-back`: the records of a dead-letter topic to where they came from.
@@ -34,6 +34,7 @@ final class SendBackPlanner implements Planner {
   private record Counted(Survey survey, long atNanos) {}
 
   private final Reading reading;
+  private final boolean hasRegistry;
   private final Map<Question, Counted> counted =
       new LinkedHashMap<>() {
         @Override
@@ -42,7 +43,8 @@ final class SendBackPlanner implements Planner {
         }
       };
 
-  SendBackPlanner(Reading reading) {
+  SendBackPlanner(Reading reading, boolean hasRegistry) {
+    this.hasRegistry = hasRegistry;
     this.reading = reading;
   }
 
@@ -60,8 +62,8 @@ final class SendBackPlanner implements Planner {
       throw CallFailure.badRequest("The records are in " + from + " already");
     }
     var question = new Question(from, to.isEmpty() ? null : to, filter);
-    var view = new TopicView(from, reading.values(), reading.masks().in(from), null);
-    DeadLetters letters = DeadLetters.of(view, question.to, filter);
+
+    DeadLetters letters = DeadLetters.of(reading.view(from), question.to, filter);
     Survey survey = survey(question, letters);
     for (String topic : survey.counts().keySet()) {
       require(visitor, from, topic);
@@ -69,7 +71,7 @@ final class SendBackPlanner implements Planner {
     return new Plan(
             "Send records of " + from + " back",
             rows(question, survey),
-            command(question),
+            selectsLikeTheCommand(letters) ? command(question) : null,
             null,
             blocked(visitor, survey))
         .with(progress -> run(visitor, letters, survey, progress));
@@ -110,7 +112,7 @@ final class SendBackPlanner implements Planner {
                     topic,
                     null,
                     more + count + (count == 1 ? " more record" : " more records"),
-                    "Readers get them again. They stay in " + question.from + ", too",
+                    "Consumers receive them again. They stay in " + question.from + ", too",
                     null)));
     return rows;
   }
@@ -134,6 +136,12 @@ final class SendBackPlanner implements Planner {
     return survey.total() > 0 ? null : "Nothing is left to send back";
   }
 
+  /// The command line has neither masks nor a schema registry.
+  private boolean selectsLikeTheCommand(DeadLetters letters) {
+    return letters.query().conditions().isEmpty()
+        || (!hasRegistry && letters.view().masks().isNone());
+  }
+
   private static String command(Question question) {
     return "millrace topic send-back "
         + ShellWords.word(question.from)
@@ -150,10 +158,19 @@ final class SendBackPlanner implements Planner {
       counted.clear();
     }
     var back =
-        new SendBack(reading.clients(), letters, topic -> require(visitor, letters.from(), topic));
+        new SendBack(
+            reading.clients(),
+            letters,
+            topic -> {
+              require(visitor, letters.from(), topic);
+              // Before the first write, so that an interrupted run is audited too.
+              reading
+                  .audit()
+                  .note(visitor, ApiKeys.PRODUCE, topic, "send back records of " + letters.from());
+            });
     try (TopicReader reader = reading.open(letters.from())) {
       long sent = back.run(reader, survey.ranges(), progress);
-      reading.audit().note(visitor, letters.from(), "send back " + sent + " records");
+
       return new Plan.Done(sent + (sent == 1 ? " record" : " records") + " went back", null);
     }
   }

@@ -7,13 +7,14 @@ import io.millrace.admin.plan.PlannedChange;
 import io.millrace.admin.text.ShellWords;
 import io.millrace.console.call.Planner;
 import io.millrace.console.call.Visitor;
+import io.millrace.console.records.change.EditFilter;
+import io.millrace.console.records.change.RecordEdit;
 import io.millrace.console.records.change.Shell;
 import io.millrace.console.records.read.Reach;
 import io.millrace.console.records.read.StoredRecord;
 import io.millrace.console.records.read.TopicLayout;
 import io.millrace.console.records.read.TopicReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -21,6 +22,7 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /// Plans `send`: a new record, or one again. What the plan does not name goes out byte for byte.
@@ -45,7 +47,7 @@ final class SendPlanner implements Planner {
     String means =
         record.value() == null
             ? "Null as a value deletes the key where the topic is compacted"
-            : "Readers of the topic get it at once";
+            : "Consumers of the topic receive it immediately";
     String command =
         masked || size(record) > MOST_IN_COMMAND
             ? copying(topic, from, wish)
@@ -72,7 +74,8 @@ final class SendPlanner implements Planner {
     int partitions = TopicLayout.of(reading.clients().admin(), topic).partitions();
     String from = from(wish);
     StoredRecord before = from == null ? null : load(visitor, from, at(wish), topic);
-    return record(topic, partitions, wish, before);
+    var edit = new RecordEdit(before, reading.view(from == null ? topic : from));
+    return edit.apply(wish, topic, partition(wish, partitions));
   }
 
   /// The topic of the record that is sent again; null for a new one.
@@ -99,39 +102,13 @@ final class SendPlanner implements Planner {
     }
   }
 
-  private static ProducerRecord<byte[], byte[]> record(
-      String topic, int partitions, JsonNode wish, @Nullable StoredRecord before)
-      throws CallFailure {
+  private static @Nullable Integer partition(JsonNode wish, int partitions) throws CallFailure {
     JsonNode partition = wish.path("partition");
     if (partition.isNumber() && (partition.asInt() < 0 || partition.asInt() >= partitions)) {
       throw CallFailure.badRequest(
           "The topic has the partitions 0 to " + (partitions - 1) + ", and no " + partition);
     }
-    byte[] key = bytes(wish, "key", before == null ? null : before.key().bytes());
-    byte[] value = bytes(wish, "value", before == null ? null : before.value().bytes());
-    var record =
-        new ProducerRecord<>(
-            topic, partition.isNumber() ? partition.asInt() : null, null, key, value);
-    if (wish.path("headers").isArray()) {
-      for (JsonNode header : wish.path("headers")) {
-        String name = text(header, "name");
-        if (name == null) {
-          throw CallFailure.badRequest("A header needs a name");
-        }
-        record.headers().add(name, bytes(header, "value", null));
-      }
-    } else if (before != null) {
-      before.headers().forEach(it -> record.headers().add(it.name(), it.value().bytes()));
-    }
-    return record;
-  }
-
-  private static byte @Nullable [] bytes(JsonNode object, String name, byte @Nullable [] unset) {
-    if (!object.has(name)) {
-      return unset;
-    }
-    String text = text(object, name);
-    return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
+    return partition.isNumber() ? partition.asInt() : null;
   }
 
   private static @Nullable String text(JsonNode object, String name) {
@@ -151,11 +128,12 @@ final class SendPlanner implements Planner {
     return bytes == null ? 0 : bytes.length;
   }
 
-  /// The same without the record's text.
-  private static String copying(String topic, @Nullable String from, JsonNode wish)
+  /// The same without the record's text; null if the command would be too long.
+  private static @Nullable String copying(String topic, @Nullable String from, JsonNode wish)
       throws CallFailure {
-    if (from == null) {
-      return "millrace produce " + ShellWords.word(topic) + " -f FILE --input dump";
+    String filter = EditFilter.of(wish);
+    if (from == null || filter.length() > MOST_IN_COMMAND) {
+      return null;
     }
     Place at = at(wish);
     return "millrace consume "
@@ -166,7 +144,9 @@ final class SendPlanner implements Planner {
         + at.offset()
         + ":"
         + (at.offset() + 1)
-        + " --json | millrace produce "
+        + " --json | jq -c "
+        + ShellWords.word(filter)
+        + " | millrace produce "
         + ShellWords.word(topic)
         + " -i dump";
   }
@@ -178,7 +158,7 @@ final class SendPlanner implements Planner {
     Map<String, Object> settings = Map.of("max.request.size", 1 << 30, "buffer.memory", 64L << 20);
     try (Producer<byte[], byte[]> producer = reading.clients().producer(settings)) {
       RecordMetadata written = producer.send(record).get();
-      reading.audit().note(visitor, record.topic(), "write a record");
+      reading.audit().note(visitor, ApiKeys.PRODUCE, record.topic(), "write a record");
       return new Plan.Done(
           "Written to partition " + written.partition() + " at offset " + written.offset(), null);
     } catch (ExecutionException e) {

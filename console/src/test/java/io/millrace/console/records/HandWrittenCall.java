@@ -60,8 +60,9 @@ public final class HandWrittenCall implements Call {
     new RecordCalls(
             clients,
             RecordSettings.of(settings),
-            (visitor, topic, what) ->
-                notes.add(visitor.principal().getName() + " " + what + " " + topic))
+            (visitor, api, topic, what) ->
+                notes.add(
+                    visitor.principal().getName() + " " + api.name + " " + what + " " + topic))
         .addTo(routes);
     return routes;
   }

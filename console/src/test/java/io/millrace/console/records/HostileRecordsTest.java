@@ -205,7 +205,7 @@ class HostileRecordsTest {
                 .answeredBy(calls.handler(true, "messages"))
                 .records())
         .hasSize(1);
-    assertThat(notes).containsExactly("alice read unmasked people");
+    assertThat(notes).containsExactly("alice Fetch read unmasked people");
   }
 
   @Test

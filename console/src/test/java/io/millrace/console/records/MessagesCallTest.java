@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AclOperation;
@@ -113,6 +114,37 @@ class MessagesCallTest {
     }
     assertThat(all).isEqualTo(late);
     assertThat(call.end().path("reason").asText()).isEqualTo("end");
+  }
+
+  @Test
+  void pagesThroughAllMatchesOldestFirst() throws Exception {
+    String query = "delay > 60 OR key:HNL";
+    HandWrittenCall call = ask("order", "oldest", "limit", "300", "q", query);
+    List<Long> found = new ArrayList<>(times(call.records()));
+    while (call.end().has("cursor")) {
+      call =
+          ask(
+              "order",
+              "oldest",
+              "limit",
+              "300",
+              "q",
+              query,
+              "cursor",
+              call.end().path("cursor").asText());
+      found.addAll(times(call.records()));
+    }
+
+    assertThat(found)
+        .isEqualTo(
+            IntStream.range(0, flights.size())
+                .filter(i ->
+                    flights.get(i).path("delay").asInt() > 60
+                        || flights.get(i).path("origin").asText().equals("HNL"))
+                .mapToObj(i -> FIRST_MS + 1_000L * i)
+                .toList());
+    assertThat(ask("order", "oldest", "at", "3.100").records().getFirst())
+        .isEqualTo(ask("q", "p:3 o:100").records().getFirst());
   }
 
   @Test

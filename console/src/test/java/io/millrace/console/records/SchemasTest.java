@@ -9,25 +9,20 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.TimestampProto;
-import com.sun.net.httpserver.HttpServer;
 import io.millrace.console.records.read.StoredBytes;
 import io.millrace.console.records.schema.RegistrySettings;
 import io.millrace.console.records.schema.SchemaDecoder;
+import io.millrace.console.records.value.Decoder;
 import io.millrace.console.records.value.Form;
 import io.millrace.console.records.value.Mask;
 import io.millrace.console.records.value.Shown;
 import io.millrace.console.records.value.Values;
 import io.millrace.server.config.ConsoleSettings;
 import java.io.ByteArrayOutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumWriter;
@@ -52,46 +47,33 @@ class SchemasTest {
         {"name":"next","type":["null","Order"]}]}
       """;
 
-  private final Map<String, String> answers = new ConcurrentHashMap<>();
-  private final List<String> asked = new CopyOnWriteArrayList<>();
-  private HttpServer registry;
+  private TestRegistry registry;
   private Values values;
 
   @BeforeEach
   void serve() throws Exception {
-    registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    registry.createContext(
-        "/",
-        exchange -> {
-          String path = exchange.getRequestURI().toString();
-          asked.add(path + " " + exchange.getRequestHeaders().getFirst("Authorization"));
-          String answer = answers.get(path);
-          byte[] body = (answer == null ? "{}" : answer).getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(answer == null ? 404 : 200, body.length);
-          exchange.getResponseBody().write(body);
-          exchange.close();
-        });
-    registry.start();
+    registry = new TestRegistry();
     values =
         new Values(
             new SchemaDecoder(
                 RegistrySettings.of(
                     Map.of(
                         ConsoleSettings.REGISTRY,
-                        "http://127.0.0.1:" + registry.getAddress().getPort() + "/sr",
+                        registry.url() + "/sr",
                         ConsoleSettings.REGISTRY_USER,
                         "me:secret"))));
   }
 
   @AfterEach
   void stop() {
-    registry.stop(0);
+    registry.close();
   }
 
   private Shown show(byte[] bytes, @Nullable Form as) {
     return values
-        .read("orders-value", StoredBytes.of(bytes), as, Mask.NONE)
-        .show(Mask.NONE, false, 10_000);
+        .read(
+            new Decoder.Source("orders", "value", List.of()), StoredBytes.of(bytes), as, Mask.NONE)
+        .show(false, 10_000);
   }
 
   private static String quoted(String schema) {
@@ -114,7 +96,7 @@ class SchemasTest {
   @Test
   void readsAvroByTheNumberOfItsSchema() throws Exception {
     Schema schema = new Schema.Parser().parse(ORDER);
-    answers.put("/sr/schemas/ids/7", "{\"schema\":" + quoted(ORDER) + "}");
+    registry.responses.put("/sr/schemas/ids/7", "{\"schema\":" + quoted(ORDER) + "}");
     var body = new ByteArrayOutputStream();
     var encoder = EncoderFactory.get().binaryEncoder(body, null);
     new GenericDatumWriter<GenericRecord>(schema).write(order(schema), encoder);
@@ -128,15 +110,17 @@ class SchemasTest {
         .isEqualTo(
             "{\"id\":9007199254740993,\"note\":\"=1\",\"price\":12.34,"
                 + "\"items\":[\"a\",\"b\"],\"next\":null}");
-    assertThat(asked).containsExactly("/sr/schemas/ids/7 Basic bWU6c2VjcmV0");
+    assertThat(registry.requests).containsExactly("/sr/schemas/ids/7 Basic bWU6c2VjcmV0");
   }
 
   @Test
   void readsASingleObjectByItsFingerprint() throws Exception {
     Schema schema = new Schema.Parser().parse(ORDER);
-    answers.put("/sr/subjects/orders-value/versions", "[1,2]");
-    answers.put("/sr/subjects/orders-value/versions/2", "{\"schema\":\"\\\"string\\\"\"}");
-    answers.put("/sr/subjects/orders-value/versions/1", "{\"schema\":" + quoted(ORDER) + "}");
+    registry.responses.put("/sr/subjects/orders-value/versions", "[1,2]");
+    registry.responses.put(
+        "/sr/subjects/orders-value/versions/2", "{\"schema\":\"\\\"string\\\"\"}");
+    registry.responses.put(
+        "/sr/subjects/orders-value/versions/1", "{\"schema\":" + quoted(ORDER) + "}");
     ByteBuffer bytes =
         new BinaryMessageEncoder<GenericRecord>(GenericData.get(), schema).encode(order(schema));
 
@@ -157,8 +141,9 @@ class SchemasTest {
             .setField(type.findFieldByNumber(2), Timestamp.newBuilder().setSeconds(5).build())
             .build()
             .toByteArray();
-    answers.put("/sr/schemas/ids/9", "{\"schemaType\":\"PROTOBUF\",\"schema\":\"syntax…\"}");
-    answers.put(
+    registry.responses.put(
+        "/sr/schemas/ids/9", "{\"schemaType\":\"PROTOBUF\",\"schema\":\"syntax…\"}");
+    registry.responses.put(
         "/sr/schemas/ids/9?format=serialized",
         "{\"schemaType\":\"PROTOBUF\",\"schema\":\""
             + Base64.getEncoder().encodeToString(file.toByteArray())
@@ -168,7 +153,7 @@ class SchemasTest {
         ByteBuffer.allocate(2 + body.length).put((byte) 2).put((byte) 2).put(body).array();
 
     assertThat(show(framed(9, value), null).text())
-        .isEqualTo("{\"id\":18446744073709551615,\"at\":{\"seconds\":5}}");
+        .isEqualTo("{\"id\":18446744073709551615,\"at\":{\"seconds\":5,\"nanos\":0}}");
     assertThat(show(framed(8, value), Form.PROTOBUF).text())
         .as("without a schema")
         .isEqualTo("{\"1\":-1,\"2\":{\"1\":5}}");
@@ -200,10 +185,10 @@ class SchemasTest {
 
   @Test
   void valuesThatClaimTooMuchAreShownAsBytes() {
-    answers.put(
+    registry.responses.put(
         "/sr/schemas/ids/1",
         "{\"schema\":\"{\\\"type\\\":\\\"array\\\",\\\"items\\\":\\\"null\\\"}\"}");
-    answers.put("/sr/schemas/ids/2", "{\"schema\":\"\\\"bytes\\\"\"}");
+    registry.responses.put("/sr/schemas/ids/2", "{\"schema\":\"\\\"bytes\\\"\"}");
     byte[] billions = {(byte) 0xfe, (byte) 0xff, (byte) 0xff, (byte) 0xff, 0x0f};
 
     assertThat(show(framed(1, billions), null).form()).isEqualTo(Form.HEX);
@@ -212,7 +197,7 @@ class SchemasTest {
 
   @Test
   void aRegistryThatIsGoneIsAskedOnce() {
-    registry.stop(0);
+    registry.close();
 
     for (int id = 0; id < 100; id++) {
       assertThat(show(framed(id, new byte[] {1, 2, 3}), null).form()).isEqualTo(Form.HEX);

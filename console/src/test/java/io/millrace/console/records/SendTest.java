@@ -101,7 +101,7 @@ class SendTest {
         .containsExactly("new", "it's");
     assertThat(records.getFirst().path("value")).isEqualTo(records.getLast().path("value"));
     assertThat(records.getFirst().path("headers")).isEqualTo(records.getLast().path("headers"));
-    assertThat(notes).containsExactly("alice write a record again");
+    assertThat(notes).containsExactly("alice Produce write a record again");
   }
 
   @Test
@@ -167,6 +167,10 @@ class SendTest {
 
     assertThat(all("orders")).hasSize(2_700).doesNotHaveDuplicates();
     assertThat(all("bills")).hasSize(300).doesNotHaveDuplicates();
+    assertThat(notes)
+        .contains(
+            "alice Produce send back records of orders.dlq bills",
+            "alice Produce send back records of orders.dlq orders");
     JsonNode back = read("orders").getFirst();
     assertThat(back.path("headers")).hasSize(1);
     assertThat(back.path("partition").asInt())

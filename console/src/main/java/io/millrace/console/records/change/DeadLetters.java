@@ -56,7 +56,12 @@ public record DeadLetters(TopicView view, @Nullable String to, String group, Que
     if (to != null) {
       return new Origin(to, -1);
     }
-    Origin origin = Origin.of(record);
+    // A plan names the destination, so a masked header must not supply it.
+    Origin origin =
+        Origin.of(
+            record.headers().stream()
+                .filter(header -> view.masks().header(header.name()).isNone())
+                .toList());
     return origin == null || origin.topic().equals(from()) ? null : origin;
   }
 

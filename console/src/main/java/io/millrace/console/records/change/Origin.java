@@ -35,12 +35,12 @@ public record Origin(String topic, int partition) {
   }
 
   /// Null where no header tells.
-  public static @Nullable Origin of(StoredRecord record) {
+  public static @Nullable Origin of(List<StoredRecord.Header> headers) {
     for (Names names : FRAMEWORKS) {
-      byte[] topic = last(record, names.topic);
+      byte[] topic = last(headers, names.topic);
       if (topic != null && topic.length > 0) {
         return new Origin(
-            new String(topic, StandardCharsets.UTF_8), partition(last(record, names.partition)));
+            new String(topic, StandardCharsets.UTF_8), partition(last(headers, names.partition)));
       }
     }
     return null;
@@ -52,9 +52,9 @@ public record Origin(String topic, int partition) {
         || FRAMEWORKS.stream().anyMatch(names -> header.startsWith(names.prefix));
   }
 
-  private static byte @Nullable [] last(StoredRecord record, String name) {
+  private static byte @Nullable [] last(List<StoredRecord.Header> headers, String name) {
     byte[] last = null;
-    for (StoredRecord.Header header : record.headers()) {
+    for (StoredRecord.Header header : headers) {
       if (header.name().equals(name)) {
         last = header.value().bytes();
       }

@@ -2,8 +2,6 @@ package io.millrace.console.records.export;
 
 import io.millrace.console.records.read.StoredRecord;
 import io.millrace.console.records.value.Content;
-import io.millrace.console.records.value.Mask;
-import io.millrace.console.records.value.Shown;
 import io.millrace.console.records.view.TopicView;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -62,37 +61,34 @@ public final class CsvTable implements RecordFile {
             Integer.toString(record.partition()),
             Long.toString(record.offset()),
             record.timestamp() < 0 ? "" : Instant.ofEpochMilli(record.timestamp()).toString(),
-            text(view.key(record), view.masks().key()),
+            text(view.key(record)),
             headers(record));
     Content value = view.value(record);
-    Mask mask = view.masks().value();
+
     Map<String, String> fields = new LinkedHashMap<>();
     boolean[] twice = {false};
-    value.fields(
-        mask,
-        (path, text) -> {
-          twice[0] = path.isEmpty() || fields.put(path, text) != null;
-          return twice[0] || fields.size() > MOST_COLUMNS;
-        });
+    value.fields((path, text) -> {
+      twice[0] = path.isEmpty() || fields.put(path, text) != null;
+      return twice[0] || fields.size() > MOST_COLUMNS;
+    });
     boolean fits = !twice[0] && !fields.isEmpty() && fields.size() <= MOST_COLUMNS;
-    return new Row(place, fits ? fields : Map.of(), text(value, mask));
+    return new Row(place, fits ? fields : Map.of(), text(value));
   }
 
   private String headers(StoredRecord record) {
     StringBuilder all = new StringBuilder();
     for (StoredRecord.Header header : record.headers()) {
-      Mask mask = view.masks().header(header.name());
+
       all.append(all.isEmpty() ? "" : "\n")
           .append(header.name())
           .append('=')
-          .append(text(view.header(header.value(), mask), mask));
+          .append(text(view.header(header)));
     }
     return all.toString();
   }
 
-  private static String text(Content content, Mask mask) {
-    Shown shown = content.show(mask, false, Integer.MAX_VALUE / 8);
-    return shown.text() == null ? "" : shown.text();
+  private static String text(Content content) {
+    return Objects.requireNonNullElse(content.text(), "");
   }
 
   private void begin() throws IOException {

@@ -6,8 +6,6 @@ import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import io.millrace.console.records.read.StoredRecord;
 import io.millrace.console.records.value.Content;
 import io.millrace.console.records.value.Form;
-import io.millrace.console.records.value.Mask;
-import io.millrace.console.records.value.Shown;
 import io.millrace.console.records.view.TopicView;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,15 +40,15 @@ public final class JsonLines implements RecordFile {
     json.writeNumberField("partition", record.partition());
     json.writeNumberField("offset", record.offset());
     json.writeNumberField("timestamp", record.timestamp());
-    boolean masked = write("key", view.key(record), view.masks().key());
-    masked |= write("value", view.value(record), view.masks().value());
+    boolean masked = write("key", view.key(record));
+    masked |= write("value", view.value(record));
     if (!record.headers().isEmpty()) {
       json.writeArrayFieldStart("headers");
       for (StoredRecord.Header header : record.headers()) {
         json.writeStartObject();
         json.writeStringField("name", header.name());
-        Mask mask = view.masks().header(header.name());
-        masked |= write("value", view.header(header.value(), mask), mask);
+
+        masked |= write("value", view.header(header));
         json.writeEndObject();
       }
       json.writeEndArray();
@@ -62,16 +60,15 @@ public final class JsonLines implements RecordFile {
   }
 
   /// @return whether something of it is hidden
-  private boolean write(String name, Content content, Mask mask) throws IOException {
-    byte[] bytes = content.stored().bytes();
+  private boolean write(String name, Content content) throws IOException {
+    byte[] bytes = content.bytes();
     if (bytes == null) {
       json.writeNullField(name);
-      return false;
+      return content.masked();
     }
-    if (!mask.isNone() || content.form() == Form.AVRO || content.form() == Form.PROTOBUF) {
-      Shown shown = content.show(mask, false, Integer.MAX_VALUE / 8);
-      json.writeStringField(name, shown.text());
-      return shown.masked();
+    if (content.masked() || content.form() == Form.AVRO || content.form() == Form.PROTOBUF) {
+      json.writeStringField(name, content.text());
+      return content.masked();
     }
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

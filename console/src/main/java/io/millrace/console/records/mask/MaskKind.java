@@ -1,5 +1,6 @@
 package io.millrace.console.records.mask;
 
+import io.millrace.console.records.value.Mask;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -14,14 +15,14 @@ enum MaskKind {
   HIDE {
     @Override
     String instead(String text) {
-      return DOTS;
+      return Mask.DOTS;
     }
   },
   /// The last four characters of a value that has eight or more.
   LAST4 {
     @Override
     String instead(String text) {
-      return text.length() < 8 ? DOTS : DOTS + text.substring(text.length() - 4);
+      return text.length() < 8 ? Mask.DOTS : Mask.DOTS + text.substring(text.length() - 4);
     }
   },
   /// Equal values look alike, until the node starts again.
@@ -39,7 +40,6 @@ enum MaskKind {
     }
   };
 
-  private static final String DOTS = "••••";
   private static final String ALGORITHM = "HmacSHA256";
   private static final SecretKeySpec SECRET = secret();
 

@@ -1,11 +1,12 @@
 package io.millrace.console.records.mask;
 
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// One rule: in these topics, that is hidden so.
 ///
-/// @param name a field's path, or the name of a header; empty for all of it
+/// @param name a field's path, or the name of a header, in lower case; empty for all of it
 record MaskRule(Glob topic, Part part, Glob name, MaskKind kind) {
 
   enum Part {
@@ -28,7 +29,7 @@ record MaskRule(Glob topic, Part part, Glob name, MaskKind kind) {
               + "\" is no rule such as payments*:value.card.number=last4;"
               + " the kinds are hide, last4 and hash");
     }
-    String name = rule.group(3) == null ? "" : rule.group(3);
+    String name = rule.group(3) == null ? "" : rule.group(3).strip().toLowerCase(Locale.ROOT);
     Part part =
         switch (rule.group(2)) {
           case "key" -> Part.KEY;

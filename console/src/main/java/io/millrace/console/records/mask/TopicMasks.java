@@ -3,6 +3,7 @@ package io.millrace.console.records.mask;
 import io.millrace.console.records.mask.MaskRule.Part;
 import io.millrace.console.records.value.Mask;
 import java.util.List;
+import java.util.Locale;
 
 /// What is hidden of the records of one topic.
 public final class TopicMasks {
@@ -38,7 +39,7 @@ public final class TopicMasks {
   public Mask header(String name) {
     return PartMask.of(
         of(Part.HEADER).stream()
-            .filter(rule -> rule.isForAll() || rule.name().matches(name))
+            .filter(rule -> rule.isForAll() || rule.name().matches(name.toLowerCase(Locale.ROOT)))
             .map(rule -> new MaskRule(rule.topic(), rule.part(), new Glob(""), rule.kind()))
             .toList());
   }

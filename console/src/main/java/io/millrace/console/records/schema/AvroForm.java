@@ -2,16 +2,12 @@ package io.millrace.console.records.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.util.Base64;
-import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 
 /// Writes a value in Avro's binary encoding as JSON, without objects between. Avro's own reader
 /// believes lengths that the value claims.
 ///
-/// A union gives its value alone, bytes are Base64, decimals are numbers.
+/// A union gives its value alone. [AvroLogicalTypes] writes integers and bytes.
 final class AvroForm {
 
   private static final int MOST_DEPTH = 150;
@@ -75,9 +71,9 @@ final class AvroForm {
         out.writeString(schema.getEnumSymbols().get((int) symbol));
       }
       case STRING -> out.writeString(in.text());
-      case BYTES -> bytes(schema, in.bytes(in.number()));
-      case FIXED -> bytes(schema, in.bytes(schema.getFixedSize()));
-      case INT, LONG -> out.writeNumber(in.number());
+      case BYTES -> AvroLogicalTypes.write(out, schema, in.bytes(in.number()));
+      case FIXED -> AvroLogicalTypes.write(out, schema, in.bytes(schema.getFixedSize()));
+      case INT, LONG -> AvroLogicalTypes.write(out, schema, in.number());
       case FLOAT -> out.writeNumber(in.float32());
       case DOUBLE -> out.writeNumber(in.float64());
       case BOOLEAN -> out.writeBoolean(in.single() != 0);
@@ -101,15 +97,5 @@ final class AvroForm {
       return -count;
     }
     return count;
-  }
-
-  private void bytes(Schema schema, byte[] bytes) throws IOException {
-    if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
-        && bytes.length > 0
-        && bytes.length < 100) {
-      out.writeNumber(new BigDecimal(new BigInteger(bytes), decimal.getScale()).toPlainString());
-    } else {
-      out.writeString(Base64.getEncoder().encodeToString(bytes));
-    }
   }
 }

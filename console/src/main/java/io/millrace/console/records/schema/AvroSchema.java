@@ -1,9 +1,11 @@
 package io.millrace.console.records.schema;
 
+import io.millrace.console.records.value.Decoder;
 import io.millrace.console.records.value.Form;
 import java.io.IOException;
 import java.util.List;
 import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaNormalization;
 
@@ -13,7 +15,8 @@ record AvroSchema(Schema schema) implements CompiledSchema {
   /// @param texts schemas that refer to those before; the last one is meant
   static AvroSchema of(List<String> texts) throws IOException {
     try {
-      var parser = new Schema.Parser();
+      // Registries accept names that Avro forbids, such as the namespace `my-db`.
+      var parser = new Schema.Parser(NameValidator.NO_VALIDATION);
       parser.setValidateDefaults(false);
       Schema schema = null;
       for (String text : texts) {
@@ -34,12 +37,8 @@ record AvroSchema(Schema schema) implements CompiledSchema {
   }
 
   @Override
-  public Form form() {
-    return Form.AVRO;
-  }
-
-  @Override
-  public byte[] toJson(byte[] bytes, int from) throws IOException {
-    return AvroForm.toJson(schema, bytes, from);
+  public Decoder.Decoded decode(Framing.Frame frame) throws IOException {
+    return new Decoder.Decoded(
+        Form.AVRO, AvroForm.toJson(schema, frame.bytes(), frame.from()), true);
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.console.records.schema;
 
+import io.millrace.console.records.value.Decoder;
 import io.millrace.console.records.value.Form;
 import java.io.IOException;
 import java.util.Arrays;
@@ -9,21 +10,12 @@ interface CompiledSchema {
 
   /// Of a registry's JSON schema: its values are JSON as they are.
   CompiledSchema JSON =
-      new CompiledSchema() {
-        @Override
-        public Form form() {
-          return Form.JSON;
-        }
+      frame ->
+          new Decoder.Decoded(
+              Form.JSON,
+              Arrays.copyOfRange(frame.bytes(), frame.from(), frame.bytes().length),
+              true);
 
-        @Override
-        public byte[] toJson(byte[] bytes, int from) {
-          return Arrays.copyOfRange(bytes, from, bytes.length);
-        }
-      };
-
-  Form form();
-
-  /// @param from where the value begins, behind the number of its schema
   /// @throws IOException where the bytes are not what the schema says
-  byte[] toJson(byte[] bytes, int from) throws IOException;
+  Decoder.Decoded decode(Framing.Frame frame) throws IOException;
 }

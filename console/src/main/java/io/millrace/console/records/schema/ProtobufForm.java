@@ -8,46 +8,58 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
+import io.millrace.console.records.value.Decoder;
+import io.millrace.console.records.value.Form;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 
 /// Writes a Protobuf message as JSON, by its descriptor. Fields that the descriptor does not know
 /// come by their numbers.
 final class ProtobufForm {
 
+  private boolean complete = true;
+
   private ProtobufForm() {}
 
   /// @throws IOException where the bytes are no such message
-  static byte[] toJson(Descriptor type, byte[] bytes, int from) throws IOException {
+  static Decoder.Decoded decode(Descriptor type, byte[] bytes, int from) throws IOException {
     ByteString body = ByteString.copyFrom(bytes, from, bytes.length - from);
     DynamicMessage message = DynamicMessage.parseFrom(type, body);
-    return BoundedJson.write(bytes.length, out -> message(message, out));
+    var form = new ProtobufForm();
+    byte[] json = BoundedJson.write(bytes.length, out -> form.message(message, out));
+    return new Decoder.Decoded(Form.PROTOBUF, json, form.complete);
   }
 
-  private static void message(MessageOrBuilder message, JsonGenerator out) throws IOException {
+  private void message(MessageOrBuilder message, JsonGenerator out) throws IOException {
     out.writeStartObject();
-    for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
-      FieldDescriptor type = field.getKey();
+    Descriptor descriptor = message.getDescriptorForType();
+    complete &=
+        message.getUnknownFields().asMap().isEmpty()
+            && !descriptor.getFullName().equals("google.protobuf.Any");
+    for (FieldDescriptor type : descriptor.getFields()) {
+      // Without presence, a field that is absent from the bytes has its default value.
+      if (type.hasPresence() && !message.hasField(type)) {
+        continue;
+      }
       out.writeFieldName(type.getName());
       if (type.isMapField()) {
-        entries((List<?>) field.getValue(), out);
+        entries((List<?>) message.getField(type), out);
       } else if (type.isRepeated()) {
         out.writeStartArray();
-        for (Object element : (List<?>) field.getValue()) {
+        for (Object element : (List<?>) message.getField(type)) {
           value(type, element, out);
         }
         out.writeEndArray();
       } else {
-        value(type, field.getValue(), out);
+        value(type, message.getField(type), out);
       }
     }
     FieldNumbers.write(message.getUnknownFields(), out, 0);
     out.writeEndObject();
   }
 
-  private static void entries(List<?> entries, JsonGenerator out) throws IOException {
+  private void entries(List<?> entries, JsonGenerator out) throws IOException {
     out.writeStartObject();
     for (Object each : entries) {
       Message entry = (Message) each;
@@ -59,8 +71,7 @@ final class ProtobufForm {
     out.writeEndObject();
   }
 
-  private static void value(FieldDescriptor type, Object value, JsonGenerator out)
-      throws IOException {
+  private void value(FieldDescriptor type, Object value, JsonGenerator out) throws IOException {
     switch (value) {
       case Integer number when isUnsigned(type) -> out.writeNumber(Integer.toUnsignedLong(number));
       case Long number when isUnsigned(type) -> out.writeNumber(Long.toUnsignedString(number));
@@ -72,6 +83,8 @@ final class ProtobufForm {
       case String text -> out.writeString(text);
       case ByteString bytes ->
           out.writeString(Base64.getEncoder().encodeToString(bytes.toByteArray()));
+      case EnumValueDescriptor symbol when symbol.getIndex() < 0 ->
+          out.writeNumber(symbol.getNumber());
       case EnumValueDescriptor symbol -> out.writeString(symbol.getName());
       case Message message -> message(message, out);
       default -> throw new IOException("a field of an unknown kind: " + type.getType());

@@ -1,21 +1,10 @@
 package io.millrace.console.records.schema;
 
-import com.google.protobuf.AnyProto;
-import com.google.protobuf.ApiProto;
-import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.DurationProto;
-import com.google.protobuf.EmptyProto;
-import com.google.protobuf.FieldMaskProto;
-import com.google.protobuf.SourceContextProto;
-import com.google.protobuf.StructProto;
-import com.google.protobuf.TimestampProto;
-import com.google.protobuf.TypeProto;
-import com.google.protobuf.WrappersProto;
-import io.millrace.console.records.value.Form;
+import io.millrace.console.records.value.Decoder;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.HashMap;
@@ -28,26 +17,11 @@ record ProtobufSchema(FileDescriptor file) implements CompiledSchema {
 
   private static final int MOST_NESTED = 100;
 
-  /// What every compiler of Protobuf brings along, and no registry has.
-  private static final List<FileDescriptor> KNOWN =
-      List.of(
-          AnyProto.getDescriptor(),
-          ApiProto.getDescriptor(),
-          DescriptorProtos.getDescriptor(),
-          DurationProto.getDescriptor(),
-          EmptyProto.getDescriptor(),
-          FieldMaskProto.getDescriptor(),
-          SourceContextProto.getDescriptor(),
-          StructProto.getDescriptor(),
-          TimestampProto.getDescriptor(),
-          TypeProto.getDescriptor(),
-          WrappersProto.getDescriptor());
-
   /// @param files descriptors in Base64 by the names under which others import them; the last one
   ///   is meant, and follows what it imports
   static ProtobufSchema of(Map<String, String> files) throws IOException {
     Map<String, FileDescriptor> built = new HashMap<>();
-    KNOWN.forEach(file -> built.put(file.getName(), file));
+    ProtobufImports.BUILT_IN.forEach(file -> built.put(file.getName(), file));
     FileDescriptor last = null;
     try {
       for (Map.Entry<String, String> file : files.entrySet()) {
@@ -57,7 +31,10 @@ record ProtobufSchema(FileDescriptor file) implements CompiledSchema {
                 .map(built::get)
                 .filter(Objects::nonNull)
                 .toArray(FileDescriptor[]::new);
-        last = FileDescriptor.buildFrom(proto, imports, true);
+        // Imports are resolved by file name, which a registry does not preserve.
+        last =
+            FileDescriptor.buildFrom(
+                proto.toBuilder().setName(file.getKey()).build(), imports, true);
         built.put(file.getKey(), last);
       }
     } catch (DescriptorValidationException | IllegalArgumentException e) {
@@ -70,13 +47,11 @@ record ProtobufSchema(FileDescriptor file) implements CompiledSchema {
   }
 
   @Override
-  public Form form() {
-    return Form.PROTOBUF;
-  }
-
-  @Override
-  public byte[] toJson(byte[] bytes, int from) throws IOException {
-    var in = new ByteReader(bytes, from);
+  public Decoder.Decoded decode(Framing.Frame frame) throws IOException {
+    if (!frame.indexed()) {
+      throw new IOException("the record has no message indexes");
+    }
+    var in = new ByteReader(frame.bytes(), frame.from());
     long count = in.number();
     if (count < 0 || count > MOST_NESTED) {
       throw new IOException("no message is named");
@@ -86,7 +61,7 @@ record ProtobufSchema(FileDescriptor file) implements CompiledSchema {
     for (int i = 1; i < count; i++) {
       type = at(type.getNestedTypes(), in.number());
     }
-    return ProtobufForm.toJson(type, bytes, in.position());
+    return ProtobufForm.decode(type, frame.bytes(), in.position());
   }
 
   private static Descriptor at(List<Descriptor> types, long index) throws IOException {

@@ -4,30 +4,39 @@ import static io.millrace.server.config.ConsoleSettings.text;
 
 import io.millrace.server.config.ConsoleSettings;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Where the schema registry is, and how this node signs in there.
 ///
+/// @param urls the instances of one registry
 /// @param authorization the header that it wants; null for none
-public record RegistrySettings(URI url, @Nullable String authorization) {
+public record RegistrySettings(List<URI> urls, @Nullable String authorization) {
 
   /// Reads a node's properties.
   ///
   /// @return null where they name no registry
   /// @throws IllegalArgumentException saying which key has a value that cannot be
   public static @Nullable RegistrySettings of(Map<String, ?> properties) {
-    String url = text(properties, ConsoleSettings.REGISTRY);
-    if (url.isEmpty()) {
+    String basic = text(properties, ConsoleSettings.REGISTRY_USER);
+    List<URI> urls = new ArrayList<>();
+    for (String entry : text(properties, ConsoleSettings.REGISTRY).split(",", -1)) {
+      if (!entry.isBlank()) {
+        URI url = parse(entry.strip());
+        if (basic.isEmpty() && url.getUserInfo() != null) {
+          basic = url.getUserInfo();
+        }
+        urls.add(URI.create(url.toString().replaceFirst("//[^/]*@", "//")));
+      }
+    }
+    if (urls.isEmpty()) {
       return null;
     }
-    if (!url.matches("https?://[^\\s/?#]+(/[^\\s?#]*)?")) {
-      throw new IllegalArgumentException(
-          ConsoleSettings.REGISTRY + " must be like http://registry.example:8081");
-    }
-    String basic = text(properties, ConsoleSettings.REGISTRY_USER);
     String bearer = text(properties, ConsoleSettings.REGISTRY_TOKEN);
     if (!basic.isEmpty() && !basic.contains(":")) {
       throw new IllegalArgumentException(ConsoleSettings.REGISTRY_USER + " must be user:password");
@@ -35,12 +44,26 @@ public record RegistrySettings(URI url, @Nullable String authorization) {
     String encoded = Base64.getEncoder().encodeToString(basic.getBytes(StandardCharsets.UTF_8));
     String authorization =
         !basic.isEmpty() ? "Basic " + encoded : bearer.isEmpty() ? null : "Bearer " + bearer;
-    return new RegistrySettings(URI.create(url.endsWith("/") ? url : url + "/"), authorization);
+    return new RegistrySettings(List.copyOf(urls), authorization);
+  }
+
+  private static URI parse(String text) {
+    try {
+      var url = new URI(text.endsWith("/") ? text : text + "/");
+      if (text.matches("https?://[^?#]+") && url.getHost() != null) {
+        return url;
+      }
+    } catch (URISyntaxException _) {
+      // Its message would repeat a password.
+    }
+    throw new IllegalArgumentException(
+        ConsoleSettings.REGISTRY
+            + " must be like http://registry.example:8081, or a comma-separated list of such URLs");
   }
 
   /// Without the password.
   @Override
   public String toString() {
-    return url.toString();
+    return urls.toString();
   }
 }

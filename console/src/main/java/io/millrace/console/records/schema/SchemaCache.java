@@ -3,6 +3,7 @@ package io.millrace.console.records.schema;
 import io.millrace.console.records.schema.RegisteredSchema.Reference;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -18,26 +19,25 @@ final class SchemaCache {
   private static final int MOST = 1_000;
   private static final int MOST_REFERENCES = 200;
   private static final int MOST_VERSIONS = 50;
+  private static final int MAX_MISSES = 100;
   private static final long PAUSE_NANOS = 30_000_000_000L;
 
   /// @param schema null where there is none
   private record Known(@Nullable CompiledSchema schema, long sinceNanos) {}
 
-  /// How a schema is found.
-  @FunctionalInterface
-  private interface Way {
-    @Nullable CompiledSchema find() throws IOException, InterruptedException;
-  }
-
   private final SchemaRegistry registry;
-  private final Map<String, Known> known =
+  private final Map<SchemaId, Known> known =
       new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<SchemaId, Known> eldest) {
           return size() > MOST;
         }
       };
 
+  /// Failed lookups by subject. Other binary formats can look like a new id in every record.
+  private final Map<String, Integer> misses = new HashMap<>();
+
+  private long missesSinceNanos = System.nanoTime();
   private long silentSinceNanos;
   private boolean silent;
 
@@ -45,23 +45,17 @@ final class SchemaCache {
     this.registry = registry;
   }
 
-  @Nullable CompiledSchema byId(int id) {
-    return get("id " + id, () -> compile(registry.schema(id)));
-  }
-
-  /// The newest one that is registered for a topic's keys or values.
-  @Nullable CompiledSchema latest(String subject) {
-    return get("latest " + subject, () -> compile(registry.schema(subject, "latest")));
-  }
-
-  /// That of a single object of Avro.
-  @Nullable CompiledSchema byFingerprint(String subject, long fingerprint) {
-    return get(
-        "print " + fingerprint + " " + subject,
-        () ->
-            newest(
-                subject,
-                schema -> schema instanceof AvroSchema avro && avro.fingerprint() == fingerprint));
+  private @Nullable CompiledSchema load(SchemaId id) throws IOException, InterruptedException {
+    return switch (id) {
+      case SchemaId.Numeric(long number) -> compile(registry.schema(number));
+      case SchemaId.Guid(var guid) -> compile(registry.schema(guid));
+      case SchemaId.Global(long number) -> compile(registry.avroByGlobalId(number));
+      case SchemaId.Latest(String subject) -> compile(registry.schema(subject, "latest"));
+      case SchemaId.Fingerprint(String subject, long fingerprint) ->
+          newest(
+              subject,
+              schema -> schema instanceof AvroSchema avro && avro.fingerprint() == fingerprint);
+    };
   }
 
   private @Nullable CompiledSchema newest(String subject, Predicate<CompiledSchema> wanted)
@@ -76,21 +70,29 @@ final class SchemaCache {
     return null;
   }
 
-  private synchronized @Nullable CompiledSchema get(String name, Way way) {
+  /// @param subject of the key or value that has this id
+  synchronized @Nullable CompiledSchema get(SchemaId id, String subject) {
     long now = System.nanoTime();
-    Known before = known.get(name);
-    if (before != null && (before.schema() != null || now - before.sinceNanos() < PAUSE_NANOS)) {
+    Known before = known.get(id);
+    boolean immutable = !(id instanceof SchemaId.Latest);
+    if (before != null
+        && ((immutable && before.schema() != null) || now - before.sinceNanos() < PAUSE_NANOS)) {
       return before.schema();
     }
-    if (silent && now - silentSinceNanos < PAUSE_NANOS) {
+    if (now - missesSinceNanos >= PAUSE_NANOS) {
+      misses.clear();
+      missesSinceNanos = now;
+    }
+    if ((silent && now - silentSinceNanos < PAUSE_NANOS)
+        || misses.getOrDefault(subject, 0) >= MAX_MISSES) {
       return null;
     }
     silent = false;
     CompiledSchema schema = null;
     try {
-      schema = way.find();
+      schema = load(id);
     } catch (IOException e) {
-      LOG.warn("The console gets no schema ({}): {}", name, e.toString());
+      LOG.warn("The console gets no schema ({}): {}", id, e.toString());
       silent = true;
       silentSinceNanos = System.nanoTime();
       return null;
@@ -98,7 +100,10 @@ final class SchemaCache {
       Thread.currentThread().interrupt();
       return null;
     }
-    known.put(name, new Known(schema, System.nanoTime()));
+    if (schema == null) {
+      misses.merge(subject, 1, Integer::sum);
+    }
+    known.put(id, new Known(schema, System.nanoTime()));
     return schema;
   }
 

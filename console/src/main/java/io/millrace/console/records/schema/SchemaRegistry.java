@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.console.records.schema.RegisteredSchema.Reference;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// A schema registry that speaks Confluent's REST API. Thread-safe.
@@ -22,6 +25,9 @@ final class SchemaRegistry {
   private static final int MOST_BYTES = 8 << 20;
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /// Statuses that concern one schema. They must not suspend the lookups of other schemas.
+  private static final Set<Integer> NO_SCHEMA = Set.of(400, 403, 404, 422);
+
   private final RegistrySettings settings;
   private final HttpClient client =
       HttpClient.newBuilder()
@@ -30,19 +36,36 @@ final class SchemaRegistry {
           .version(HttpClient.Version.HTTP_1_1)
           .build();
 
+  /// The index of the URL that responded last.
+  private volatile int current;
+
   SchemaRegistry(RegistrySettings settings) {
     this.settings = settings;
   }
 
   /// @return null where there is none with this number
-  @Nullable RegisteredSchema schema(int id) throws IOException, InterruptedException {
+  @Nullable RegisteredSchema schema(long id) throws IOException, InterruptedException {
     return schema("schemas/ids/" + id);
+  }
+
+  @Nullable RegisteredSchema schema(UUID guid) throws IOException, InterruptedException {
+    return schema("schemas/guids/" + guid);
   }
 
   /// @return null where there is no such version
   @Nullable RegisteredSchema schema(String subject, String version)
       throws IOException, InterruptedException {
     return schema("subjects/" + encoded(subject) + "/versions/" + encoded(version));
+  }
+
+  /// Only Apicurio's own API resolves global ids. It is served beside `/apis/ccompat/vN/`.
+  @Nullable RegisteredSchema avroByGlobalId(long id) throws IOException, InterruptedException {
+    boolean apicurio = settings.urls().getFirst().getPath().contains("/apis/ccompat/");
+    byte[] text =
+        apicurio ? fetch("../../registry/v2/ids/globalIds/" + id + "?dereference=true") : null;
+    return text == null
+        ? null
+        : new RegisteredSchema("AVRO", new String(text, StandardCharsets.UTF_8), List.of());
   }
 
   /// Versions of a subject; none where there is no such subject.
@@ -80,8 +103,29 @@ final class SchemaRegistry {
   }
 
   private @Nullable JsonNode get(String path) throws IOException, InterruptedException {
+    byte[] body = fetch(path);
+    return body == null ? null : JSON.readTree(body);
+  }
+
+  /// Tries each URL once, starting with the one that responded last.
+  private byte @Nullable [] fetch(String path) throws IOException, InterruptedException {
+    List<URI> urls = settings.urls();
+    for (int attempt = 1; ; attempt++) {
+      int index = current;
+      try {
+        return fetch(urls.get(index).resolve(path));
+      } catch (IOException e) {
+        current = (index + 1) % urls.size();
+        if (attempt == urls.size()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private byte @Nullable [] fetch(URI url) throws IOException, InterruptedException {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(settings.url().resolve(path))
+        HttpRequest.newBuilder(url)
             .timeout(PATIENCE)
             .header("Accept", "application/vnd.schemaregistry.v1+json, application/json");
     if (settings.authorization() != null) {
@@ -90,7 +134,7 @@ final class SchemaRegistry {
     HttpResponse<InputStream> response =
         client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
     try (InputStream body = response.body()) {
-      if (response.statusCode() == 404) {
+      if (NO_SCHEMA.contains(response.statusCode())) {
         return null;
       }
       if (response.statusCode() != 200) {
@@ -100,7 +144,7 @@ final class SchemaRegistry {
       if (answer.length > MOST_BYTES) {
         throw new IOException("The schema registry gives more than " + MOST_BYTES + " bytes");
       }
-      return JSON.readTree(answer);
+      return answer;
     }
   }
 

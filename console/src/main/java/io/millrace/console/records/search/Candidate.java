@@ -2,7 +2,6 @@ package io.millrace.console.records.search;
 
 import io.millrace.console.records.read.StoredRecord;
 import io.millrace.console.records.value.Content;
-import io.millrace.console.records.value.Mask;
 import io.millrace.console.records.view.TopicView;
 import org.jspecify.annotations.Nullable;
 
@@ -37,19 +36,7 @@ final class Candidate {
     return value;
   }
 
-  Mask keyMask() {
-    return view.masks().key();
-  }
-
-  Mask valueMask() {
-    return view.masks().value();
-  }
-
-  Mask headerMask(String name) {
-    return view.masks().header(name);
-  }
-
   Content header(StoredRecord.Header header) {
-    return view.header(header.value(), headerMask(header.name()));
+    return view.header(header);
   }
 }

@@ -19,7 +19,12 @@ record Comparison(Operator operator, String wanted, @Nullable BigDecimal number)
   }
 
   Comparison(Operator operator, String wanted) {
-    this(operator, wanted, number(wanted));
+    this(operator, wanted, number(withoutSeparators(wanted)));
+  }
+
+  /// Removes thousands separators from a number as the console displays it: `5,531`.
+  static String withoutSeparators(String text) {
+    return text.matches("-?[1-9]\\d{0,2}(,\\d{3}){1,12}(\\.\\d+)?") ? text.replace(",", "") : text;
   }
 
   boolean holds(String text) {

@@ -2,10 +2,8 @@ package io.millrace.console.records.search;
 
 import io.millrace.console.records.read.StoredRecord;
 import io.millrace.console.records.value.Content;
-import io.millrace.console.records.value.Mask;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.function.Predicate;
 
 /// What a record must have to be found.
 sealed interface Condition {
@@ -13,16 +11,14 @@ sealed interface Condition {
   boolean holds(Candidate candidate);
 
   /// Somewhere in its key, its value or its headers.
-  record Word(Needle needle) implements Condition {
+  record Anywhere(Predicate<Content> content, Predicate<String> headerName) implements Condition {
     @Override
     public boolean holds(Candidate candidate) {
-      if (needle.isIn(candidate.value(), candidate.valueMask())
-          || needle.isIn(candidate.key(), candidate.keyMask())) {
+      if (content.test(candidate.value()) || content.test(candidate.key())) {
         return true;
       }
       for (StoredRecord.Header header : candidate.record().headers()) {
-        if (needle.isIn(header.name())
-            || needle.isIn(candidate.header(header), candidate.headerMask(header.name()))) {
+        if (headerName.test(header.name()) || content.test(candidate.header(header))) {
           return true;
         }
       }
@@ -30,22 +26,20 @@ sealed interface Condition {
     }
   }
 
-  /// Exactly this key, as it is shown.
-  record Key(String key) implements Condition {
+  /// A key that passes the test.
+  record Key(Predicate<Content> key) implements Condition {
     @Override
     public boolean holds(Candidate candidate) {
-      return isShownAs(candidate.key(), candidate.keyMask(), key);
+      return key.test(candidate.key());
     }
   }
 
-  /// A header with this name, and this value where one is given.
-  record Header(String name, @Nullable String value) implements Condition {
+  /// A header with this name, whose value passes the test.
+  record Header(String name, Predicate<Content> value) implements Condition {
     @Override
     public boolean holds(Candidate candidate) {
       for (StoredRecord.Header header : candidate.record().headers()) {
-        if (header.name().equals(name)
-            && (value == null
-                || isShownAs(candidate.header(header), candidate.headerMask(name), value))) {
+        if (header.name().equals(name) && value.test(candidate.header(header))) {
           return true;
         }
       }
@@ -54,30 +48,26 @@ sealed interface Condition {
   }
 
   /// A field of the value that compares so; of the key where the value has no fields.
-  record Field(String path, Comparison comparison) implements Condition {
+  record Field(String path, Predicate<String> comparison) implements Condition {
     @Override
     public boolean holds(Candidate candidate) {
       Content value = candidate.value();
-      return value.json() == null
-          ? hasField(candidate.key(), candidate.keyMask())
-          : hasField(value, candidate.valueMask());
+      return value.json() == null ? hasField(candidate.key()) : hasField(value);
     }
 
-    private boolean hasField(Content content, Mask mask) {
+    private boolean hasField(Content content) {
       boolean[] found = {false};
-      content.fields(mask, (at, text) -> found[0] = at.equals(path) && comparison.holds(text));
+      content.fields((at, text) -> found[0] = at.equals(path) && comparison.test(text));
       return found[0];
     }
   }
 
-  private static boolean isShownAs(Content content, Mask mask, String wanted) {
-    byte[] bytes = content.stored().bytes();
-    if (mask.isNone()
-        && bytes != null
-        && Arrays.equals(bytes, wanted.getBytes(StandardCharsets.UTF_8))) {
-      return true;
+  /// At least one of the queries matches, including its partitions and offsets.
+  record AnyOf(List<Query> queries) implements Condition {
+    @Override
+    public boolean holds(Candidate candidate) {
+      return queries.stream()
+          .anyMatch(query -> query.covers(candidate.record()) && query.matches(candidate));
     }
-    String shown = content.show(mask, false, Math.max(1, 4 * wanted.length())).text();
-    return wanted.equals(shown);
   }
 }

@@ -7,34 +7,34 @@ import java.util.Arrays;
 import java.util.Base64;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
-/// Where a search goes on: for each partition the offset up to which it is not searched yet.
+/// Where a search goes on: for each partition the boundary between searched and other offsets.
 ///
 /// As text it is a Base64 of varlongs, some 5 characters a partition.
 public final class Cursor {
 
   private static final int MOST_BYTES = 10;
 
-  private final long[] until;
+  private final long[] boundaries;
 
-  Cursor(long[] until) {
-    this.until = until;
+  Cursor(long[] boundaries) {
+    this.boundaries = boundaries;
   }
 
-  /// The first offset of a partition that needs no search; 0 for a partition that is newer.
-  long until(int partition) {
-    return partition < until.length ? until[partition] : 0;
+  /// The first offset above the boundary; 0 for a partition that was added later.
+  long boundary(int partition) {
+    return partition < boundaries.length ? boundaries[partition] : 0;
   }
 
   /// @throws CallFailure where no search gave this
   public static Cursor parse(String text) throws CallFailure {
     try {
       ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
-      long[] until = new long[bytes.remaining()];
+      long[] boundaries = new long[bytes.remaining()];
       int partitions = 0;
       while (bytes.hasRemaining()) {
-        until[partitions++] = Math.max(0, ByteUtils.readVarlong(bytes));
+        boundaries[partitions++] = Math.max(0, ByteUtils.readVarlong(bytes));
       }
-      return new Cursor(Arrays.copyOf(until, partitions));
+      return new Cursor(Arrays.copyOf(boundaries, partitions));
     } catch (IllegalArgumentException | BufferUnderflowException _) {
       throw CallFailure.badRequest("There is no such place to go on");
     }
@@ -42,8 +42,8 @@ public final class Cursor {
 
   @Override
   public String toString() {
-    ByteBuffer bytes = ByteBuffer.allocate(until.length * MOST_BYTES);
-    for (long offset : until) {
+    ByteBuffer bytes = ByteBuffer.allocate(boundaries.length * MOST_BYTES);
+    for (long offset : boundaries) {
       ByteUtils.writeVarlong(offset, bytes);
     }
     return Base64.getUrlEncoder()

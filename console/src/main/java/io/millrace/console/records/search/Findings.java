@@ -6,21 +6,21 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What was found and not told yet: the newest ones, and no more than are still wanted.
+/// What was found and not told yet: the highest [Order#rank]s, and no more than are still wanted.
 final class Findings {
 
-  /// @param placeMs its place among those of other partitions
-  record Finding(PartitionScan scan, long placeMs, long offset, RecordRow row) {}
+  /// @param rank its place among those of other partitions
+  record Finding(PartitionScan scan, long rank, long offset, RecordRow row) {}
 
-  private record Place(long placeMs, int partition, long offset) {}
+  private record Place(long rank, int partition, long offsetRank) {}
 
-  private static final Comparator<Place> NEWEST_FIRST =
-      Comparator.comparingLong(Place::placeMs)
+  private static final Comparator<Place> BY_RANK =
+      Comparator.comparingLong(Place::rank)
           .reversed()
           .thenComparingInt(Place::partition)
-          .thenComparing(Comparator.comparingLong(Place::offset).reversed());
+          .thenComparing(Comparator.comparingLong(Place::offsetRank).reversed());
 
-  private final TreeMap<Place, Finding> waiting = new TreeMap<>(NEWEST_FIRST);
+  private final TreeMap<Place, Finding> waiting = new TreeMap<>(BY_RANK);
   private int room;
 
   /// @param wanted how many are told at most
@@ -29,13 +29,13 @@ final class Findings {
   }
 
   /// @param row made only where there is room
-  void add(PartitionScan scan, long placeMs, long offset, Supplier<RecordRow> row) {
-    var place = new Place(placeMs, scan.partition, offset);
-    if (waiting.size() >= room && NEWEST_FIRST.compare(place, waiting.lastKey()) > 0) {
+  void add(PartitionScan scan, long rank, long offset, Supplier<RecordRow> row) {
+    var place = new Place(rank, scan.partition, scan.order.rank(offset));
+    if (waiting.size() >= room && BY_RANK.compare(place, waiting.lastKey()) > 0) {
       scan.onDropped(offset);
       return;
     }
-    waiting.put(place, new Finding(scan, placeMs, offset, row.get()));
+    waiting.put(place, new Finding(scan, rank, offset, row.get()));
     if (waiting.size() > room) {
       drop(waiting.pollLastEntry().getValue());
     }
@@ -45,11 +45,11 @@ final class Findings {
     finding.scan().onDropped(finding.offset());
   }
 
-  /// The newest one, where no partition can still have a newer one.
+  /// The next match, if no partition can still have one that precedes it.
   ///
-  /// @param frontierMs the latest time up to which a partition is not searched
-  @Nullable Finding next(long frontierMs) {
-    if (room == 0 || waiting.isEmpty() || waiting.firstKey().placeMs() < frontierMs) {
+  /// @param frontier the highest rank that an unsearched record can have
+  @Nullable Finding next(long frontier) {
+    if (room == 0 || waiting.isEmpty() || waiting.firstKey().rank() < frontier) {
       return null;
     }
     room--;

@@ -2,8 +2,6 @@ package io.millrace.console.records.search;
 
 import io.millrace.console.records.value.Content;
 import io.millrace.console.records.value.Form;
-import io.millrace.console.records.value.Mask;
-import io.millrace.console.records.value.Shown;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
@@ -20,14 +18,14 @@ final class Needle {
     this.ascii = lower.length == this.text.length();
   }
 
-  /// Whether a part of a record has it, as far as the mask lets that be seen.
-  boolean isIn(Content content, Mask mask) {
-    byte[] bytes = content.stored().bytes();
+  /// Whether a part of a record has it.
+  boolean isIn(Content content) {
+    byte[] bytes = content.bytes();
     if (bytes == null) {
       return false;
     }
     boolean readable = content.form() != Form.AVRO && content.form() != Form.PROTOBUF;
-    if (mask.isNone() && readable) {
+    if (readable) {
       if (ascii) {
         return isIn(bytes);
       }
@@ -37,8 +35,8 @@ final class Needle {
         return isIn(all);
       }
     }
-    Shown shown = content.show(mask, false, Integer.MAX_VALUE / 8);
-    return shown.text() != null && isIn(shown.text());
+    String shown = content.text();
+    return shown != null && isIn(shown);
   }
 
   boolean isIn(String other) {

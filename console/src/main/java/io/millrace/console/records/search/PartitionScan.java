@@ -3,47 +3,49 @@ package io.millrace.console.records.search;
 import io.millrace.console.records.read.StoredRecord;
 import io.millrace.console.records.read.TopicReader.Range;
 
-/// How far back a search is in one partition.
+/// The progress of a search in one partition. Timestamps are held as [Order#rank]s.
 final class PartitionScan {
 
   private static final int GROWTH = 16;
 
   final int partition;
+  final Order order;
 
-  /// Nothing below is searched.
-  private final long start;
-
-  /// From here on all is searched.
+  /// The offsets from `low` to before `high` are not searched yet.
   private long low;
 
-  /// The time of the oldest record that was searched. Later steps find nothing newer, where clocks
-  /// are right.
-  private long frontierMs = Long.MAX_VALUE;
+  private long high;
 
-  /// The time of the last finding. Findings of a partition stay in order of their offsets.
-  private long foundMs = Long.MAX_VALUE;
+  /// The rank of the record at the edge of the searched range. Later steps find nothing of a higher
+  /// rank, if timestamps ascend with offsets.
+  private long frontier = Long.MAX_VALUE;
 
-  /// The newest finding that there was no room for; -1 for none.
+  /// The rank of the last match. Matches of one partition stay in offset order.
+  private long lastMatch = Long.MAX_VALUE;
+
+  /// The offset of the first match, in search order, that exceeded the limit; -1 for none.
   private long dropped = -1;
 
   private Range step;
+  private long stepEdge = Long.MAX_VALUE;
   private boolean first;
   private long records;
   private long bytes;
   private boolean unavailable;
 
-  PartitionScan(int partition, long start, long end) {
+  PartitionScan(int partition, long start, long end, Order order) {
     this.partition = partition;
-    this.start = start;
-    this.low = Math.max(start, end);
+    this.order = order;
+    this.low = start;
+    this.high = Math.max(start, end);
     this.step = new Range(partition, low, low);
   }
 
   boolean isDone() {
-    return low <= start || unavailable;
+    return remaining() == 0 || unavailable;
   }
 
-  /// The range before what is searched.
+  /// The next range to read.
   ///
   /// @param firstRecords of the first step
   /// @param mostBytes of later ones
@@ -54,15 +56,19 @@ final class PartitionScan {
       long room = records == 0 ? Long.MAX_VALUE : mostBytes * records / Math.max(1, bytes);
       length = Math.clamp(GROWTH * (step.until() - step.from()), 1, Math.max(1, room));
     }
-    step = new Range(partition, Math.max(start, low - length), low);
+    length = Math.min(length, remaining());
+    step =
+        order == Order.NEWEST_FIRST
+            ? new Range(partition, high - length, high)
+            : new Range(partition, low, low + length);
     first = true;
     return step;
   }
 
   void onRecord(StoredRecord record) {
-    if (first) {
+    if (first || order == Order.OLDEST_FIRST) {
       first = false;
-      frontierMs = Math.min(frontierMs, record.timestamp());
+      stepEdge = order.rank(record.timestamp());
     }
     records++;
     bytes += record.size();
@@ -70,7 +76,12 @@ final class PartitionScan {
 
   /// After all records of the step.
   void onStepDone() {
-    low = step.from();
+    frontier = Math.min(frontier, stepEdge);
+    if (order == Order.NEWEST_FIRST) {
+      high = step.from();
+    } else {
+      low = step.until();
+    }
   }
 
   /// Its leader does not answer: the rest stays for later.
@@ -78,30 +89,35 @@ final class PartitionScan {
     unavailable = true;
   }
 
-  /// Gives a finding its place among those of other partitions. For each of a step, newest first.
+  /// Ranks a match among those of other partitions. Called for each match in search order.
   long place(StoredRecord record) {
-    foundMs = Math.min(foundMs, record.timestamp());
-    return foundMs;
+    lastMatch = Math.min(lastMatch, order.rank(record.timestamp()));
+    return lastMatch;
   }
 
   void onDropped(long offset) {
-    dropped = Math.max(dropped, offset);
+    if (dropped < 0 || order.rank(offset) > order.rank(dropped)) {
+      dropped = offset;
+    }
   }
 
-  long frontierMs() {
-    return frontierMs;
+  long frontier() {
+    return frontier;
   }
 
   long remaining() {
-    return low - start;
+    return high - low;
   }
 
   Range rest() {
-    return new Range(partition, start, low);
+    return new Range(partition, low, high);
   }
 
   /// What a cursor holds, when nothing that was found waits any more.
-  long until() {
-    return Math.max(low <= start ? 0 : low, dropped + 1);
+  long boundary() {
+    if (order == Order.OLDEST_FIRST) {
+      return dropped < 0 ? low : dropped;
+    }
+    return Math.max(remaining() == 0 ? 0 : high, dropped + 1);
   }
 }

@@ -41,7 +41,11 @@ public record Places(
   /// @param toMs null for the newest ones
   /// @param atPartition of the record that it begins with; null for none
   public record Bounds(
-      @Nullable Long fromMs, @Nullable Long toMs, @Nullable Integer atPartition, long atOffset) {}
+      @Nullable Long fromMs,
+      @Nullable Long toMs,
+      @Nullable Integer atPartition,
+      long atOffset,
+      Order order) {}
 
   /// Asks the brokers for offsets; times are looked up in their indexes.
   public static Places of(TopicReader reader, Query query, Bounds bounds, @Nullable Cursor cursor)
@@ -63,33 +67,45 @@ public record Places(
           || (bounds.fromMs() != null && !from.containsKey(partition))
           || (bounds.toMs() != null && !to.containsKey(partition))) {
         // No leader answers. Its place in the cursor stays.
-        var scan =
-            new PartitionScan(partition, 0, cursor == null ? LATER : cursor.until(partition));
+        var scan = resume(partition, 0, LATER, bounds.order(), cursor);
         scan.onUnavailable();
         stage.add(scan);
         continue;
       }
       long end = known;
       long low = Math.max(starts.getOrDefault(partition, 0L), query.firstOffset());
-      if (bounds.fromMs() != null) {
+      boolean startsHere = bounds.atPartition() != null && bounds.atPartition() == partition;
+      if (startsHere && bounds.order() == Order.OLDEST_FIRST) {
+        low = Math.max(low, bounds.atOffset());
+      } else if (bounds.fromMs() != null) {
         long found = from.getOrDefault(partition, -1L);
         low = Math.max(low, found < 0 ? end : found);
       }
       long high = query.until(end);
-      if (bounds.atPartition() != null && bounds.atPartition() == partition) {
+      if (startsHere && bounds.order() == Order.NEWEST_FIRST) {
         high = Math.min(high, bounds.atOffset() + 1);
       } else {
         long before = to.getOrDefault(partition, -1L);
         high = before < 0 ? high : Math.min(high, before);
       }
-      high = cursor == null ? high : Math.min(high, cursor.until(partition));
-      stage.add(new PartitionScan(partition, low, high));
+      stage.add(resume(partition, low, high, bounds.order(), cursor));
     }
     if (first.stream().allMatch(PartitionScan::isDone)) {
       first.addAll(later);
       later.clear();
     }
     return new Places(count, first, later);
+  }
+
+  private static PartitionScan resume(
+      int partition, long low, long high, Order order, @Nullable Cursor cursor) {
+    if (cursor == null) {
+      return new PartitionScan(partition, low, high, order);
+    }
+    long boundary = cursor.boundary(partition);
+    return order == Order.NEWEST_FIRST
+        ? new PartitionScan(partition, low, Math.min(high, boundary), order)
+        : new PartitionScan(partition, Math.max(low, boundary), high, order);
   }
 
   private static Map<Integer, Long> times(
@@ -124,8 +140,8 @@ public record Places(
 
   Cursor cursor() {
     long[] until = new long[partitions];
-    first.forEach(scan -> until[scan.partition] = scan.until());
-    later.forEach(scan -> until[scan.partition] = scan.until());
+    first.forEach(scan -> until[scan.partition] = scan.boundary());
+    later.forEach(scan -> until[scan.partition] = scan.boundary());
     return new Cursor(until);
   }
 }

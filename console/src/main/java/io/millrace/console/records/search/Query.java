@@ -3,6 +3,7 @@ package io.millrace.console.records.search;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.records.read.StoredRecord;
 import io.millrace.console.records.view.TopicView;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -21,6 +22,29 @@ public record Query(
     long lastOffset,
     @Nullable String key,
     List<Condition> conditions) {
+
+  /// The OR of queries. It scans the smallest range that contains all of theirs.
+  static Query anyOf(List<Query> queries) {
+    if (queries.size() == 1) {
+      return queries.getFirst();
+    }
+    Set<Integer> partitions = new HashSet<>();
+    if (queries.stream().noneMatch(query -> query.partitions.isEmpty())) {
+      queries.forEach(query -> partitions.addAll(query.partitions));
+    }
+    return new Query(
+        partitions,
+        queries.stream().mapToLong(Query::firstOffset).min().orElseThrow(),
+        queries.stream().mapToLong(Query::lastOffset).max().orElseThrow(),
+        null,
+        List.of(new Condition.AnyOf(queries)));
+  }
+
+  boolean covers(StoredRecord record) {
+    return (partitions.isEmpty() || partitions.contains(record.partition()))
+        && record.offset() >= firstOffset
+        && record.offset() <= lastOffset;
+  }
 
   /// The partitions that it asks for, in order.
   ///
@@ -46,10 +70,10 @@ public record Query(
 
   /// Whether a record in its partitions and offsets holds what it asks for.
   public boolean matches(StoredRecord record, TopicView view) {
-    if (conditions.isEmpty()) {
-      return true;
-    }
-    var candidate = new Candidate(record, view);
+    return conditions.isEmpty() || matches(new Candidate(record, view));
+  }
+
+  boolean matches(Candidate candidate) {
     for (Condition condition : conditions) {
       if (!condition.holds(candidate)) {
         return false;

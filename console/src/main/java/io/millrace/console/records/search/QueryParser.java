@@ -1,193 +1,181 @@
 package io.millrace.console.records.search;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.records.search.Comparison.Operator;
+import io.millrace.console.records.value.Content;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what people type: words, `key:X`, `p:N`, `o:N`, `h:NAME=VALUE`, `FIELD=X`, `FIELD>X`.
-///
-/// Quotes hold words together, and keep what is in them from being read as anything else. A quote
-/// that is still open goes on to the end, since a search runs while people type.
+/// Parses the search syntax that `docs/console-records.md` describes.
 public final class QueryParser {
 
-  private static final int MOST_TEXT = 4_000;
-  private static final int MOST_CONDITIONS = 50;
+  private static final int MAX_CHARACTERS = 4_000;
+  private static final int MAX_TERMS = 50;
 
-  private final String text;
-  private int at;
+  private static final Pattern OR = Pattern.compile("(?<![^\\s)])OR(?![^\\s(])");
+  private static final Pattern AND = Pattern.compile("AND\\s+(?=\\S)");
+  private static final Pattern FIELD =
+      Pattern.compile("([\\p{L}\\p{N}._@$/-]+)\\s*(=?~|[<>=]=?|!=)\\s*");
+  private static final Pattern HEADER = Pattern.compile("([^\\s=~\"]+)\\s*(=?~|=)\\s*");
+  private static final Pattern RANGE = Pattern.compile("\\s*([\\d,]+)\\s*-\\s*");
 
-  private final Set<Integer> partitions = new HashSet<>();
-  private final List<Condition> conditions = new ArrayList<>();
-  private long firstOffset;
-  private long lastOffset = Long.MAX_VALUE;
-  private @Nullable String key;
+  private final QueryScanner in;
+
+  /// Without an OR, parentheses are ordinary text.
+  private final boolean hasGroups;
+
+  private final Regexes regexes = new Regexes();
+  private int terms;
+
+  /// The terms between two ORs.
+  private static final class Conjunction {
+    final Set<Integer> partitions = new HashSet<>();
+    final List<Condition> conditions = new ArrayList<>();
+    long firstOffset;
+    long lastOffset = Long.MAX_VALUE;
+    @Nullable String key;
+    boolean empty = true;
+  }
 
   private QueryParser(String text) {
-    this.text = text;
+    in = new QueryScanner(text);
+    hasGroups = OR.matcher(text).find();
   }
 
-  /// @throws CallFailure naming what cannot be meant
+  /// @throws CallFailure if the query is invalid or exceeds a limit
   public static Query parse(@Nullable String text) throws CallFailure {
-    return new QueryParser(text == null ? "" : text).parse();
+    if (text != null && text.length() > MAX_CHARACTERS) {
+      throw CallFailure.badRequest("A search has at most " + MAX_CHARACTERS + " characters");
+    }
+    return new QueryParser(text == null ? "" : text).alternatives();
   }
 
-  private Query parse() throws CallFailure {
-    if (text.length() > MOST_TEXT) {
-      throw CallFailure.badRequest("A search has at most " + MOST_TEXT + " characters");
-    }
-    while (skipBlanks()) {
-      if (conditions.size() == MOST_CONDITIONS) {
-        throw CallFailure.badRequest("A search has at most " + MOST_CONDITIONS + " conditions");
+  private Query alternatives() throws CallFailure {
+    List<Query> alternatives = new ArrayList<>();
+    var current = new Conjunction();
+    while (in.skipBlanks() && !in.closeGroup()) {
+      if (in.match(OR) != null) {
+        alternatives.add(finish(current));
+        current = new Conjunction();
+      } else if (current.empty || in.match(AND) == null) {
+        term(current);
       }
-      term();
     }
-    return new Query(partitions, firstOffset, lastOffset, key, conditions);
+    alternatives.add(finish(current));
+    return Query.anyOf(alternatives);
   }
 
-  private boolean skipBlanks() {
-    while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
-      at++;
+  private Query finish(Conjunction all) throws CallFailure {
+    if (all.empty && hasGroups) {
+      throw CallFailure.badRequest(
+          "OR needs a condition on each side. Use \"OR\" to search for the word");
     }
-    return at < text.length();
+    return new Query(all.partitions, all.firstOffset, all.lastOffset, all.key, all.conditions);
   }
 
-  private void term() throws CallFailure {
-    if (text.charAt(at) == '"') {
-      conditions.add(new Condition.Word(new Needle(value())));
-    } else if (skip("key:")) {
-      key = value();
-      conditions.add(new Condition.Key(key));
-    } else if (skip("p:")) {
-      partitions.add((int) number("p:", value(), Integer.MAX_VALUE));
-    } else if (skip("o:")) {
-      offsets(value());
-    } else if (skip("h:")) {
-      header();
+  private void term(Conjunction all) throws CallFailure {
+    if (++terms > MAX_TERMS) {
+      throw CallFailure.badRequest("A search has at most " + MAX_TERMS + " conditions");
+    }
+    all.empty = false;
+    if (hasGroups && in.openGroup()) {
+      all.conditions.add(new Condition.AnyOf(List.of(alternatives())));
+    } else if (in.skip("key:")) {
+      all.key = argument();
+      all.conditions.add(new Condition.Key(shownAs(all.key)));
+    } else if (in.skip("p:")) {
+      all.partitions.add(
+          (int) number(argument(), 9, "p: takes the number of a partition, such as p:3"));
+    } else if (in.skip("o:")) {
+      Matcher range = in.match(RANGE);
+      long last = offset(argument());
+      all.firstOffset = Math.max(all.firstOffset, range == null ? last : offset(range.group(1)));
+      all.lastOffset = Math.min(all.lastOffset, last);
     } else {
-      fieldOrWord();
+      all.conditions.add(in.skip("h:") ? header() : fieldOrText());
     }
   }
 
-  private boolean skip(String prefix) {
-    if (!text.startsWith(prefix, at)) {
-      return false;
+  private String argument() {
+    in.skipBlanks();
+    return in.value();
+  }
+
+  private static long offset(String text) throws CallFailure {
+    return number(text, 18, "o: takes an offset, such as o:5396, or a range, such as o:100-200");
+  }
+
+  private static long number(String text, int maxDigits, String usage) throws CallFailure {
+    String digits = Comparison.withoutSeparators(text);
+    if (digits.length() > maxDigits || !digits.matches("\\d+")) {
+      throw CallFailure.badRequest(usage);
     }
-    at += prefix.length();
-    return true;
+    return Long.parseLong(digits);
   }
 
-  private void offsets(String range) throws CallFailure {
-    int dash = range.indexOf('-');
-    long from = number("o:", dash < 0 ? range : range.substring(0, dash), Long.MAX_VALUE - 1);
-    long to = dash < 0 ? from : number("o:", range.substring(dash + 1), Long.MAX_VALUE - 1);
-    firstOffset = Math.max(firstOffset, from);
-    lastOffset = Math.min(lastOffset, to);
-  }
-
-  private static long number(String prefix, String digits, long most) throws CallFailure {
-    if (digits.matches("\\d{1,18}")) {
-      long number = Long.parseLong(digits);
-      if (number <= most) {
-        return number;
-      }
+  private Condition header() throws CallFailure {
+    in.skipBlanks();
+    Matcher header = in.match(HEADER);
+    if (header == null) {
+      return new Condition.Header(in.value(), _ -> true);
     }
-    throw CallFailure.badRequest(
-        prefix.equals("p:")
-            ? "p: takes the number of a partition, such as p:3"
-            : "o: takes an offset, such as o:5396, or a range, such as o:100-200");
+    return new Condition.Header(
+        header.group(1), header.group(2).equals("=") ? shownAs(in.value()) : onText(regex()));
   }
 
-  private void header() {
-    int end = wordEnd();
-    int equals = text.indexOf('=', at);
-    if (equals < 0 || equals >= end) {
-      conditions.add(new Condition.Header(value(), null));
-      return;
+  private Condition fieldOrText() throws CallFailure {
+    String expression = in.regex();
+    if (expression != null) {
+      Predicate<String> regex = regexes.compile(expression);
+      return new Condition.Anywhere(onText(regex), regex);
     }
-    String name = text.substring(at, equals);
-    at = equals + 1;
-    conditions.add(new Condition.Header(name, value()));
-  }
-
-  private void fieldOrWord() {
-    int end = wordEnd();
-    for (int i = at + 1; i < end; i++) {
-      char each = text.charAt(i);
-      if (each == '=' || each == '<' || each == '>' || (each == '!' && isEquals(i + 1))) {
-        boolean orEqual = each != '=' && isEquals(i + 1);
-        String path = text.substring(at, i);
-        at = i + (orEqual ? 2 : 1);
-        conditions.add(new Condition.Field(path, new Comparison(operator(each, orEqual), value())));
-        return;
-      }
-      if (!isInPath(each)) {
-        break;
-      }
+    Matcher field = in.match(FIELD);
+    if (field == null) {
+      var needle = new Needle(in.value());
+      return new Condition.Anywhere(needle::isIn, needle::isIn);
     }
-    conditions.add(new Condition.Word(new Needle(text.substring(at, end))));
-    at = end;
+    String path = field.group(1);
+    if (field.group(2).endsWith("~")) {
+      return path.equals("key")
+          ? new Condition.Key(onText(regex()))
+          : new Condition.Field(path, regex());
+    }
+    return new Condition.Field(path, new Comparison(operator(field.group(2)), in.value())::holds);
   }
 
-  /// JSON that is pasted is text, whatever it holds.
-  private static boolean isInPath(char each) {
-    return Character.isLetterOrDigit(each) || "._-@$/".indexOf(each) >= 0;
+  private Predicate<String> regex() throws CallFailure {
+    String delimited = in.regex();
+    return regexes.compile(delimited == null ? in.value() : delimited);
   }
 
-  private boolean isEquals(int index) {
-    return index < text.length() && text.charAt(index) == '=';
-  }
-
-  private static Operator operator(char first, boolean orEqual) {
-    return switch (first) {
-      case '>' -> orEqual ? Operator.AT_LEAST : Operator.GREATER;
-      case '<' -> orEqual ? Operator.AT_MOST : Operator.LESS;
-      case '!' -> Operator.NOT_EQUAL;
+  private static Operator operator(String symbol) {
+    return switch (symbol) {
+      case ">" -> Operator.GREATER;
+      case ">=" -> Operator.AT_LEAST;
+      case "<" -> Operator.LESS;
+      case "<=" -> Operator.AT_MOST;
+      case "!=" -> Operator.NOT_EQUAL;
       default -> Operator.EQUAL;
     };
   }
 
-  private int wordEnd() {
-    int end = at;
-    while (end < text.length() && !Character.isWhitespace(text.charAt(end))) {
-      end++;
-    }
-    return end;
+  private static Predicate<Content> onText(Predicate<String> test) {
+    return content -> content.text() instanceof String text && test.test(text);
   }
 
-  /// Up to the next blank, or what is in quotes where it begins with one.
-  private String value() {
-    if (at < text.length() && text.charAt(at) == '"') {
-      String quoted = quoted();
-      if (quoted != null) {
-        return quoted;
-      }
-    }
-    int end = wordEnd();
-    String value = text.substring(at, end);
-    at = end;
-    return value;
-  }
-
-  /// Null where the second quote is no end: `"id":5` was pasted.
-  private @Nullable String quoted() {
-    StringBuilder value = new StringBuilder();
-    int i = at + 1;
-    for (; i < text.length() && text.charAt(i) != '"'; i++) {
-      boolean escapes =
-          text.charAt(i) == '\\'
-              && i + 1 < text.length()
-              && "\"\\".indexOf(text.charAt(i + 1)) >= 0;
-      value.append(text.charAt(escapes ? ++i : i));
-    }
-    boolean ends = i + 1 >= text.length() || Character.isWhitespace(text.charAt(i + 1));
-    if (!ends) {
-      return null;
-    }
-    at = Math.min(text.length(), i + 1);
-    return value.toString();
+  private static Predicate<Content> shownAs(String wanted) {
+    byte[] bytes = wanted.getBytes(UTF_8);
+    return content ->
+        Arrays.equals(content.bytes(), bytes)
+            || wanted.equals(content.show(false, 4 * wanted.length() + 4).text());
   }
 }

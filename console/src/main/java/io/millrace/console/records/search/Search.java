@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/// One search, from the newest records back to the oldest.
+/// One search, from the newest records back to the oldest, or mirrored (see [Order]).
 ///
 /// Each round reads a step further back in those partitions whose searched part ends latest, so
 /// that all come to the same time. A finding is told when no partition can have a newer one. Then
@@ -107,7 +107,7 @@ public final class Search {
         return End.TIME;
       }
       step(latest(open));
-      tell(frontierMs(scans));
+      tell(frontier(scans));
       if (System.nanoTime() - progressNanos > PROGRESS_NANOS) {
         progressNanos = System.nanoTime();
         listener.progress(searched, places.total(), found);
@@ -118,15 +118,15 @@ public final class Search {
 
   /// The half that is behind: it is searched up to a later time than the others.
   private static List<PartitionScan> latest(List<PartitionScan> open) {
-    long[] frontiers = open.stream().mapToLong(PartitionScan::frontierMs).sorted().toArray();
+    long[] frontiers = open.stream().mapToLong(PartitionScan::frontier).sorted().toArray();
     long median = frontiers[frontiers.length / 2];
-    return open.stream().filter(scan -> scan.frontierMs() >= median).toList();
+    return open.stream().filter(scan -> scan.frontier() >= median).toList();
   }
 
-  private static long frontierMs(List<PartitionScan> scans) {
+  private static long frontier(List<PartitionScan> scans) {
     return scans.stream()
         .filter(scan -> !scan.isDone())
-        .mapToLong(PartitionScan::frontierMs)
+        .mapToLong(PartitionScan::frontier)
         .max()
         .orElse(Long.MIN_VALUE);
   }
@@ -162,14 +162,16 @@ public final class Search {
       long before = scan.remaining();
       scan.onStepDone();
       searched += before - scan.remaining();
-      for (StoredRecord record : matches.getOrDefault(scan.partition, List.of()).reversed()) {
+      List<StoredRecord> ascending = matches.getOrDefault(scan.partition, List.of());
+      for (StoredRecord record :
+          scan.order == Order.OLDEST_FIRST ? ascending : ascending.reversed()) {
         findings.add(scan, scan.place(record), record.offset(), () -> view.line(record));
       }
     }
   }
 
-  private void tell(long frontierMs) throws IOException {
-    for (var next = findings.next(frontierMs); next != null; next = findings.next(frontierMs)) {
+  private void tell(long frontier) throws IOException {
+    for (var next = findings.next(frontier); next != null; next = findings.next(frontier)) {
       found++;
       listener.found(next.row());
     }

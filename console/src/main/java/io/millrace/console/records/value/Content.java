@@ -7,11 +7,27 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// What a key, a value or a header holds, once its form is known.
+/// The visible content of a key, value or header. [Masking] has removed all masked data from it.
 ///
-/// @param json the same as JSON; null where it has no fields
+/// @param size of the stored bytes; -1 for null
+/// @param bytes as stored or, under a mask, the text that replaces them; null if there is neither
+/// @param json the same as JSON; null if it has no fields
+/// @param masked whether any of it was replaced or hidden
+/// @param original whether `bytes` are the stored bytes
 @SuppressWarnings("ArrayRecordComponent")
-public record Content(Form form, StoredBytes stored, byte @Nullable [] json) {
+public record Content(
+    Form form,
+    int size,
+    byte @Nullable [] bytes,
+    byte @Nullable [] json,
+    boolean masked,
+    boolean original) {
+
+  Content(Form form, StoredBytes stored, byte @Nullable [] json) {
+    this(form, stored.size(), stored.bytes(), json, false, true);
+  }
+
+  static final int MAX_CHARACTERS = Integer.MAX_VALUE / 8;
 
   private static final HexFormat HEX = HexFormat.ofDelimiter(" ");
 
@@ -28,44 +44,41 @@ public record Content(Form form, StoredBytes stored, byte @Nullable [] json) {
   ///
   /// @param lines whether each field gets a line of its own
   /// @param most characters
-  public Shown show(Mask mask, boolean lines, int most) {
-    byte[] bytes = stored.bytes();
+  public Shown show(boolean lines, int most) {
     if (bytes == null) {
-      return new Shown(Form.NULL, null, false, 0, false);
+      return new Shown(form, null, false, Math.max(0, size), masked);
     }
-    if (!mask.isNone()) {
-      String instead = mask.insteadOfAll(new String(bytes, StandardCharsets.UTF_8));
-      if (instead != null) {
-        return new Shown(form, Cut.at(instead, most), false, stored.size(), true);
-      }
-    }
-    Shown shown = json == null ? null : JsonText.of(json, form, mask, lines, most, stored.size());
+    Shown shown = json == null ? null : JsonText.of(json, form, Mask.NONE, lines, most, size);
     if (shown != null) {
-      return shown;
+      return new Shown(form, shown.text(), shown.cut(), size, masked);
     }
-    if (!mask.isNone()) {
-      // Which part is secret cannot be told.
-      return new Shown(form, null, false, stored.size(), true);
+    if (masked) {
+      return new Shown(
+          form, Cut.at(new String(bytes, StandardCharsets.UTF_8), most), false, size, true);
     }
-    return form == Form.HEX ? hex(bytes, most) : text(bytes, most);
+    return form == Form.HEX ? hex(bytes, most) : asText(bytes, most);
+  }
+
+  /// The complete text without indentation; null if the content is null or hidden.
+  public @Nullable String text() {
+    return show(false, MAX_CHARACTERS).text();
   }
 
   private Shown hex(byte[] bytes, int most) {
     int shown = Math.min(bytes.length, most / 3);
-    return new Shown(
-        Form.HEX, HEX.formatHex(bytes, 0, shown), shown < stored.size(), stored.size(), false);
+    return new Shown(Form.HEX, HEX.formatHex(bytes, 0, shown), shown < size, size, false);
   }
 
-  private Shown text(byte[] bytes, int most) {
+  private Shown asText(byte[] bytes, int most) {
     int enough = Math.min(bytes.length, 4 * most);
     String text = new String(bytes, 0, enough, StandardCharsets.UTF_8);
     String shown = Cut.at(text, most);
-    boolean cut = shown.length() < text.length() || enough < stored.size();
-    return new Shown(Form.TEXT, shown, cut, stored.size(), false);
+    boolean cut = shown.length() < text.length() || enough < size;
+    return new Shown(Form.TEXT, shown, cut, size, false);
   }
 
-  /// Gives the fields, as far as the mask lets them be seen. Where there are none, nothing.
-  public void fields(Mask mask, Fields to) {
+  /// Visits the scalar fields, if there are any.
+  public void fields(Fields to) {
     if (json == null) {
       return;
     }
@@ -73,20 +86,11 @@ public record Content(Form form, StoredBytes stored, byte @Nullable [] json) {
       for (JsonToken token = walk.next(); token != null; token = walk.next()) {
         if (token.isStructEnd()) {
           walk.leave();
-          continue;
-        }
-        String instead =
-            mask.isNone() || token == JsonToken.START_ARRAY
-                ? null
-                : mask.insteadOf(walk.path(), token == JsonToken.START_OBJECT ? null : walk.text());
-        if (instead == null && token.isStructStart()) {
+        } else if (token.isStructStart()) {
           walk.enter();
-          continue;
-        }
-        if (to.field(walk.path(), instead == null ? walk.text() : instead)) {
+        } else if (to.field(walk.path(), walk.text())) {
           return;
         }
-        walk.skip();
       }
     } catch (IOException _) {
       // What follows is no JSON, and has no fields.

@@ -1,16 +1,31 @@
 package io.millrace.console.records.value;
 
-import io.millrace.console.records.read.StoredBytes;
+import io.millrace.console.records.read.StoredRecord;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads forms that need a schema, or know field numbers only.
+/// Decodes formats that need a schema.
 public interface Decoder {
 
-  /// Knows none.
-  Decoder NONE = (_, _, _, _) -> null;
+  /// Decodes nothing.
+  Decoder NONE = (_, _, _) -> null;
 
-  /// @param subject where schemas of this value are registered: `orders-value`
-  /// @param as what it must be; null where it is to be guessed
-  /// @return null where it is nothing of that kind, or its schema is not to be had
-  @Nullable Content decode(String subject, StoredBytes stored, byte[] bytes, @Nullable Form as);
+  /// Where the bytes come from.
+  ///
+  /// @param part `key` or `value`
+  /// @param headers of the record, which may hold the schema id
+  record Source(String topic, String part, List<StoredRecord.Header> headers) {
+    /// The registry subject under the default naming strategy.
+    public String subject() {
+      return topic + "-" + part;
+    }
+  }
+
+  /// @param complete false if some fields are known only by number, or are still encoded
+  @SuppressWarnings("ArrayRecordComponent")
+  record Decoded(Form form, byte[] json, boolean complete) {}
+
+  /// @param as the required format; null to detect it
+  /// @return null if the bytes have another format, or their schema is not available
+  @Nullable Decoded decode(Source source, byte[] bytes, @Nullable Form as);
 }

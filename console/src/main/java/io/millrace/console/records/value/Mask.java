@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 /// What of a value stays hidden.
 public interface Mask {
 
+  /// Replaces hidden text.
+  String DOTS = "••••";
+
   Mask NONE =
       new Mask() {
         @Override

@@ -12,38 +12,36 @@ public final class Values {
     this.decoder = decoder;
   }
 
-  /// @param subject where schemas of this value are registered: `orders-value`
-  /// @param as what the visitor chose; null where it is to be guessed
-  /// @param mask of a masked value only the fields can be chosen: bytes would show all
-  public Content read(String subject, StoredBytes stored, @Nullable Form as, Mask mask) {
+  /// Decodes and masks a key, value or header.
+  ///
+  /// @param source null for a header, which has no schema
+  /// @param as the format that the user chose; null to detect it. It is ignored under a mask, since
+  ///   another format would give the fields other names, or none
+  public Content read(
+      Decoder.@Nullable Source source, StoredBytes stored, @Nullable Form as, Mask mask) {
     byte[] bytes = stored.bytes();
     if (bytes == null) {
       return new Content(Form.NULL, stored, null);
     }
-    Form wanted = !mask.isNone() && (as == Form.TEXT || as == Form.HEX) ? null : as;
+    Form wanted = mask.isNone() ? as : null;
     if (wanted == Form.TEXT || wanted == Form.HEX) {
       return new Content(wanted, stored, null);
     }
-    if (wanted == Form.JSON) {
-      return new Content(Form.JSON, stored, bytes);
+    Decoder.Decoded decoded =
+        source == null || stored.isCut() ? null : decoder.decode(source, bytes, wanted);
+    if (decoded != null) {
+      return Masking.apply(
+          mask, new Content(decoded.form(), stored, decoded.json()), decoded.complete());
     }
-    if (wanted != null || isFramed(bytes)) {
-      Content decoded = decoder.decode(subject, stored, bytes, wanted);
-      if (decoded != null) {
-        return decoded;
-      }
-    }
-    if (!Text.isText(bytes)) {
-      return new Content(Form.HEX, stored, null);
-    }
-    return opensJson(bytes)
-        ? new Content(Form.JSON, stored, bytes)
-        : new Content(Form.TEXT, stored, null);
+    Form form = wanted == Form.JSON ? wanted : detect(bytes);
+    return Masking.apply(mask, new Content(form, stored, form == Form.JSON ? bytes : null), true);
   }
 
-  /// A zero and the number of a schema, or Avro's mark of a single object.
-  private static boolean isFramed(byte[] bytes) {
-    return bytes.length > 5 && (bytes[0] == 0 || (bytes[0] == (byte) 0xc3 && bytes[1] == 1));
+  private static Form detect(byte[] bytes) {
+    if (!Text.isText(bytes)) {
+      return Form.HEX;
+    }
+    return opensJson(bytes) ? Form.JSON : Form.TEXT;
   }
 
   private static boolean opensJson(byte[] bytes) {

@@ -1,12 +1,10 @@
 package io.millrace.console.records.view;
 
 import io.millrace.console.records.mask.TopicMasks;
-import io.millrace.console.records.read.StoredBytes;
 import io.millrace.console.records.read.StoredRecord;
 import io.millrace.console.records.value.Content;
 import io.millrace.console.records.value.Decoder;
 import io.millrace.console.records.value.Form;
-import io.millrace.console.records.value.Mask;
 import io.millrace.console.records.value.Shown;
 import io.millrace.console.records.value.Values;
 import java.util.ArrayList;
@@ -23,9 +21,6 @@ public record TopicView(String topic, Values values, TopicMasks masks, @Nullable
     return new TopicView(topic, new Values(Decoder.NONE), TopicMasks.NONE, null);
   }
 
-  /// Headers have no schemas of their own.
-  private static final String NO_SUBJECT = "";
-
   /// How much of a record a line of a list has.
   private static final int LINE = 1 << 10;
 
@@ -35,15 +30,17 @@ public record TopicView(String topic, Values values, TopicMasks masks, @Nullable
   private static final int WHOLE = 64 << 10;
 
   public Content key(StoredRecord record) {
-    return values.read(topic + "-key", record.key(), null, masks.key());
+    return values.read(
+        new Decoder.Source(topic, "key", record.headers()), record.key(), null, masks.key());
   }
 
   public Content value(StoredRecord record) {
-    return values.read(topic + "-value", record.value(), as, masks.value());
+    return values.read(
+        new Decoder.Source(topic, "value", record.headers()), record.value(), as, masks.value());
   }
 
-  public Content header(StoredBytes value, Mask mask) {
-    return values.read(NO_SUBJECT, value, null, mask);
+  public Content header(StoredRecord.Header header) {
+    return values.read(null, header.value(), null, masks.header(header.name()));
   }
 
   /// For a list.
@@ -63,8 +60,8 @@ public record TopicView(String topic, Values values, TopicMasks masks, @Nullable
         Long.toString(record.offset()),
         record.timestamp(),
         record.brokerTime() ? "broker" : "producer",
-        key(record).show(masks.key(), lines, most),
-        value(record).show(masks.value(), lines, most),
+        key(record).show(lines, most),
+        value(record).show(lines, most),
         headers(record, lines, most, headers),
         record.size(),
         transaction);
@@ -77,8 +74,7 @@ public record TopicView(String topic, Values values, TopicMasks masks, @Nullable
       if (rows.size() == count || left <= 0) {
         break;
       }
-      Mask mask = masks.header(header.name());
-      Shown shown = header(header.value(), mask).show(mask, lines, left);
+      Shown shown = header(header).show(lines, left);
       String name =
           header.name().length() > left ? header.name().substring(0, left) : header.name();
       String text = shown.text();

@@ -46,7 +46,19 @@ class QueryParserTest {
         "a.b.c!=y",
         "h:trace=7f3a h:trace",
         "zürich",
-        "city=Zürich"
+        "city=Zürich",
+        "id > 60",
+        "id> 60 id >60 AND city == Zürich",
+        "id = 9,007,199,254,740,993",
+        "h:trace = 7f3a",
+        "key: \"new york\"",
+        "boston OR york",
+        "boston id<5 OR p:3 o:17",
+        "(boston OR key:\"new york\") id>5",
+        "(city~^(Bern|Z.rich)$) OR boston",
+        "/NEW y\\w+/i",
+        "key~^new",
+        "h:trace ~ /^\\df/"
       })
   void findsWhatIsThere(String text) throws CallFailure {
     assertThat(finds(text)).isTrue();
@@ -60,7 +72,16 @@ class QueryParserTest {
         "id=9007199254740992",
         "id>9007199254740993",
         "h:trace=7f",
-        "c=1"
+        "c=1",
+        "id < 60",
+        "boston OR paris",
+        "(york OR boston) id<5",
+        "p:2 york OR o:18 york",
+        "\"boston OR york\"",
+        "(york)",
+        "/NEW/",
+        "\"/new/\"",
+        "key~^york"
       })
   void findsNothingElse(String text) throws CallFailure {
     assertThat(finds(text)).isFalse();
@@ -69,8 +90,28 @@ class QueryParserTest {
   @Test
   void saysWhatCannotBeMeant() {
     for (String text :
-        List.of("p:x", "o:-5", "o:1-x", "p:99999999999999999999", "x".repeat(5_000))) {
+        List.of(
+            "p:x",
+            "o:1,2",
+            "a OR",
+            "OR a",
+            "/(/",
+            "a~((a{999}){999}){999}",
+            "/.{600}/ /.{600}/",
+            "(".repeat(3_000) + "a OR b",
+            "o:-5",
+            "o:1-x",
+            "p:99999999999999999999",
+            "x".repeat(5_000))) {
       assertThatThrownBy(() -> QueryParser.parse(text)).as(text).isInstanceOf(CallFailure.class);
     }
+  }
+
+  @Test
+  void readsOffsetsAsDisplayed() throws CallFailure {
+    assertThat(QueryParser.parse("o:5,531")).isEqualTo(QueryParser.parse("o:5531"));
+    assertThat(QueryParser.parse("o: 1,000 - 2,000 OR o:5,531"))
+        .extracting(Query::firstOffset, Query::lastOffset)
+        .containsExactly(1_000L, 5_531L);
   }
 }
