@@ -130,6 +130,20 @@ class CompactionRulesTest {
   }
 
   @Test
+  void theLargestDeleteRetentionKeepsATombstone() throws Exception {
+    on.with("delete.retention.ms", Long.MAX_VALUE);
+    set("a", "1");
+    set("a", null);
+    endSegment();
+    on.compact(0);
+
+    endSegment();
+    on.compact(10 * TOMBSTONE_MS);
+
+    assertThat(offsets()).contains(1L).doesNotContain(0L);
+  }
+
+  @Test
   void anAbortedRecordDrivesNothingOut() throws Exception {
     on.append(batch().of(2));
     on.follow(batch().placed(2, on.leaderEpoch).by(900, 0, 0).transactional().of(2));

@@ -76,7 +76,7 @@ final class Survivors extends MemoryRecords.RecordFilter {
 
   /// Until when the tombstones of a batch stay that is rewritten for the first time.
   long newHorizonMs() {
-    return currentTime + tombstoneMs;
+    return currentTime + Math.min(tombstoneMs, Long.MAX_VALUE - currentTime);
   }
 
   /// Whether the current record of the current batch stays.
@@ -122,7 +122,8 @@ final class Survivors extends MemoryRecords.RecordFilter {
   /// batch when compaction comes by first (KIP-534), so that readers have had that long.
   private boolean isOver(RecordBatch batch) {
     OptionalLong horizon = batch.deleteHorizonMs();
-    return horizon.isPresent() && horizon.getAsLong() <= currentTime;
+    // A negative horizon overflowed when an earlier release or Kafka wrote it, and means never.
+    return horizon.isPresent() && horizon.getAsLong() >= 0 && horizon.getAsLong() <= currentTime;
   }
 
   private boolean isLastOfProducer(RecordBatch batch) {
