@@ -66,7 +66,7 @@ export const questions = {
       await user.click('delay-alerts');
       await user.click('Move the group…');
       await user.click('To the start');
-      await user.sees(/read again/);
+      await user.sees(/Replays/);
       await user.click(/^Move the group in/);
       await user.page.locator('dialog [role=status]').waitFor();
     },

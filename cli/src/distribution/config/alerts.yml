@@ -77,7 +77,7 @@ groups:
           summary: 'Group {{ $labels.consumergroup }} has not moved on in {{ $labels.topic }} for 15 minutes.'
 
       - alert: KafkaGroupFallsBehind
-        expr: max by (strimzi_io_cluster, consumergroup, topic) (kafka_consumer_lag_millis) > 600000
+        expr: max by (strimzi_io_cluster, consumergroup, topic) (kafka_consumer_lag_millis and kafka_consumergroup_current_offset) > 600000
         for: 10m
         labels: {severity: warning}
         annotations:

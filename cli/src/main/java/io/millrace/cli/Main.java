@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.admin.text.InvalidInput;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
@@ -50,6 +51,10 @@ public final class Main {
   /// Says what went wrong, and what to do about it.
   static int failed(Console console, Exception thrown) {
     console.out().flush();
+    if (thrown instanceof InvalidInput input) {
+      return failed(
+          console, CommandFailure.usage(String.valueOf(input.getMessage()), input.remedy()));
+    }
     if (thrown instanceof CommandFailure failure) {
       console.failure(failure);
       return failure.exitCode();

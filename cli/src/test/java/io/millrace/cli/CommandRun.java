@@ -14,9 +14,16 @@ public record CommandRun(int status, String out, String err) {
 
   /// Runs a command line in this process, without input.
   public static CommandRun of(String... args) {
+    return withInput("", args);
+  }
+
+  public static CommandRun withInput(String input, String... args) {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
-    int status = Main.run(Console.to(new ByteArrayInputStream(new byte[0]), out, err), args);
+    int status =
+        Main.run(
+            Console.to(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out, err),
+            args);
     return new CommandRun(
         status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
   }

@@ -6,14 +6,13 @@ import io.millrace.console.access.NodeRights;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor.Rights;
 import io.millrace.console.change.ChangeLog;
+import io.millrace.console.change.Planners;
 import io.millrace.console.change.Plans;
-import io.millrace.console.change.TopicPlanners;
 import io.millrace.console.cluster.ClusterCalls;
 import io.millrace.console.cluster.SessionCall;
 import io.millrace.console.figures.Cluster;
 import io.millrace.console.group.GroupCalls;
 import io.millrace.console.group.GroupWatch;
-import io.millrace.console.group.ResetPlanner;
 import io.millrace.console.http.ConsoleServer;
 import io.millrace.console.keys.HotKeysCall;
 import io.millrace.console.records.RecordCalls;
@@ -188,8 +187,7 @@ public final class WebConsole implements AutoCloseable {
         .get("access", new AccessCall(node))
         .get("topic/keys", new HotKeysCall(clients, records.masks()));
     Plans.addTo(routes);
-    TopicPlanners.addTo(routes, node, reports);
-    routes.plan("reset-group", new ResetPlanner(node, clients, watch));
+    Planners.addTo(routes, node, clients, watch);
     ChangeLog changes = new ChangeLog(node, clients, reports);
     routes.get("changes", changes::answer);
     ClusterCalls.addTo(routes, node, clients, reports, cluster, groups, changes::today);

@@ -13,11 +13,6 @@ import org.apache.kafka.common.TopicPartition;
 public record CoordinatedGroup(
     String id, GroupType type, GroupState state, Map<TopicPartition, Long> committed) {
 
-  /// Whether a group reads topics as consumers do, unlike one of Connect's workers.
-  public static boolean consumes(GroupType type, String protocol) {
-    return type == GroupType.CONSUMER || protocol.isEmpty() || protocol.equals("consumer");
-  }
-
   public CoordinatedGroup restrictedTo(Predicate<String> topics) {
     Map<TopicPartition, Long> visible = new LinkedHashMap<>(committed);
     visible.keySet().removeIf(partition -> !topics.test(partition.topic()));

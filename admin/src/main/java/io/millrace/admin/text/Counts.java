@@ -1,5 +1,6 @@
 package io.millrace.admin.text;
 
+import java.math.BigDecimal;
 import java.util.Locale;
 
 /// Formats counts. Sizes are formatted by [io.millrace.metadata.balance.ByteCount].
@@ -14,5 +15,12 @@ public final class Counts {
   /// `1 record`, `12,345 records`.
   public static String of(long count, String noun) {
     return grouped(count) + " " + noun + (count == 1 ? "" : "s");
+  }
+
+  /// Without grouping or exponent, as a command accepts it: `10000000`, `0.5`.
+  public static String plain(double value) {
+    return Double.isFinite(value)
+        ? BigDecimal.valueOf(value).stripTrailingZeros().toPlainString()
+        : Double.toString(value);
   }
 }

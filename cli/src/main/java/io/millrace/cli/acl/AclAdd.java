@@ -1,5 +1,7 @@
 package io.millrace.cli.acl;
 
+import io.millrace.admin.acl.AclWords;
+import io.millrace.admin.acl.Bundle;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Change;
 import io.millrace.cli.command.CommandFailure;
@@ -83,7 +85,7 @@ final class AclAdd extends AdminCommand {
   Set<AclBinding> wanted() {
     String principal = AclWords.principal(user);
     List<String> from = hosts.stream().map(AclWords::host).toList();
-    List<ResourcePattern> on = AclWords.resources(resources, naming);
+    List<ResourcePattern> on = AclWords.resources(resources, naming::pattern);
     for (String word : operations.split(",", -1)) {
       Bundle bundle = Bundle.of(word);
       if (bundle != Bundle.NONE && permission == AclPermissionType.DENY) {

@@ -1,5 +1,7 @@
 package io.millrace.cli.acl;
 
+import io.millrace.admin.acl.AclWords;
+import io.millrace.admin.acl.Verdict;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
@@ -11,9 +13,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,8 +26,6 @@ import picocli.CommandLine.Parameters;
       "Super users may do everything; only the nodes' configuration knows them."
     })
 final class AclCheck extends AdminCommand {
-  private static final ResourcePattern CLUSTER =
-      new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL);
 
   @Parameters(index = "0", paramLabel = "USER", description = "Its name.")
   String user = "";
@@ -72,7 +70,7 @@ final class AclCheck extends AdminCommand {
   }
 
   private List<ResourcePattern> asked() {
-    return AclWords.resources(resources, new Naming());
+    return AclWords.resources(resources, new Naming()::pattern);
   }
 
   @Override
@@ -83,7 +81,7 @@ final class AclCheck extends AdminCommand {
     boolean allowed = true;
     for (ResourcePattern resource : asked()) {
       for (AclOperation operation : AclWords.operations(operations, resource.resourceType())) {
-        Verdict verdict = verdict(acls, principal, operation, resource, from);
+        Verdict verdict = Verdict.of(acls, principal, operation, resource, from);
         allowed &= verdict.outcome() == Verdict.Outcome.ALLOWED;
         print(principal, operation, resource, verdict);
       }
@@ -92,22 +90,6 @@ final class AclCheck extends AdminCommand {
       console.note("Super users may do it all the same: see super.users of the nodes.");
     }
     return allowed ? ExitCode.OK : ExitCode.FAILED;
-  }
-
-  /// Who may create on the cluster may create every topic, whatever the topic's own ACLs say.
-  private static Verdict verdict(
-      Collection<AclBinding> acls,
-      String principal,
-      AclOperation operation,
-      ResourcePattern resource,
-      String from) {
-    if (operation == AclOperation.CREATE && resource.resourceType() == ResourceType.TOPIC) {
-      Verdict onCluster = Verdict.of(acls, principal, operation, CLUSTER, from);
-      if (onCluster.outcome() == Verdict.Outcome.ALLOWED) {
-        return onCluster;
-      }
-    }
-    return Verdict.of(acls, principal, operation, resource, from);
   }
 
   private void print(

@@ -11,17 +11,20 @@ public final class AclCommands {
 
   /// `millrace acl`.
   public static CommandLine commandLine(Console console) {
-    return CommandGroup.of("acl", "List, add, remove and check rights of users.")
+    return CommandGroup.of("acl", "List, add, remove and check ACLs.")
         .addSubcommand(new AclList(console))
         .addSubcommand(
             "allow",
             add(
                 console,
                 AclPermissionType.ALLOW,
-                "Let a user do something, or all that a producer or consumer needs."))
+                "Allow operations, or everything that a producer or consumer needs."))
         .addSubcommand(
             "deny",
-            add(console, AclPermissionType.DENY, "Refuse something to a user, whatever allows it."))
+            add(
+                console,
+                AclPermissionType.DENY,
+                "Deny operations. A deny ACL overrides allow ACLs."))
         .addSubcommand(new AclRemove(console))
         .addSubcommand(new AclCheck(console));
   }

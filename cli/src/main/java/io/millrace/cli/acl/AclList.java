@@ -1,5 +1,6 @@
 package io.millrace.cli.acl;
 
+import io.millrace.admin.acl.AclWords;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;

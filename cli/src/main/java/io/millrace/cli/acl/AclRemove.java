@@ -1,14 +1,18 @@
 package io.millrace.cli.acl;
 
+import io.millrace.admin.acl.AclWords;
 import io.millrace.cli.client.AdminCommand;
+import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "remove",
     description = {
-      "Take ACLs away, those that allow and those that deny: shows them, and --execute does it.",
-      "The words are those of allow and deny. The fewer there are, the more goes."
+      "Remove allow and deny ACLs. Lists them; --execute removes them.",
+      "Takes the arguments of allow and deny. Omitted arguments match everything."
     })
 final class AclRemove extends AdminCommand {
   private static final String ALL = "all";
@@ -47,6 +51,13 @@ final class AclRemove extends AdminCommand {
       description = "Only ACLs for this address or network, * for those without one.")
   List<String> hosts = List.of();
 
+  @Option(
+      names = "--exact",
+      paramLabel = "allow|deny",
+      description =
+          "Only ACLs with this permission. User, host and names are compared as written, and the operation all matches only ACLs for ALL.")
+  @Nullable AclPermissionType exact;
+
   @Mixin Naming naming = new Naming();
 
   @Option(names = "--execute", description = "Remove them; otherwise they are only shown.")
@@ -58,6 +69,9 @@ final class AclRemove extends AdminCommand {
 
   @Override
   protected void check() {
+    if (exact == AclPermissionType.ANY || exact == AclPermissionType.UNKNOWN) {
+      throw CommandFailure.usage("--exact takes allow or deny", "");
+    }
     selection();
     AclWords.meant(operations, ResourceType.TOPIC);
   }
@@ -81,12 +95,15 @@ final class AclRemove extends AdminCommand {
 
   /// What the words mean.
   Predicate<AclBinding> selection() {
-    String principal = AclWords.principal(user);
-    List<String> from = hosts.stream().map(AclWords::host).toList();
-    List<ResourcePattern> on = AclWords.resources(resources, naming);
-    boolean every = operations.equalsIgnoreCase(ALL);
+    boolean verbatim = exact != null;
+    String principal = verbatim && user.contains(":") ? user : AclWords.principal(user);
+    List<String> from = verbatim ? hosts : hosts.stream().map(AclWords::host).toList();
+    List<ResourcePattern> on =
+        AclWords.resources(resources, verbatim ? naming::verbatim : naming::pattern);
+    boolean every = !verbatim && operations.equalsIgnoreCase(ALL);
     return acl ->
         acl.entry().principal().equals(principal)
+            && (exact == null || exact == acl.entry().permissionType())
             && (from.isEmpty() || from.contains(acl.entry().host()))
             && (on.isEmpty() || on.contains(acl.pattern()))
             && (every

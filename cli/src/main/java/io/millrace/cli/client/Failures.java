@@ -1,10 +1,12 @@
 package io.millrace.cli.client;
 
+import io.millrace.admin.topic.OffsetUnavailable;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigException;
@@ -42,6 +44,15 @@ public final class Failures {
     return await(what, of(futures, key));
   }
 
+  /// The result of a call that throws the client's exceptions.
+  public static <T> T call(String what, Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (KafkaException e) {
+      throw of(what, e);
+    }
+  }
+
   /// Whether the future for `key` failed with an error of this kind. Waits for it.
   public static <K, T> boolean failedWith(
       Class<? extends Exception> kind, Map<K, KafkaFuture<T>> futures, K key) {
@@ -64,6 +75,9 @@ public final class Failures {
   public static CommandFailure of(String what, Throwable thrown) {
     if (thrown instanceof CommandFailure failure) {
       return failure;
+    }
+    if (thrown instanceof OffsetUnavailable offsets && offsets.getCause() != null) {
+      return of("offsets of " + offsets.partition(), offsets.getCause());
     }
     int exit =
         switch (thrown) {

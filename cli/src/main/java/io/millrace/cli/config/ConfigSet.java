@@ -1,24 +1,16 @@
 package io.millrace.cli.config;
 
-import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
+import io.millrace.admin.config.ConfigChange;
 import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `millrace config set`.
 @Command(name = "set", description = "Change settings; the others stay.")
-public final class ConfigSet extends AdminCommand {
-  @Mixin ConfigTarget target = new ConfigTarget();
+public final class ConfigSet extends ConfigCommand {
 
   @Parameters(
       index = "2..*",
@@ -33,20 +25,12 @@ public final class ConfigSet extends AdminCommand {
 
   @Override
   protected int run(Admin admin) {
-    List<AlterConfigOp> changes =
+    return alter(
+        admin,
         settings.entrySet().stream()
-            .map(setting ->
-                new AlterConfigOp(
-                    new ConfigEntry(setting.getKey(), setting.getValue()),
-                    AlterConfigOp.OpType.SET))
-            .toList();
-    Failures.await(
-        target.toString(), admin.incrementalAlterConfigs(Map.of(target.resource(), changes)).all());
-    if (json.wanted()) {
-      console.json(Json.object("type", target.type, "name", target.name, "set", settings));
-    } else {
-      console.line(target + ": set " + settings);
-    }
-    return ExitCode.OK;
+            .map(it -> ConfigChange.operation(it.getKey(), it.getValue()))
+            .toList(),
+        "set",
+        settings);
   }
 }

@@ -1,23 +1,15 @@
 package io.millrace.cli.config;
 
-import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
+import io.millrace.admin.config.ConfigChange;
 import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `millrace config unset`.
-@Command(name = "unset", description = "Give settings their default back.")
-public final class ConfigUnset extends AdminCommand {
-  @Mixin ConfigTarget target = new ConfigTarget();
+@Command(name = "unset", description = "Remove overrides, so that the inherited values apply.")
+public final class ConfigUnset extends ConfigCommand {
 
   @Parameters(
       index = "2..*",
@@ -32,17 +24,7 @@ public final class ConfigUnset extends AdminCommand {
 
   @Override
   protected int run(Admin admin) {
-    List<AlterConfigOp> changes =
-        keys.stream()
-            .map(key -> new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE))
-            .toList();
-    Failures.await(
-        target.toString(), admin.incrementalAlterConfigs(Map.of(target.resource(), changes)).all());
-    if (json.wanted()) {
-      console.json(Json.object("type", target.type, "name", target.name, "unset", keys));
-    } else {
-      console.line(target + ": unset " + keys);
-    }
-    return ExitCode.OK;
+    return alter(
+        admin, keys.stream().map(key -> ConfigChange.operation(key, null)).toList(), "unset", keys);
   }
 }

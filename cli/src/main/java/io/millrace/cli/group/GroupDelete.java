@@ -1,15 +1,15 @@
 package io.millrace.cli.group;
 
+import io.millrace.admin.group.GroupDeletion;
+import io.millrace.admin.group.GroupReader;
+import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Change;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Json;
+import io.millrace.cli.command.PlanOutput;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.KafkaFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -28,21 +28,21 @@ public final class GroupDelete extends AdminCommand {
 
   @Override
   protected int run(Admin admin) {
-    boolean acts = change.acts();
-    Map<String, ? extends KafkaFuture<?>> answers =
-        acts
-            ? admin.deleteConsumerGroups(groups).deletedGroups()
-            : admin.describeConsumerGroups(groups).describedGroups();
-    String result = acts ? "deleted" : "would be deleted";
+    if (!change.acts()) {
+      return each(groups, group -> preview(admin, group));
+    }
+    var responses = admin.deleteConsumerGroups(groups).deletedGroups();
     return each(
         groups,
         group -> {
-          Failures.await("group " + group, Objects.requireNonNull(answers.get(group)));
-          if (json.wanted()) {
-            console.json(Json.object("group", group, "result", result));
-          } else {
-            console.line("group " + group + " " + result);
-          }
+          Failures.await("group " + group, responses, group);
+          PlanOutput.result(console, json.wanted(), "group", group, "deleted", null);
         });
+  }
+
+  private void preview(Admin admin, String id) {
+    GroupSnapshot group = Failures.call("group " + id, () -> new GroupReader(admin).read(id));
+    PlanOutput.result(
+        console, json.wanted(), "group", id, "would be deleted", new GroupDeletion(group).plan());
   }
 }

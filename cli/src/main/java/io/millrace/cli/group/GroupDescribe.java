@@ -1,17 +1,20 @@
 package io.millrace.cli.group;
 
+import io.millrace.admin.group.GroupProgress;
+import io.millrace.admin.group.GroupReader;
+import io.millrace.admin.group.GroupSnapshot;
+import io.millrace.admin.group.PartitionLag;
+import io.millrace.admin.topic.LogRange;
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.command.TerminalText;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.MemberDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -32,71 +35,66 @@ public final class GroupDescribe extends AdminCommand {
     return each(
         groups,
         name -> {
-          List<CommandFailure> problems = new ArrayList<>();
-          GroupProgress.of(admin, List.of(name), problems).forEach(this::describe);
-          if (!problems.isEmpty()) {
-            throw problems.getFirst();
-          }
+          GroupSnapshot group =
+              Failures.call("group " + name, () -> new GroupReader(admin).read(name));
+          describe(
+              group,
+              group.progress(LogRange.read(admin, GroupSnapshot.partitions(List.of(group)))));
         });
   }
 
-  private void describe(GroupProgress progress) {
-    ConsumerGroupDescription group = progress.group();
-    List<Map<String, Object>> offsets =
-        progress.partitions().stream().map(GroupProgress.Position::toJson).toList();
+  private void describe(GroupSnapshot group, GroupProgress progress) {
     List<Map<String, Object>> members = group.members().stream().map(this::describe).toList();
     if (json.wanted()) {
       console.json(
           Json.object(
-              "group", group.groupId(),
+              "group", group.id(),
               "type", group.type().toString(),
-              "state", group.groupState().toString(),
-              "assignor", group.partitionAssignor(),
+              "state", group.state().toString(),
+              "assignor", group.assignor(),
               "members", members,
-              "offsets", offsets));
+              "offsets", LagOutput.json(progress)));
     } else {
-      print(group, members, offsets);
+      print(group, members, progress);
     }
   }
 
-  private Map<String, Object> describe(MemberDescription member) {
+  private Map<String, Object> describe(GroupSnapshot.Member member) {
     return Json.object(
         "member",
-        member.consumerId(),
+        member.id(),
         "client",
-        member.clientId(),
+        member.client(),
         "host",
         member.host(),
         "partitions",
-        member.assignment().topicPartitions().stream().map(Object::toString).sorted().toList());
+        member.assigned().stream().map(Object::toString).sorted().toList());
   }
 
   private void print(
-      ConsumerGroupDescription group,
-      List<Map<String, Object>> members,
-      List<Map<String, Object>> offsets) {
+      GroupSnapshot group, List<Map<String, Object>> members, GroupProgress progress) {
     console.line(
-        TerminalText.oneLine(group.groupId())
+        TerminalText.oneLine(group.id())
             + "  "
             + group.type()
             + "  "
-            + group.groupState()
+            + group.state()
             + "  members "
             + members.size());
     for (Map<String, Object> member : members) {
       String client = TerminalText.oneLine(String.valueOf(member.get("client")));
       console.line("  " + client + " " + member.get("host") + " " + member.get("partitions"));
     }
-    for (Map<String, Object> offset : offsets) {
+    for (PartitionLag lag : progress.partitions()) {
       console.line(
           String.format(
               Locale.ROOT,
-              "  %s-%s  offset %s  end %s  lag %s",
-              offset.get("topic"),
-              offset.get("partition"),
-              offset.get("offset") == null ? "none" : offset.get("offset"),
-              offset.get("end_offset"),
-              offset.get("lag")));
+              "  %s  offset %s  end %s  lag %s%s",
+              lag.partition(),
+              Objects.toString(lag.committed(), "none"),
+              lag.range() == null ? "unknown" : lag.range().end(),
+              Objects.toString(lag.lag(), "unknown"),
+              LagOutput.expired(lag.expired())));
     }
   }
 }

@@ -1,16 +1,20 @@
 package io.millrace.cli.group;
 
+import io.millrace.admin.group.GroupProgress;
+import io.millrace.admin.group.GroupReader;
+import io.millrace.admin.group.GroupSnapshot;
+import io.millrace.admin.topic.LogRange;
 import io.millrace.cli.client.AdminCommand;
+import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Json;
 import io.millrace.cli.command.TerminalText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -19,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "lag",
     description = {
-      "Show how many records groups have still to read, by topic; the largest lag first.",
+      "Show consumer lag by group and topic, largest first.",
       "Before a group's first commit all records of its partitions count."
     })
 public final class GroupLag extends AdminCommand {
@@ -33,55 +37,68 @@ public final class GroupLag extends AdminCommand {
   @Override
   protected int run(Admin admin) {
     List<CommandFailure> problems = new ArrayList<>();
-    List<GroupProgress> found =
-        new ArrayList<>(
-            GroupProgress.of(
-                admin, groups.isEmpty() ? GroupProgress.consumers(admin) : groups, problems));
-    found.sort(Comparator.comparingLong(each -> -each.lag()));
-    found.forEach(this::print);
+    List<String> ids =
+        groups.isEmpty()
+            ? GroupReader.consumers(Failures.await("groups", admin.listGroups().all()))
+            : groups;
+    List<GroupSnapshot> snapshots =
+        new GroupReader(admin)
+            .read(ids, Map.of(), (id, e) -> problems.add(Failures.of("group " + id, e)));
+    var ranges = LogRange.read(admin, GroupSnapshot.partitions(snapshots));
+    record Row(GroupSnapshot group, GroupProgress progress) {}
+    List<Row> found =
+        snapshots.stream()
+            .map(group -> new Row(group, group.progress(ranges)))
+            .sorted(Comparator.comparingLong(row -> -row.progress.lag()))
+            .toList();
+    found.forEach(row -> print(row.group, row.progress));
     if (problems.size() == 1 && groups.size() == 1) {
       throw problems.getFirst();
     }
     console.flush();
     problems.forEach(console::failure);
-    boolean whole = found.stream().allMatch(GroupProgress::isWhole);
+    boolean whole = found.stream().allMatch(row -> row.progress.isComplete());
     if (!whole) {
       console.note("Some partitions' leaders do not answer: millrace health");
     }
     return problems.isEmpty() && whole ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private void print(GroupProgress progress) {
+  private void print(GroupSnapshot group, GroupProgress progress) {
     if (json.wanted()) {
-      console.json(progress.toJson());
+      console.json(
+          Json.object(
+              "group",
+              group.id(),
+              "state",
+              group.state().toString(),
+              "members",
+              group.members().size(),
+              "lag",
+              progress.lag(),
+              "lag_complete",
+              progress.isComplete(),
+              "expired",
+              progress.expired(),
+              "partitions",
+              LagOutput.json(progress)));
       return;
     }
     console.line(
-        String.format(
-            Locale.ROOT,
-            "%s  lag %d%s  %s  members %d",
-            TerminalText.oneLine(progress.group().groupId()),
-            progress.lag(),
-            progress.isWhole() ? "" : " or more",
-            progress.group().groupState(),
-            progress.group().members().size()));
-    SortedMap<String, List<GroupProgress.Position>> topics = new TreeMap<>();
-    progress
-        .partitions()
-        .forEach(each ->
-            topics.computeIfAbsent(each.partition().topic(), _ -> new ArrayList<>()).add(each));
-    topics.forEach((topic, positions) -> {
-      long lag = positions.stream().mapToLong(each -> Math.max(0, each.lag())).sum();
-      long fresh = positions.stream().filter(each -> each.committed() == null).count();
+        "%s  %s  %s  members %s"
+            .formatted(
+                TerminalText.oneLine(group.id()),
+                LagOutput.total(progress),
+                group.state(),
+                group.members().size()));
+    for (String name : progress.topics()) {
+      GroupProgress topic = progress.filter(it -> it.partition().topic().equals(name));
+      int uncommitted = topic.filter(it -> it.committed() == null).partitions().size();
       console.line(
-          "  "
-              + topic
-              + "  lag "
-              + lag
-              + " in "
-              + positions.size()
-              + " partitions"
-              + (fresh == 0 ? "" : ", nothing committed yet in " + fresh));
-    });
+          "  %s  %s in %s partitions"
+                  .formatted(name, LagOutput.total(topic), topic.partitions().size())
+              + LagOutput.expired(topic.expired())
+              + (uncommitted == 0 ? "" : ", nothing committed yet in " + uncommitted));
+    }
   }
 }

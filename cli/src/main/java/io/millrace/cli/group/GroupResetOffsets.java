@@ -1,25 +1,27 @@
 package io.millrace.cli.group;
 
+import io.millrace.admin.group.GroupReader;
+import io.millrace.admin.group.GroupSnapshot;
+import io.millrace.admin.group.OffsetReset;
+import io.millrace.admin.topic.OffsetTarget;
+import io.millrace.admin.topic.TargetOffsets;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Change;
 import io.millrace.cli.client.Failures;
-import io.millrace.cli.client.GroupOffsets;
 import io.millrace.cli.client.TopicWords;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.input.TimeText;
 import java.time.ZonedDateTime;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -32,8 +34,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reset-offsets",
     description = {
-      "Move a group's committed offsets; the group must have no members.",
-      "Acts at once, and tells from where to where; --dry-run only shows it."
+      "Reset a group's committed offsets; the group must have no members.",
+      "Applies at once and prints the old and new offsets; --dry-run only prints them."
     })
 public final class GroupResetOffsets extends AdminCommand {
   @Parameters(paramLabel = "GROUP", description = "The group.")
@@ -72,6 +74,19 @@ public final class GroupResetOffsets extends AdminCommand {
         paramLabel = "N",
         description = "Forward by N records, backward where N is negative.")
     @Nullable Long shift;
+
+    OffsetTarget parse() {
+      if (time != null) {
+        return new OffsetTarget.Time(TimeText.require("--to-time", time, ZonedDateTime.now()));
+      }
+      if (offset != null) {
+        return new OffsetTarget.Offset(offset);
+      }
+      if (shift != null) {
+        return new OffsetTarget.Shift(shift);
+      }
+      return latest ? new OffsetTarget.Latest() : new OffsetTarget.Earliest();
+    }
   }
 
   public GroupResetOffsets(Console console) {
@@ -81,26 +96,31 @@ public final class GroupResetOffsets extends AdminCommand {
   @Override
   protected int run(Admin admin) {
     boolean acts = change.acts();
-    SortedMap<TopicPartition, OffsetAndMetadata> committed = GroupOffsets.committed(admin, group);
+    GroupSnapshot snapshot = Failures.call("group " + group, () -> snapshot(admin));
     List<TopicPartition> partitions =
-        topics.isEmpty() ? List.copyOf(committed.keySet()) : TopicWords.partitions(admin, topics);
+        topics.isEmpty()
+            ? List.copyOf(snapshot.committed().keySet())
+            : TopicWords.partitions(admin, topics);
     if (partitions.isEmpty()) {
       throw CommandFailure.failed(
           "group " + group + " has committed nothing", "name topics by --topic");
     }
-    SortedMap<TopicPartition, Long> moved = decide(admin, partitions, committed);
+    OffsetReset reset =
+        OffsetReset.of(snapshot, TargetOffsets.read(admin, partitions, target.parse()));
     if (acts) {
-      Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-      moved.forEach((partition, offset) -> offsets.put(partition, new OffsetAndMetadata(offset)));
-      commit(admin, offsets);
+      commit(admin, reset);
     }
-    moved.forEach((partition, offset) -> print(partition, committed.get(partition), offset, acts));
+    reset.moves().forEach(move -> print(move, acts));
+    String blocked = acts ? null : reset.plan().blocked();
+    if (blocked != null) {
+      console.note(blocked);
+    }
     return ExitCode.OK;
   }
 
-  private void commit(Admin admin, Map<TopicPartition, OffsetAndMetadata> offsets) {
+  private void commit(Admin admin, OffsetReset reset) {
     try {
-      Failures.await("group " + group, admin.alterConsumerGroupOffsets(group, offsets).all());
+      Failures.await("group " + group, reset.apply(admin));
     } catch (CommandFailure e) {
       if (e.getCause() instanceof UnknownMemberIdException) {
         throw new CommandFailure(
@@ -113,56 +133,37 @@ public final class GroupResetOffsets extends AdminCommand {
     }
   }
 
-  private void print(
-      TopicPartition partition, @Nullable OffsetAndMetadata before, long offset, boolean acted) {
+  private void print(OffsetReset.Move move, boolean acted) {
+    TopicPartition partition = move.partition();
     if (json.wanted()) {
       Map<String, Object> line = new LinkedHashMap<>();
       line.put("group", group);
       line.put("topic", partition.topic());
       line.put("partition", partition.partition());
-      line.put("from", before == null ? null : before.offset());
-      line.put("offset", offset);
+      line.put("from", move.from());
+      line.put("offset", move.to());
+      line.put("skipped", move.skipped());
       line.put("committed", acted);
       console.json(line);
     } else {
-      String from = before == null ? "none" : "" + before.offset();
+      String from = Objects.toString(move.from(), "none");
       console.line(
-          partition + (acted ? " is at " : " would go to ") + offset + "  (from " + from + ")");
+          partition
+              + (acted ? " is at " : " would go to ")
+              + move.to()
+              + "  (from "
+              + from
+              + ")"
+              + (acted ? "" : "  " + move.effect()));
     }
   }
 
-  private SortedMap<TopicPartition, Long> decide(
-      Admin admin,
-      List<TopicPartition> partitions,
-      SortedMap<TopicPartition, OffsetAndMetadata> committed) {
-    SortedMap<TopicPartition, Long> first =
-        GroupOffsets.list(admin, partitions, OffsetSpec.earliest());
-    SortedMap<TopicPartition, Long> end = GroupOffsets.list(admin, partitions, OffsetSpec.latest());
-    if (target.earliest) {
-      return first;
+  /// A group that does not exist is created by the reset, as in Kafka.
+  private GroupSnapshot snapshot(Admin admin) {
+    try {
+      return new GroupReader(admin).read(group);
+    } catch (GroupIdNotFoundException _) {
+      return GroupSnapshot.empty(group, GroupType.CLASSIC, Map.of());
     }
-    if (target.latest) {
-      return end;
-    }
-    SortedMap<TopicPartition, Long> wanted = new TreeMap<>(first);
-    if (target.time != null) {
-      OffsetSpec since =
-          OffsetSpec.forTimestamp(
-              TimeText.require("--to-time", target.time, ZonedDateTime.now()).toEpochMilli());
-      GroupOffsets.list(admin, partitions, since)
-          .forEach((each, found) -> wanted.put(each, found < 0 ? Long.MAX_VALUE : found));
-    } else if (target.offset != null) {
-      long offset = target.offset;
-      wanted.replaceAll((_, _) -> offset);
-    } else if (target.shift != null) {
-      long shift = target.shift;
-      wanted.replaceAll((each, start) -> {
-        OffsetAndMetadata now = committed.get(each);
-        return (now == null ? start : now.offset()) + shift;
-      });
-    }
-    wanted.replaceAll(
-        (each, to) -> Math.clamp(to, first.getOrDefault(each, 0L), end.getOrDefault(each, 0L)));
-    return wanted;
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.cli.quota;
 
+import io.millrace.admin.config.QuotaWords;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Change;
 import io.millrace.cli.client.Failures;
@@ -51,12 +52,12 @@ final class QuotaDelete extends AdminCommand {
     }
     if (present.isEmpty()) {
       throw CommandFailure.failed(
-          QuotaText.who(entity.entries()) + " has no such quota", "see all: millrace quota list");
+          QuotaWords.who(entity.entries()) + " has no such quota", "see all: millrace quota list");
     }
     if (change.acts()) {
       List<Op> changes = present.keySet().stream().map(key -> new Op(key, null)).toList();
       Failures.await(
-          QuotaText.who(entity.entries()),
+          QuotaWords.who(entity.entries()),
           admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes))).all());
     }
     QuotaText.print(

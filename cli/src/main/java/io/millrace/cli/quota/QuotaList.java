@@ -1,5 +1,6 @@
 package io.millrace.cli.quota;
 
+import io.millrace.admin.config.QuotaWords;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.Console;
@@ -55,7 +56,7 @@ final class QuotaList extends AdminCommand {
     Map<ClientQuotaEntity, Map<String, Double>> found =
         Failures.await("quotas", admin.describeClientQuotas(filter()).entities());
     found.entrySet().stream()
-        .sorted(Comparator.comparing(entry -> QuotaText.who(entry.getKey().entries())))
+        .sorted(Comparator.comparing(entry -> QuotaWords.who(entry.getKey().entries())))
         .forEach(
             entry -> QuotaText.print(console, json.wanted(), entry.getKey(), entry.getValue(), ""));
     if (found.isEmpty() && !json.wanted()) {

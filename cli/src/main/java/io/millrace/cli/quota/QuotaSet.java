@@ -1,5 +1,6 @@
 package io.millrace.cli.quota;
 
+import io.millrace.admin.config.QuotaWords;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.Console;
@@ -50,7 +51,7 @@ final class QuotaSet extends AdminCommand {
     List<Op> changes =
         quotas.entrySet().stream().map(quota -> new Op(quota.getKey(), quota.getValue())).toList();
     Failures.await(
-        QuotaText.who(entity.entries()),
+        QuotaWords.who(entity.entries()),
         admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes))).all());
     QuotaText.print(console, json.wanted(), entity, quotas, "set");
     return ExitCode.OK;

@@ -1,6 +1,7 @@
 package io.millrace.cli.top;
 
-import io.millrace.cli.group.GroupProgress;
+import io.millrace.admin.group.GroupSnapshot;
+import io.millrace.admin.group.PartitionLag;
 import io.millrace.cli.top.Sample.Extent;
 import java.time.Instant;
 import java.util.HashMap;
@@ -121,29 +122,19 @@ final class Rates {
   }
 
   private List<Figures.Group> groups() {
-    Map<String, GroupProgress> earlier = new HashMap<>();
+    Map<String, GroupSnapshot> earlier = new HashMap<>();
     if (before != null) {
-      before.groups().forEach(group -> earlier.put(group.group().groupId(), group));
+      before.groups().forEach(group -> earlier.put(group.snapshot().id(), group.snapshot()));
     }
     return now.groups().stream()
-        .map(group -> group(earlier.get(group.group().groupId()), group))
+        .map(group -> group(earlier.get(group.snapshot().id()), group))
         .toList();
   }
 
-  private Figures.Group group(@Nullable GroupProgress earlier, GroupProgress group) {
-    Map<TopicPartition, Long> from = new HashMap<>();
-    if (earlier != null) {
-      earlier
-          .partitions()
-          .forEach(each -> {
-            Long offset = each.committed();
-            if (offset != null) {
-              from.put(each.partition(), offset);
-            }
-          });
-    }
+  private Figures.Group group(@Nullable GroupSnapshot earlier, Sample.Group group) {
+    Map<TopicPartition, Long> from = earlier == null ? Map.of() : earlier.committed();
     double sum = before == null ? Double.NaN : 0;
-    for (GroupProgress.Position each : group.partitions()) {
+    for (PartitionLag each : group.progress().partitions()) {
       Long committed = each.committed();
       Long offset = from.get(each.partition());
       if (committed != null && offset != null) {
@@ -152,13 +143,13 @@ final class Rates {
         sum += records;
       }
     }
-    Long behindMs = now.behindMs().get(group.group().groupId());
+    Long behindMs = group.delayMs();
     return new Figures.Group(
-        group.group().groupId(),
-        group.group().groupState().toString(),
-        group.group().members().size(),
-        group.lag(),
-        group.isWhole(),
+        group.snapshot().id(),
+        group.snapshot().state().toString(),
+        group.snapshot().members().size(),
+        group.progress().lag(),
+        group.progress().isComplete(),
         behindMs == null ? Double.NaN : behindMs,
         sum);
   }

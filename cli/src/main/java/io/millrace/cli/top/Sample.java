@@ -1,15 +1,20 @@
 package io.millrace.cli.top;
 
+import io.millrace.admin.group.Arrivals;
+import io.millrace.admin.group.GroupProgress;
+import io.millrace.admin.group.GroupReader;
+import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.health.Diagnosis;
-import io.millrace.cli.client.PartitionOffsets;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.group.GroupProgress;
+import io.millrace.admin.topic.LogRange;
+import io.millrace.admin.topic.PartitionOffsets;
+import io.millrace.cli.client.Failures;
 import io.millrace.cli.health.ClusterHealth;
 import io.millrace.cli.reassign.ObservedCluster;
 import io.millrace.metadata.balance.Volume;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 /// @param countedNs when offsets were
 /// @param diagnosis null where this user may not ask for the controllers
 /// @param partitions those that have a leader
-/// @param behindMs by group, how old the oldest record is that it has still to read
 /// @param hidden how many groups could not be asked
 record Sample(
     long sizedNs,
@@ -36,8 +40,7 @@ record Sample(
     @Nullable Diagnosis diagnosis,
     List<Broker> brokers,
     Map<TopicPartition, Extent> partitions,
-    List<GroupProgress> groups,
-    Map<String, Long> behindMs,
+    List<Group> groups,
     int hidden) {
 
   /// A broker that does not answer for so long is shown without a time.
@@ -47,6 +50,11 @@ record Sample(
   ///
   /// @param answerMs how long it took to answer; null where it did not
   record Broker(ClusterHealth.Broker facts, Volume disk, @Nullable Double answerMs) {}
+
+  /// A group.
+  ///
+  /// @param delayMs the age of its oldest unread record; null if unknown
+  record Group(GroupSnapshot snapshot, GroupProgress progress, @Nullable Long delayMs) {}
 
   /// A partition.
   ///
@@ -63,7 +71,7 @@ record Sample(
   }
 
   /// Asks for everything that the user may see.
-  static Sample of(Admin admin, GroupDelays delays) {
+  static Sample of(Admin admin, Arrivals arrivals) {
     long sizedNs = System.nanoTime();
     ClusterHealth.Look look = ClusterHealth.look(admin);
     Map<TopicPartition, Integer> leaders = leaders(look.cluster());
@@ -74,9 +82,9 @@ record Sample(
     Map<TopicPartition, Extent> partitions = new HashMap<>();
     leaders.forEach((each, leader) ->
         partitions.put(each, new Extent(leader, start.of(each), end.of(each), sizes.get(each))));
-    List<CommandFailure> problems = new ArrayList<>();
-    List<GroupProgress> groups =
-        GroupProgress.of(admin, GroupProgress.consumers(admin), problems, start, end);
+    List<String> ids = GroupReader.consumers(Failures.await("groups", admin.listGroups().all()));
+    List<Group> groups =
+        groups(admin, ids, LogRange.join(start.offsets(), end.offsets()), arrivals);
     Map<Integer, Double> answers = answers(admin, look.health().brokers());
     return new Sample(
         sizedNs,
@@ -88,8 +96,20 @@ record Sample(
             .toList(),
         partitions,
         groups,
-        delays.behindMs(admin, groups),
-        problems.size());
+        ids.size() - groups.size());
+  }
+
+  private static List<Group> groups(
+      Admin admin, List<String> ids, Map<TopicPartition, LogRange> ranges, Arrivals arrivals) {
+    Map<GroupSnapshot, GroupProgress> groups = new LinkedHashMap<>();
+    new GroupReader(admin)
+        .read(ids, Map.of(), (_, _) -> {})
+        .forEach(group -> groups.put(group, group.progress(ranges)));
+    var timestamps = arrivals.ofGroups(groups.values(), Arrivals.index(admin, PATIENCE_MS));
+    long nowMs = System.currentTimeMillis();
+    return groups.entrySet().stream()
+        .map(it -> new Group(it.getKey(), it.getValue(), it.getValue().delayMs(timestamps, nowMs)))
+        .toList();
   }
 
   private static Map<TopicPartition, Integer> leaders(ObservedCluster cluster) {

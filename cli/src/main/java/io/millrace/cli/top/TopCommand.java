@@ -1,5 +1,6 @@
 package io.millrace.cli.top;
 
+import io.millrace.admin.group.Arrivals;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
@@ -52,7 +53,7 @@ public final class TopCommand implements Callable<Integer> {
   @Mixin ClientOptions client = new ClientOptions();
   @Mixin JsonOption json = new JsonOption();
 
-  private final GroupDelays delays = new GroupDelays();
+  private final Arrivals arrivals = new Arrivals();
   private @Nullable Sample before;
 
   public TopCommand(Console console) {
@@ -126,7 +127,7 @@ public final class TopCommand implements Callable<Integer> {
   }
 
   private Figures look(Admin admin) {
-    Sample now = Sample.of(admin, delays);
+    Sample now = Sample.of(admin, arrivals);
     Figures figures = Rates.between(before, now, Instant.now());
     before = now;
     return figures;

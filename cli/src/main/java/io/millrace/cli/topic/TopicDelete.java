@@ -1,10 +1,12 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.plan.Plan;
+import io.millrace.admin.topic.TopicDeletion;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Change;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Json;
+import io.millrace.cli.command.PlanOutput;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,10 +40,11 @@ public final class TopicDelete extends AdminCommand {
         acts
             ? admin.deleteTopics(names).topicNameValues()
             : admin.describeTopics(names).topicNameValues();
-    return each(names, name -> report(answers, name, acts ? "deleted" : "would be deleted"));
+    return each(names, name -> report(admin, answers, name, acts));
   }
 
-  private void report(Map<String, ? extends KafkaFuture<?>> answers, String name, String done) {
+  private void report(
+      Admin admin, Map<String, ? extends KafkaFuture<?>> answers, String name, boolean acts) {
     KafkaFuture<?> answer = Objects.requireNonNull(answers.get(name));
     boolean absent =
         ifExists
@@ -50,11 +53,11 @@ public final class TopicDelete extends AdminCommand {
     if (!absent) {
       Failures.await("topic " + name, answer);
     }
-    String result = absent ? "does not exist" : done;
-    if (json.wanted()) {
-      console.json(Json.object("topic", name, "result", result));
-    } else {
-      console.line("topic " + name + " " + result);
-    }
+    String result = absent ? "does not exist" : acts ? "deleted" : "would be deleted";
+    Plan plan =
+        absent || acts
+            ? null
+            : Failures.call("topic " + name, () -> TopicDeletion.read(admin, name)).plan();
+    PlanOutput.result(console, json.wanted(), "topic", name, result, plan);
   }
 }

@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.topic.PartitionOffsets;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
-import io.millrace.cli.client.PartitionOffsets;
 import io.millrace.cli.command.Console;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,8 +1,10 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.topic.OffsetTarget;
+import io.millrace.admin.topic.RecordDeletion;
+import io.millrace.admin.topic.TargetOffsets;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
-import io.millrace.cli.client.GroupOffsets;
 import io.millrace.cli.client.TopicWords;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
@@ -10,14 +12,12 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.input.TimeText;
 import java.time.ZonedDateTime;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.DeletedRecords;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -55,6 +55,17 @@ public final class TopicTrim extends AdminCommand {
         paramLabel = "TIME",
         description = "What is older goes, e.g. 2026-12-21T10:00 or -2d.")
     @Nullable String time;
+
+    OffsetTarget parse() {
+      if (time != null) {
+        return new OffsetTarget.Time(TimeText.require("--to-time", time, ZonedDateTime.now()));
+      }
+      long first = Objects.requireNonNull(offset);
+      if (first < -1) {
+        throw CommandFailure.usage("--to-offset " + offset + " is no offset", "-1 is the end");
+      }
+      return first == -1 ? new OffsetTarget.Latest() : new OffsetTarget.Offset(first);
+    }
   }
 
   public TopicTrim(Console console) {
@@ -64,59 +75,26 @@ public final class TopicTrim extends AdminCommand {
   @Override
   protected int run(Admin admin) {
     List<TopicPartition> partitions = TopicWords.partitions(admin, names);
-    SortedMap<TopicPartition, Long> first =
-        GroupOffsets.list(admin, partitions, OffsetSpec.earliest());
-    SortedMap<TopicPartition, Long> end = GroupOffsets.list(admin, partitions, OffsetSpec.latest());
-    SortedMap<TopicPartition, Long> wanted = wanted(admin, partitions, end);
-    SortedMap<TopicPartition, Long> plan = new TreeMap<>(first);
-    plan.replaceAll((each, start) ->
-        Math.clamp(wanted.getOrDefault(each, start), start, end.getOrDefault(each, start)));
-    Map<TopicPartition, RecordsToDelete> deletions = new HashMap<>();
-    plan.forEach((each, to) -> {
-      if (to > first.getOrDefault(each, 0L)) {
-        deletions.put(each, RecordsToDelete.beforeOffset(to));
-      }
-    });
-    var answers = execute && !deletions.isEmpty() ? admin.deleteRecords(deletions) : null;
+    var deletion = RecordDeletion.of(TargetOffsets.read(admin, partitions, target.parse()));
+    Map<TopicPartition, KafkaFuture<DeletedRecords>> responses =
+        execute ? deletion.apply(admin).lowWatermarks() : Map.of();
     int status =
         each(
-            plan.keySet(),
-            each -> {
-              boolean affected = deletions.containsKey(each);
-              if (affected && answers != null) {
-                Failures.await("partition " + each, answers.lowWatermarks(), each);
+            deletion.partitions(),
+            trim -> {
+              boolean trimmed = responses.containsKey(trim.partition());
+              if (trimmed) {
+                Failures.await("partition " + trim.partition(), responses, trim.partition());
               }
-              long from = first.getOrDefault(each, 0L);
-              print(each, from, plan.getOrDefault(each, from), affected && answers != null);
+              print(trim.partition(), trim.from(), trim.to(), trimmed);
             });
     if (!execute && !json.wanted()) {
       console.note(
-          deletions.isEmpty()
+          deletion.records() == 0
               ? "There is nothing to delete."
               : "Nothing was deleted: --execute does it.");
     }
     return status == ExitCode.OK ? ExitCode.OK : ExitCode.FAILED;
-  }
-
-  private SortedMap<TopicPartition, Long> wanted(
-      Admin admin, List<TopicPartition> partitions, SortedMap<TopicPartition, Long> end) {
-    SortedMap<TopicPartition, Long> wanted = new TreeMap<>(end);
-    if (target.time != null) {
-      long timeMs = TimeText.require("--to-time", target.time, ZonedDateTime.now()).toEpochMilli();
-      GroupOffsets.list(admin, partitions, OffsetSpec.forTimestamp(timeMs))
-          .forEach((each, found) -> {
-            if (found >= 0) {
-              wanted.put(each, found);
-            }
-          });
-    } else if (target.offset != null && target.offset != -1) {
-      long offset = target.offset;
-      if (offset < 0) {
-        throw CommandFailure.usage("--to-offset " + offset + " is no offset", "-1 is the end");
-      }
-      wanted.replaceAll((_, _) -> offset);
-    }
-    return wanted;
   }
 
   private void print(TopicPartition partition, long from, long to, boolean trimmed) {

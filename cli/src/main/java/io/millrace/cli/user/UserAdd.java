@@ -1,5 +1,6 @@
 package io.millrace.cli.user;
 
+import io.millrace.admin.acl.UserChange;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
@@ -17,12 +18,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "add",
     description = {
-      "Add a user who signs in by SCRAM. The command asks for the password.",
-      "A new user has no rights yet where the nodes have an authorizer: millrace acl allow."
+      "Add a user who authenticates with SCRAM. The command asks for the password.",
+      "A new user has no permissions where the nodes have an authorizer: millrace acl allow."
     })
 final class UserAdd extends AdminCommand {
-  /// Kafka's smallest number, and what its own tool takes.
-  static final int ITERATIONS = 4_096;
 
   private static final int MOST_ITERATIONS = 16_384;
 
@@ -39,7 +38,7 @@ final class UserAdd extends AdminCommand {
       names = "--iterations",
       paramLabel = "NUMBER",
       description = "4096 (default) to 16384: more make guessing and signing in slower.")
-  int iterations = ITERATIONS;
+  int iterations = UserChange.ITERATIONS;
 
   @Mixin PasswordInput input = new PasswordInput();
 
@@ -51,26 +50,26 @@ final class UserAdd extends AdminCommand {
 
   @Override
   protected void check() {
-    Users.name(user);
-    mechanisms.forEach(Users::mechanism);
-    if (iterations < ITERATIONS || iterations > MOST_ITERATIONS) {
+    UserChange.name(user);
+    mechanisms.forEach(UserChange::mechanism);
+    if (iterations < UserChange.ITERATIONS || iterations > MOST_ITERATIONS) {
       throw CommandFailure.usage(
           "--iterations " + iterations + " is not allowed",
-          "choose from " + ITERATIONS + " to " + MOST_ITERATIONS);
+          "choose from " + UserChange.ITERATIONS + " to " + MOST_ITERATIONS);
     }
-    password = input.read(console, Users.name(user));
+    password = input.read(console, UserChange.name(user));
   }
 
   @Override
   protected int run(Admin admin) {
-    String name = Users.name(user);
+    String name = UserChange.name(user);
     if (Users.all(admin).containsKey(name)) {
       throw CommandFailure.failed(
           "user " + name + " exists", "another password: millrace user password " + name);
     }
     List<ScramCredentialInfo> credentials =
         mechanisms.stream()
-            .map(Users::mechanism)
+            .map(UserChange::mechanism)
             .distinct()
             .map(mechanism -> new ScramCredentialInfo(mechanism, iterations))
             .toList();

@@ -1,5 +1,6 @@
 package io.millrace.cli.user;
 
+import io.millrace.admin.acl.UserChange;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
@@ -33,12 +34,12 @@ final class UserPassword extends AdminCommand {
 
   @Override
   protected void check() {
-    password = input.read(console, Users.name(user));
+    password = input.read(console, UserChange.name(user));
   }
 
   @Override
   protected int run(Admin admin) {
-    String name = Users.name(user);
+    String name = UserChange.name(user);
     List<ScramCredentialInfo> credentials = Users.all(admin).get(name);
     if (credentials == null) {
       throw CommandFailure.failed("there is no user " + name, "make it: millrace user add " + name);

@@ -1,5 +1,6 @@
 package io.millrace.cli.user;
 
+import io.millrace.admin.acl.UserChange;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
@@ -35,12 +36,12 @@ final class UserRemove extends AdminCommand {
 
   @Override
   protected void check() {
-    Users.name(user);
+    UserChange.name(user);
   }
 
   @Override
   protected int run(Admin admin) {
-    String name = Users.name(user);
+    String name = UserChange.name(user);
     List<ScramCredentialInfo> credentials = Users.all(admin).get(name);
     if (credentials == null) {
       throw CommandFailure.failed(

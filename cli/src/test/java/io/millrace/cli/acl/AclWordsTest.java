@@ -2,6 +2,7 @@ package io.millrace.cli.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.admin.acl.AclWords;
 import io.millrace.cli.CommandRun;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;

@@ -3,8 +3,9 @@ package io.millrace.cli.quota;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.admin.config.QuotaWords;
+import io.millrace.admin.text.InvalidInput;
 import io.millrace.cli.CommandRun;
-import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class QuotaWordsTest {
     assertThat(words.quotas())
         .containsEntry("producer_byte_rate", 10.0)
         .containsEntry("request_percentage", 5.0);
-    assertThat(QuotaText.who(words.entity())).isEqualTo("user alice client default");
+    assertThat(QuotaWords.who(words.entity())).isEqualTo("user alice client default");
   }
 
   @Test
@@ -68,7 +69,7 @@ class QuotaWordsTest {
               parsed.named();
               parsed.quotas();
             })
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(InvalidInput.class)
         .hasMessageContaining(problem);
     CommandRun run = CommandRun.of(("quota set " + words).split(" "));
     assertThat(run.status()).isEqualTo(ExitCode.USAGE);

@@ -2,18 +2,15 @@ package io.millrace.cli.top;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.cli.group.GroupProgress;
+import io.millrace.admin.group.GroupSnapshot;
+import io.millrace.admin.topic.LogRange;
 import io.millrace.cli.health.ClusterHealth;
 import io.millrace.cli.top.Sample.Extent;
 import io.millrace.metadata.balance.Volume;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -58,19 +55,8 @@ class RatesTest {
   }
 
   private static Sample sample(long seconds, Extent extent, long committed) {
-    var group =
-        new ConsumerGroupDescription(
-            "billing",
-            false,
-            List.of(),
-            "range",
-            GroupType.CLASSIC,
-            GroupState.EMPTY,
-            new Node(1, "b", 9092),
-            Set.of(),
-            java.util.Optional.empty(),
-            java.util.Optional.empty());
-    var position = new GroupProgress.Position(ORDERS, committed, extent.start(), extent.end());
+    var group = GroupSnapshot.empty("billing", GroupType.CLASSIC, Map.of(ORDERS, committed));
+    var progress = group.progress(Map.of(ORDERS, new LogRange(extent.start(), extent.end())));
     return new Sample(
         seconds * SECOND_NS,
         seconds * SECOND_NS,
@@ -81,8 +67,7 @@ class RatesTest {
                 new Volume(400, 100),
                 1.0)),
         Map.of(ORDERS, extent),
-        List.of(new GroupProgress(group, List.of(position))),
-        Map.of(),
+        List.of(new Sample.Group(group, progress, null)),
         0);
   }
 }

@@ -6,16 +6,18 @@ import io.millrace.server.NodeView;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.requests.ApiError;
 
 /// Changes by the node's own APIs, asked for in the name of a visitor: the visitor's rights decide,
 /// and the audit log names who it was.
@@ -29,31 +31,34 @@ public final class UserRequests {
     this.node = node;
   }
 
-  /// @throws CallFailure saying why the first topic is not created
-  public void create(Visitor visitor, CreateTopicsRequestData request)
-      throws CallFailure, InterruptedException {
-    ApiMessage answer = ask(visitor, ApiKeys.CREATE_TOPICS, request);
-    for (var topic : ((CreateTopicsResponseData) answer).topics()) {
-      require(topic.errorCode(), topic.errorMessage());
+  /// @throws CallFailure with the first error in the response
+  public void send(Visitor visitor, ApiMessage request) throws CallFailure, InterruptedException {
+    for (ApiError result :
+        results(ask(visitor, ApiKeys.forId(request.apiKey()), request)).toList()) {
+      if (result.isFailure()) {
+        throw failure(result.error(), result.messageWithFallback());
+      }
     }
   }
 
-  /// @throws CallFailure saying why the first topic is not deleted
-  public void delete(Visitor visitor, DeleteTopicsRequestData request)
-      throws CallFailure, InterruptedException {
-    ApiMessage answer = ask(visitor, ApiKeys.DELETE_TOPICS, request);
-    for (var topic : ((DeleteTopicsResponseData) answer).responses()) {
-      require(topic.errorCode(), topic.errorMessage());
-    }
-  }
-
-  /// @throws CallFailure saying why the first resource is not changed
-  public void alter(Visitor visitor, IncrementalAlterConfigsRequestData request)
-      throws CallFailure, InterruptedException {
-    ApiMessage answer = ask(visitor, ApiKeys.INCREMENTAL_ALTER_CONFIGS, request);
-    for (var resource : ((IncrementalAlterConfigsResponseData) answer).responses()) {
-      require(resource.errorCode(), resource.errorMessage());
-    }
+  private static Stream<ApiError> results(ApiMessage response) {
+    return switch (response) {
+      case CreateTopicsResponseData r ->
+          r.topics().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
+      case DeleteTopicsResponseData r ->
+          r.responses().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
+      case IncrementalAlterConfigsResponseData r ->
+          r.responses().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
+      case CreateAclsResponseData r ->
+          r.results().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
+      case DeleteAclsResponseData r ->
+          r.filterResults().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
+      case AlterUserScramCredentialsResponseData r ->
+          r.results().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
+      case AlterClientQuotasResponseData r ->
+          r.entries().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
+      default -> throw new IllegalArgumentException("unsupported response " + response.getClass());
+    };
   }
 
   private ApiMessage ask(Visitor visitor, ApiKeys api, ApiMessage request)
@@ -66,13 +71,6 @@ public final class UserRequests {
       throw failure(error, error.message());
     } catch (TimeoutException _) {
       throw new CallFailure(504, "No controller answers: nothing can be changed now");
-    }
-  }
-
-  private static void require(short code, @Nullable String message) throws CallFailure {
-    Errors error = Errors.forCode(code);
-    if (error != Errors.NONE) {
-      throw failure(error, message == null ? error.message() : message);
     }
   }
 

@@ -2,234 +2,178 @@ package io.millrace.console.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.client.Futures;
+import io.millrace.admin.config.ConfigSnapshot;
 import io.millrace.admin.plan.Plan;
-import io.millrace.admin.plan.Plan.Row;
 import io.millrace.admin.plan.PlannedChange;
-import io.millrace.admin.report.LedPartition;
-import io.millrace.admin.text.ShellWords;
+import io.millrace.admin.text.Counts;
+import io.millrace.admin.text.ShellCommand;
+import io.millrace.admin.topic.OffsetTarget;
+import io.millrace.admin.topic.RecordDeletion;
+import io.millrace.admin.topic.TargetOffsets;
+import io.millrace.admin.topic.TopicDeletion;
+import io.millrace.console.access.AuditNotes;
 import io.millrace.console.access.UserRequests;
-import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
-import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/// Plans to create and delete topics, and to change their settings. The node's own APIs try each
-/// plan with the visitor's rights, and do it by them.
-public final class TopicPlanners {
-
+/// Plans `create-topic`, `delete-topic` and `empty-topic`.
+final class TopicPlanners {
   private static final int TIMEOUT_MS = 20_000;
 
+  /// Selects the cluster's default partition count or replication factor.
+  private static final int DEFAULT = -1;
+
   private final NodeView node;
-  private final Reports reports;
+  private final ClusterClients clients;
   private final UserRequests requests;
 
-  private TopicPlanners(NodeView node, Reports reports) {
+  TopicPlanners(NodeView node, ClusterClients clients) {
     this.node = node;
-    this.reports = reports;
+    this.clients = clients;
     this.requests = new UserRequests(node);
   }
 
-  public static void addTo(Routes routes, NodeView node, Reports reports) {
-    TopicPlanners planners = new TopicPlanners(node, reports);
-    routes
-        .plan("create-topic", planners::create)
-        .plan("delete-topic", planners::delete)
-        .plan("set", planners::set);
-  }
-
-  private PlannedChange create(Visitor visitor, JsonNode wish) throws InterruptedException {
-    String name = wish.path("name").asText();
-    int partitions = wish.path("partitions").asInt(-1);
-    int replicas = wish.path("replicas").asInt(-1);
-    List<String> command = new ArrayList<>(List.of("millrace", "topic", "create", name));
-    command.addAll(List.of("--partitions", "" + partitions));
-    if (replicas > 0) {
-      command.addAll(List.of("--replication-factor", "" + replicas));
+  PlannedChange create(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
+    String name = request.path("name").asText();
+    int partitions = request.path("partitions").asInt(DEFAULT);
+    int replicas = request.path("replicas").asInt(DEFAULT);
+    if (replicas != (short) replicas) {
+      throw CallFailure.badRequest("The replication factor is out of range");
+    }
+    var command = new ShellCommand("topic create", name);
+    if (partitions != DEFAULT) {
+      command.option("--partitions", partitions);
+    }
+    if (replicas != DEFAULT) {
+      command.option("--replication-factor", replicas);
     }
     var topic =
-        new CreateTopicsRequestData.CreatableTopic()
+        new CreatableTopic()
             .setName(name)
             .setNumPartitions(partitions)
             .setReplicationFactor((short) replicas);
-    List<Row> rows = new ArrayList<>();
+    List<Plan.Row> rows = new ArrayList<>();
     rows.add(
-        new Row(
+        new Plan.Row(
             name,
             null,
-            partitions
-                + " partitions, "
-                + (replicas > 0 ? "" + replicas : "the default number of")
-                + " replicas",
+            count(partitions, "partition") + ", " + count(replicas, "replica"),
             null,
             null));
-    wish.path("settings")
-        .properties()
-        .forEach(setting -> {
-          String value = setting.getValue().asText();
-          topic
-              .configs()
-              .add(
-                  new CreateTopicsRequestData.CreatableTopicConfig()
-                      .setName(setting.getKey())
-                      .setValue(value));
-          command.addAll(List.of("--config", setting.getKey() + "=" + value));
-          rows.add(new Row(setting.getKey(), null, value, null, null));
-        });
-    String refused = tried(() -> requests.create(visitor, request(topic, true)));
-    return new Plan("Create topic " + name, rows, ShellWords.of(command), null, refused)
+    for (var setting : request.path("settings").properties()) {
+      String value = setting.getValue().asText();
+      topic.configs().add(new CreatableTopicConfig().setName(setting.getKey()).setValue(value));
+      command.option("--config", setting.getKey() + "=" + value);
+      rows.add(new Plan.Row(setting.getKey(), null, value, null, null));
+    }
+    String error = Validation.error(() -> requests.send(visitor, creation(topic, true)));
+    return new Plan("Create topic " + name, rows, command.toString(), null, error)
         .with(_ -> {
-          requests.create(visitor, request(topic, false));
+          requests.send(visitor, creation(topic, false));
           return new Plan.Done(
-              "Created topic " + name, ShellWords.of(List.of("millrace", "topic", "delete", name)));
+              "Created topic " + name, new ShellCommand("topic delete", name).toString());
         });
   }
 
-  private static CreateTopicsRequestData request(
-      CreateTopicsRequestData.CreatableTopic topic, boolean validateOnly) {
-    CreateTopicsRequestData request =
+  private static String count(int count, String noun) {
+    return count == DEFAULT ? "the default number of " + noun + "s" : Counts.of(count, noun);
+  }
+
+  private static CreateTopicsRequestData creation(CreatableTopic topic, boolean validateOnly) {
+    var request =
         new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setValidateOnly(validateOnly);
     request.topics().add(topic.duplicate());
     return request;
   }
 
-  /// A request that is only tried; null where it would be done.
-  @FunctionalInterface
-  private interface Trial {
-    void run() throws CallFailure, InterruptedException;
-  }
-
-  private static @Nullable String tried(Trial trial) throws InterruptedException {
-    try {
-      trial.run();
-      return null;
-    } catch (CallFailure e) {
-      return e.getMessage();
-    }
-  }
-
-  private void requireTopic(Visitor visitor, String name) throws CallFailure {
-    if (!visitor.may(AclOperation.DESCRIBE, ResourceType.TOPIC, name)
-        || node.image().topics().getTopic(name) == null) {
-      throw CallFailure.notFound("This topic");
-    }
-  }
-
-  private PlannedChange delete(Visitor visitor, JsonNode wish)
-      throws CallFailure, InterruptedException {
-    String name = wish.path("name").asText();
-    requireTopic(visitor, name);
-    visitor.require(AclOperation.DELETE, ResourceType.TOPIC, name);
-    String all = records(name);
-    var request =
+  PlannedChange delete(Visitor visitor, JsonNode request) throws CallFailure {
+    String name = request.path("name").asText();
+    TopicImage topic = find(node, visitor, name, AclOperation.DELETE);
+    var deletion =
         new DeleteTopicsRequestData()
             .setTimeoutMs(TIMEOUT_MS)
             .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(name)));
-    return new Plan(
-            "Delete topic " + name,
-            List.of(new Row(name, all, "gone", "Its records cannot be had back", all)),
-            ShellWords.of(List.of("millrace", "topic", "delete", name)),
-            name,
-            null)
+    return TopicDeletion.read(clients.admin(), name)
+        .plan()
         .with(_ -> {
-          requests.delete(visitor, request);
+          requireSame(visitor, topic);
+          requests.send(visitor, deletion);
           return new Plan.Done("Deleted topic " + name, null);
         });
   }
 
-  /// As the leaders tell.
-  private String records(String topic) throws InterruptedException {
-    Map<TopicPartition, Long> told = new HashMap<>();
-    for (List<LedPartition> led : reports.partitions(List.of(topic)).values()) {
-      led.forEach(partition -> told.put(partition.id(), partition.end() - partition.start()));
-    }
-    TopicImage known = node.image().topics().getTopic(topic);
-    return String.format(
-        Locale.ROOT,
-        "%s%,d records",
-        known != null && known.partitions().size() == told.size() ? "" : "at least ",
-        told.values().stream().mapToLong(Long::longValue).sum());
-  }
-
-  private PlannedChange set(Visitor visitor, JsonNode wish)
-      throws CallFailure, InterruptedException {
-    String topic = wish.path("topic").asText();
-    String key = wish.path("key").asText();
-    String value = wish.path("value").isTextual() ? wish.path("value").asText() : null;
-    requireTopic(visitor, topic);
-    visitor.require(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic);
-    String before =
-        node.image()
-            .configs()
-            .configProperties(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-            .getProperty(key);
-    String otherwise = byDefault(key);
-    String lost =
-        RecordLoss.of(key, before == null ? otherwise : before, value == null ? otherwise : value);
-    String refused = tried(() -> requests.alter(visitor, request(topic, key, value, true)));
-    return new Plan(
-            (value == null ? "Unset " : "Set ") + key + " of topic " + topic,
-            List.of(
-                new Row(
-                    key,
-                    before == null ? "as the brokers have it" : before,
-                    value == null ? "as the brokers have it" : value,
-                    null,
-                    lost)),
-            command(topic, key, value),
-            lost == null ? null : topic,
-            refused)
+  /// The leaders may be other brokers, so the node's own client deletes the records.
+  PlannedChange empty(Visitor visitor, JsonNode request) throws CallFailure {
+    String name = request.path("name").asText();
+    TopicImage topic = find(node, visitor, name, AclOperation.DELETE);
+    List<TopicPartition> partitions =
+        topic.partitions().keySet().stream().map(it -> new TopicPartition(name, it)).toList();
+    var deletion =
+        RecordDeletion.of(
+            TargetOffsets.read(clients.admin(), partitions, new OffsetTarget.Latest()));
+    return deletion
+        .planToEmpty(name)
+        .blockedBy(protection(name))
         .with(_ -> {
-          requests.alter(visitor, request(topic, key, value, false));
-          return new Plan.Done(
-              (value == null ? "Unset " : "Set ") + key + " of topic " + topic,
-              command(topic, key, before));
+          requireSame(visitor, topic);
+          // Audited first, because the deletion can succeed in only some of the partitions.
+          AuditNotes.of(
+              node,
+              visitor,
+              ApiKeys.DELETE_RECORDS,
+              "TOPIC",
+              name,
+              "delete " + Counts.of(deletion.records(), "record"));
+          Futures.get(deletion.apply(clients.admin()).all());
+          return new Plan.Done("Emptied topic " + name, null);
         });
   }
 
-  private String byDefault(String key) {
-    Object value = node.settings().values().topicDefaults().get(key);
-    return value instanceof List<?> several
-        ? several.stream().map(String::valueOf).collect(Collectors.joining(","))
-        : String.valueOf(value);
+  /// The reason that records of this topic must not be deleted; null if they may be.
+  private @Nullable String protection(String topic) {
+    if (Topic.isInternal(topic) || topic.equals("__remote_log_metadata")) {
+      return "An internal topic cannot be emptied";
+    }
+    String policy =
+        ConfigSnapshot.read(clients.admin(), new ConfigResource(ConfigResource.Type.TOPIC, topic))
+            .effective(TopicConfig.CLEANUP_POLICY_CONFIG);
+    return TopicConfig.CLEANUP_POLICY_COMPACT.equals(policy)
+        ? "A compacted topic can be emptied only if its cleanup.policy includes delete"
+        : null;
   }
 
-  private static String command(String topic, String key, @Nullable String value) {
-    return ShellWords.of(
-        value == null
-            ? List.of("millrace", "config", "unset", "topic", topic, key)
-            : List.of("millrace", "config", "set", "topic", topic, key + "=" + value));
+  /// A plan must not destroy a newer topic of the same name.
+  private void requireSame(Visitor visitor, TopicImage planned) throws CallFailure {
+    if (!find(node, visitor, planned.name(), AclOperation.DELETE).id().equals(planned.id())) {
+      throw new CallFailure(409, "The topic was recreated after this plan was made");
+    }
   }
 
-  private static IncrementalAlterConfigsRequestData request(
-      String topic, String key, @Nullable String value, boolean validateOnly) {
-    var change =
-        new IncrementalAlterConfigsRequestData.AlterableConfig()
-            .setName(key)
-            .setValue(value)
-            .setConfigOperation((value == null ? OpType.DELETE : OpType.SET).id());
-    var resource =
-        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(ConfigResource.Type.TOPIC.id())
-            .setResourceName(topic);
-    resource.configs().add(change);
-    var request = new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
-    request.resources().add(resource);
-    return request;
+  /// A topic that the user may not describe is reported as missing.
+  static TopicImage find(NodeView node, Visitor visitor, String name, AclOperation operation)
+      throws CallFailure {
+    TopicImage topic = node.image().topics().getTopic(name);
+    if (!visitor.may(AclOperation.DESCRIBE, ResourceType.TOPIC, name) || topic == null) {
+      throw CallFailure.notFound("This topic");
+    }
+    visitor.require(operation, ResourceType.TOPIC, name);
+    return topic;
   }
 }

@@ -24,10 +24,12 @@ public final class ClusterCalls {
 
     BrokerRows brokers = new BrokerRows(node, cluster);
     brokers.addTo(routes);
+    SettingsCall settings = new SettingsCall(node, clients);
     new TopicCalls(node, cluster, new PartitionWatch(reports), groups).addTo(routes);
     routes
         .get("overview", new Overview(node, cluster, brokers, groups, today))
-        .get("topic/settings", new SettingsCall(node, clients))
+        .get("topic/settings", settings::topic)
+        .get("broker/settings", settings::broker)
         .get("find", new FindCall(node, cluster, groups));
   }
 }

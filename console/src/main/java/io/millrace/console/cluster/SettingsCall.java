@@ -3,26 +3,25 @@ package io.millrace.console.cluster;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.config.ConfigSnapshot;
+import io.millrace.console.access.BrokerResource;
 import io.millrace.console.call.Call;
-import io.millrace.console.call.CallHandler;
 import io.millrace.server.NodeView;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/// The call `topic/settings`: each setting, where its value comes from, and what it would be
-/// otherwise.
-final class SettingsCall implements CallHandler {
+/// The calls `topic/settings` and `broker/settings`: each setting, where its value comes from, and
+/// what it would be otherwise.
+final class SettingsCall {
 
   private static final Pattern TAG = Pattern.compile("</?[a-zA-Z][^>]*>");
 
@@ -39,7 +38,9 @@ final class SettingsCall implements CallHandler {
       @Nullable String value,
       String source,
       @Nullable String byDefault,
-      @Nullable String doc) {
+      @Nullable String doc,
+      boolean readOnly,
+      boolean sensitive) {
     @JsonProperty("default")
     @Override
     public @Nullable String byDefault() {
@@ -49,52 +50,51 @@ final class SettingsCall implements CallHandler {
 
   record Settings(List<Setting> rows) {}
 
-  @Override
-  public void handle(Call call) throws CallFailure, IOException, InterruptedException {
+  void topic(Call call) throws CallFailure, IOException {
     String name = TopicCalls.find(node, call.visitor(), call.parameter("name")).name();
     call.visitor().require(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, name);
+    call.answer(settings(new ConfigResource(ConfigResource.Type.TOPIC, name)));
+  }
+
+  void broker(Call call) throws CallFailure, IOException {
     call.answer(
-        new Settings(
-            of(clients, name).entries().stream()
-                .sorted(
-                    Comparator.comparing(
-                            (ConfigEntry it) -> it.source() != ConfigSource.DYNAMIC_TOPIC_CONFIG)
-                        .thenComparing(ConfigEntry::name))
-                .map(SettingsCall::row)
-                .toList()));
+        settings(BrokerResource.find(node, call.visitor(), String.valueOf(call.parameter("id")))));
   }
 
-  private static Config of(ClusterClients clients, String topic)
-      throws CallFailure, InterruptedException {
-    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+  private Settings settings(ConfigResource resource) throws CallFailure {
+    ConfigSnapshot snapshot;
     try {
-      return clients
-          .admin()
-          .describeConfigs(
-              List.of(resource),
-              new DescribeConfigsOptions().includeSynonyms(true).includeDocumentation(true))
-          .all()
-          .get()
-          .getOrDefault(resource, new Config(List.of()));
-    } catch (ExecutionException e) {
-      throw new CallFailure(502, "The cluster does not tell them: " + e.getMessage());
+      snapshot = ConfigSnapshot.read(clients.admin(), resource);
+    } catch (ApiException e) {
+      throw new CallFailure(502, "The settings cannot be read: " + e.getMessage());
     }
+    if (snapshot.definitions().entries().isEmpty()) {
+      throw new CallFailure(502, "No broker returned the settings");
+    }
+    return new Settings(
+        snapshot.definitions().entries().stream()
+            .filter(entry -> !resource.isDefault() || !entry.isReadOnly())
+            .map(entry -> row(snapshot, entry))
+            .sorted(
+                Comparator.comparing((Setting it) -> !it.source.equals("topic"))
+                    .thenComparing(Setting::key))
+            .toList());
   }
 
-  /// The next synonym is what holds without the topic's own value.
-  private static Setting row(ConfigEntry entry) {
-    String otherwise =
-        entry.synonyms().stream()
-            .filter(it -> it.source() != ConfigSource.DYNAMIC_TOPIC_CONFIG)
-            .map(ConfigEntry.ConfigSynonym::value)
-            .findFirst()
-            .orElse(null);
+  private static Setting row(ConfigSnapshot snapshot, ConfigEntry entry) {
+    String key = entry.name();
+    ConfigSource source = snapshot.source(key);
+    boolean file =
+        snapshot.resource().type() == ConfigResource.Type.BROKER
+            && source == ConfigSource.STATIC_BROKER_CONFIG;
     return new Setting(
-        entry.name(),
-        entry.isSensitive() ? null : entry.value(),
-        source(entry.source()),
-        otherwise,
-        plain(entry.documentation()));
+        key,
+        snapshot.effective(key),
+        file ? "file" : source(source),
+        snapshot.inherited(key),
+        plain(entry.documentation()),
+        entry.isReadOnly(),
+        entry.isSensitive());
   }
 
   /// Kafka writes its documentation for a web page of its own.

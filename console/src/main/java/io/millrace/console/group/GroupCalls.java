@@ -1,6 +1,7 @@
 package io.millrace.console.group;
 
 import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.group.GroupProgress;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
@@ -68,7 +69,7 @@ public final class GroupCalls {
 
   /// Whether it is worth a look.
   public static boolean isBehind(GroupRow row) {
-    return row.reason() != null || row.lagMs() > NOTABLE_MS;
+    return row.reason() != null || !row.complete() || row.lagMs() > NOTABLE_MS;
   }
 
   /// Without the topics that the visitor must not know of.
@@ -80,22 +81,21 @@ public final class GroupCalls {
     List<String> topics = row.topics().stream().filter(topic -> sees(visitor, topic)).toList();
     List<GroupView.Place> places =
         view.partitions().stream().filter(place -> topics.contains(place.topic())).toList();
-    long behind =
-        places.stream()
-            .map(GroupView.Place::behind)
-            .mapToLong(records -> records == null ? 0 : Long.parseLong(records))
-            .sum();
+    GroupProgress lag = view.lag().filter(it -> topics.contains(it.partition().topic()));
     return new GroupView(
         new GroupRow(
             row.id(),
             row.state(),
             row.kind(),
             topics,
-            String.valueOf(behind),
+            String.valueOf(lag.lag()),
+            lag.isComplete(),
+            String.valueOf(lag.expired()),
             null,
             null,
             null,
             row.members()),
+        lag,
         false,
         new History(),
         view.members().stream().map(member -> member.within(places)).toList(),
@@ -159,6 +159,9 @@ public final class GroupCalls {
     GroupRow row = view.row();
     if (row.reason() != null) {
       return row.id() + " does not keep up";
+    }
+    if (!row.complete()) {
+      return "The lag of " + row.id() + " is unknown: a partition leader is unavailable";
     }
     if (row.members() == 0) {
       return row.id() + " has no members";

@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// A group as lists show it.
 ///
 /// @param behind records that it has not read, as text: it may be a 64-bit number
-/// @param behindMs how old the oldest of them is
+/// @param complete false if the lag of a partition is unknown; `behind` is then a lower bound
+/// @param expired the part of the lag that was deleted before it was read
+/// @param behindMs the age of the oldest unread record
 /// @param since when it stopped; only where there is a reason
 /// @param reason why it does not go on; null where all is well
 public record GroupRow(
@@ -16,6 +18,8 @@ public record GroupRow(
     String kind,
     List<String> topics,
     String behind,
+    boolean complete,
+    String expired,
     @Nullable Long behindMs,
     @Nullable Long since,
     @Nullable String reason,

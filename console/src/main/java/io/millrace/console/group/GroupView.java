@@ -1,5 +1,6 @@
 package io.millrace.console.group;
 
+import io.millrace.admin.group.GroupProgress;
 import io.millrace.console.figures.History;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param history records committed a second, and records behind
 record GroupView(
     GroupRow row,
+    GroupProgress lag,
     boolean catchesUp,
     History history,
     List<Member> members,
@@ -32,6 +34,7 @@ record GroupView(
       @Nullable String committed,
       @Nullable String end,
       @Nullable String behind,
+      @Nullable String expired,
       @Nullable Long behindMs,
       @Nullable Long lastCommit) {}
 }

@@ -1,13 +1,17 @@
 package io.millrace.console.group;
 
 import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.group.Arrivals;
+import io.millrace.admin.group.Arrivals.Waiting;
+import io.millrace.admin.group.GroupProgress;
+import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.report.CoordinatedGroup;
 import io.millrace.admin.report.LedPartition;
 import io.millrace.admin.report.ReaderPlace;
+import io.millrace.admin.topic.LogRange;
+import io.millrace.admin.topic.PartitionOffsets;
 import io.millrace.console.figures.History;
 import io.millrace.console.figures.Kept;
-import io.millrace.console.group.Arrivals.Waiting;
-import io.millrace.console.group.Ends.Extent;
 import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
 import java.time.Duration;
@@ -20,20 +24,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.PartitionRegistration;
 
 /// How far all groups are, shared by all browsers. What is seen of them between two looks tells who
 /// stands still. Any thread that may block.
 public final class GroupWatch {
 
-  /// So many records are dated anew in one look.
-  private static final int DATED = 500;
+  private static final int TIMEOUT_MS = 4_000;
 
   private final NodeView node;
   private final Reports reports;
-  private final GroupQuestions questions;
-  private final Ends ends;
+  private final ClusterClients clients;
   private final Arrivals arrivals = new Arrivals();
   private final Kept<Map<String, GroupView>> views;
 
@@ -45,8 +51,7 @@ public final class GroupWatch {
     this.node = node;
     this.reports = reports;
     this.views = Kept.ofAllTopics(node, 2_500, this::look);
-    this.questions = new GroupQuestions(clients);
-    this.ends = new Ends(node, clients);
+    this.clients = clients;
   }
 
   /// All groups by name, the slowest first.
@@ -69,29 +74,28 @@ public final class GroupWatch {
 
   /// One at a time: [Kept] sees to it.
   private Map<String, GroupView> look() throws InterruptedException {
-    List<GroupFacts> groups = groups();
-    Set<TopicPartition> partitions = new HashSet<>();
-    groups.forEach(group -> partitions.addAll(group.committed().keySet()));
-    Map<TopicPartition, Extent> extents = extents(partitions);
-    Map<Waiting, Long> times =
-        arrivals.of(arrivals.choose(waiting(groups, extents), DATED), ends.times());
+    List<GroupSnapshot> groups = groups();
+    Map<TopicPartition, LogRange> ranges = ranges(GroupSnapshot.partitions(groups));
+    List<GroupProgress> lags = groups.stream().map(group -> group.progress(ranges)).toList();
+    Map<Waiting, Long> times = arrivals.ofGroups(lags, Arrivals.index(clients.admin(), TIMEOUT_MS));
     Set<TopicPartition> overdue = overdue(groups, times);
     Map<TopicPartition, List<ReaderPlace>> readers = readers(overdue);
-    Map<TopicPartition, Long> stable = ends.stable(overdue);
+    Map<TopicPartition, Long> stable = lastStableOffsets(overdue);
     long nowMs = System.currentTimeMillis();
     List<GroupView> judged = new ArrayList<>();
-    for (GroupFacts group : groups) {
-      long behind = behind(group, extents);
+    for (int i = 0; i < groups.size(); i++) {
+      GroupSnapshot group = groups.get(i);
+      GroupProgress lag = lags.get(i);
+      long behind = lag.lag();
       Progress seen = progress.computeIfAbsent(group.id(), _ -> new Progress());
       long before = seen.committed();
       seen.look(nowMs, group, behind);
       History history = histories.computeIfAbsent(group.id(), _ -> new History());
-      if (lookedMs > 0 && before >= 0) {
+      if (lookedMs > 0 && before >= 0 && lag.isComplete()) {
         double rate = Math.max(0, seen.committed() - before) / ((nowMs - lookedMs) / 1e3);
         history.add(lookedMs, nowMs, rate, behind);
       }
-      judged.add(
-          new Judgement(nowMs, group, seen, extents, times, readers, stable).view(behind, history));
+      judged.add(new Judgement(nowMs, group, seen, lag, times, readers, stable).view(history));
     }
     judged.sort(Comparator.comparing(GroupView::row, GroupRow.SLOWEST_FIRST));
     Map<String, GroupView> found = LinkedHashMap.newLinkedHashMap(judged.size());
@@ -103,75 +107,52 @@ public final class GroupWatch {
   }
 
   /// One report of each coordinator. A broker of an older version gives none.
-  private List<GroupFacts> groups() throws InterruptedException {
+  private List<GroupSnapshot> groups() throws InterruptedException {
     Map<Integer, List<CoordinatedGroup>> told = reports.groups();
     if (node.image().cluster().brokers().values().stream()
         .anyMatch(broker -> !broker.fenced() && !told.containsKey(broker.id()))) {
-      return questions.all();
+      return GroupBatches.all(clients.admin());
     }
     // Two brokers may tell of a group whose coordinator is just moving.
     Map<String, CoordinatedGroup> byId = new HashMap<>();
     told.values().forEach(groups -> groups.forEach(group -> byId.put(group.id(), group)));
-    return questions.complete(byId);
+    return GroupBatches.complete(clients.admin(), byId.values());
   }
 
   /// One report of each leader, which keeps its connections' loops free. ListOffsets finds the
   /// rest.
-  private Map<TopicPartition, Extent> extents(Set<TopicPartition> partitions)
+  private Map<TopicPartition, LogRange> ranges(Set<TopicPartition> partitions)
       throws InterruptedException {
-    Map<TopicPartition, Extent> found = new HashMap<>();
+    Map<TopicPartition, LogRange> found = new HashMap<>();
     List<String> topics = partitions.stream().map(TopicPartition::topic).distinct().toList();
     for (List<LedPartition> led : reports.partitions(topics).values()) {
-      led.forEach(it -> found.put(it.id(), new Extent(it.start(), it.end())));
+      led.forEach(it -> found.put(it.id(), new LogRange(it.start(), it.end())));
     }
-    found.putAll(ends.extents(partitions.stream().filter(it -> !found.containsKey(it)).toList()));
+    found.putAll(
+        LogRange.read(
+            clients.admin(),
+            partitions.stream().filter(it -> !found.containsKey(it) && hasLeader(it)).toList()));
     return found;
   }
 
-  private static long behind(GroupFacts group, Map<TopicPartition, Extent> extents) {
-    long behind = 0;
-    for (Map.Entry<TopicPartition, Long> each : group.committed().entrySet()) {
-      behind += lag(each.getValue(), extents.get(each.getKey()));
-    }
-    return behind;
+  private boolean hasLeader(TopicPartition partition) {
+    TopicImage topic = node.image().topics().getTopic(partition.topic());
+    PartitionRegistration state =
+        topic == null ? null : topic.partitions().get(partition.partition());
+    return state != null && state.hasLeader();
   }
 
-  static long lag(long committed, @Nullable Extent extent) {
-    return extent == null ? 0 : Math.max(0, extent.end() - Math.max(committed, extent.start()));
-  }
-
-  /// The record that a group would get next: the log's first, where its commit is deleted.
-  static Waiting next(TopicPartition partition, long committed, @Nullable Extent extent) {
-    return new Waiting(partition, extent == null ? committed : Math.max(committed, extent.start()));
-  }
-
-  /// Those of the largest lags first.
-  private static List<Waiting> waiting(
-      List<GroupFacts> groups, Map<TopicPartition, Extent> extents) {
-    record Lag(Waiting next, long records) {}
-    List<Lag> lags = new ArrayList<>();
-    for (GroupFacts group : groups) {
-      group
-          .committed()
-          .forEach((partition, offset) -> {
-            long records = lag(offset, extents.get(partition));
-            if (records > 0) {
-              lags.add(new Lag(next(partition, offset, extents.get(partition)), records));
-            }
-          });
-    }
-    return lags.stream()
-        .sorted(Comparator.comparingLong(Lag::records).reversed())
-        .map(Lag::next)
-        .distinct()
-        .toList();
+  private Map<TopicPartition, Long> lastStableOffsets(Set<TopicPartition> partitions) {
+    var options = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED).timeoutMs(TIMEOUT_MS);
+    return PartitionOffsets.ask(clients.admin(), partitions, _ -> OffsetSpec.latest(), options)
+        .offsets();
   }
 
   /// Where records have waited for a group with members so long that a reason is due.
-  private static Set<TopicPartition> overdue(List<GroupFacts> groups, Map<Waiting, Long> times) {
+  private static Set<TopicPartition> overdue(List<GroupSnapshot> groups, Map<Waiting, Long> times) {
     long oldMs = System.currentTimeMillis() - Reasons.OLD_MS;
     Set<TopicPartition> overdue = new HashSet<>();
-    for (GroupFacts group : groups) {
+    for (GroupSnapshot group : groups) {
       if (!group.members().isEmpty()) {
         group
             .committed()

@@ -1,102 +1,94 @@
 package io.millrace.console.group;
 
+import io.millrace.admin.group.Arrivals.Waiting;
+import io.millrace.admin.group.GroupProgress;
+import io.millrace.admin.group.GroupSnapshot;
+import io.millrace.admin.group.PartitionLag;
 import io.millrace.admin.report.ReaderPlace;
+import io.millrace.admin.topic.LogRange;
 import io.millrace.console.figures.History;
-import io.millrace.console.group.Arrivals.Waiting;
-import io.millrace.console.group.Ends.Extent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// One look at one group.
+/// Builds the console's view of one group, including the reason that it is stuck.
 record Judgement(
     long nowMs,
-    GroupFacts group,
+    GroupSnapshot group,
     Progress seen,
-    Map<TopicPartition, Extent> extents,
+    GroupProgress lag,
     Map<Waiting, Long> times,
     Map<TopicPartition, List<ReaderPlace>> readers,
     Map<TopicPartition, Long> stable) {
-
-  GroupView view(long behind, History history) {
-    TopicPartition worst = worst();
+  GroupView view(History history) {
+    PartitionLag worst = worst();
     String reason = worst == null ? null : reason(worst);
-    TreeSet<String> topics = new TreeSet<>();
-    group.committed().keySet().forEach(partition -> topics.add(partition.topic()));
-    group.members().forEach(member -> member.reads().forEach(each -> topics.add(each.topic())));
     GroupRow row =
         new GroupRow(
             group.id(),
             group.state().toString(),
-            group.kind(),
-            List.copyOf(topics),
-            String.valueOf(behind),
-            worst == null ? Long.valueOf(0) : behindMs(worst),
+            group.type().toString().toLowerCase(Locale.ROOT),
+            lag.topics(),
+            String.valueOf(lag.lag()),
+            lag.isComplete(),
+            String.valueOf(lag.expired()),
+            lag.delayMs(times, nowMs),
             reason == null || worst == null ? null : since(worst),
             reason,
             group.members().size());
+    List<GroupView.Member> members = new ArrayList<>();
+    Map<TopicPartition, Integer> owners = new HashMap<>();
+    for (GroupSnapshot.Member member : group.members()) {
+      int n = members.size() + 1;
+      members.add(
+          new GroupView.Member(
+              n,
+              member.id(),
+              member.client(),
+              member.host().replaceFirst("^/", ""),
+              member.assigned().size()));
+      member.assigned().forEach(partition -> owners.put(partition, n));
+    }
     return new GroupView(
         row,
+        lag,
         seen.isCatchingUp(),
         history,
-        group.members().stream()
-            .map(member ->
-                new GroupView.Member(
-                    member.n(), member.id(), member.client(), member.host(), member.reads().size()))
-            .toList(),
-        places());
+        members,
+        lag.partitions().stream().map(it -> place(it, owners.get(it.partition()))).toList());
   }
 
-  /// The partition whose next record has waited longest; null where nothing waits.
-  private @Nullable TopicPartition worst() {
-    TopicPartition worst = null;
-    long longestMs = Long.MIN_VALUE;
-    for (TopicPartition partition : group.committed().keySet()) {
-      long waitedMs = Objects.requireNonNullElse(behindMs(partition), 0L);
-      if (lag(partition) > 0 && waitedMs > longestMs) {
-        worst = partition;
-        longestMs = waitedMs;
-      }
-    }
-    return worst;
+  /// The committed partition with the most expired records, or else with the longest delay.
+  private @Nullable PartitionLag worst() {
+    return lag.partitions().stream()
+        .filter(it -> it.committed() != null && orZero(it.lag()) > 0)
+        .max(
+            Comparator.comparingLong((PartitionLag it) -> orZero(it.expired()))
+                .thenComparingLong(it -> orZero(it.delayMs(times, nowMs))))
+        .orElse(null);
   }
 
-  private long committed(TopicPartition partition) {
-    return group.committed().getOrDefault(partition, 0L);
+  private static long orZero(@Nullable Long value) {
+    return value == null ? 0 : value;
   }
 
-  private long lag(TopicPartition partition) {
-    return GroupWatch.lag(committed(partition), extents.get(partition));
+  /// The time of the last observed commit, or else of the oldest unread record.
+  private @Nullable Long since(PartitionLag partition) {
+    long movedMs = seen.commit(partition.partition()).movedMs();
+    return movedMs > 0 ? Long.valueOf(movedMs) : times.get(partition.next());
   }
 
-  private @Nullable Long behindMs(TopicPartition partition) {
-    Long arrived =
-        times.get(GroupWatch.next(partition, committed(partition), extents.get(partition)));
-    return lag(partition) == 0 ? Long.valueOf(0) : arrived == null ? null : nowMs - arrived;
-  }
-
-  /// It has stood since its last commit; where nobody saw that, the record has waited at least.
-  private @Nullable Long since(TopicPartition partition) {
-    long movedMs = seen.commit(partition).movedMs();
-    Long waits = behindMs(partition);
-    return movedMs > 0 ? Long.valueOf(movedMs) : waits == null ? null : nowMs - waits;
-  }
-
-  private @Nullable String reason(TopicPartition partition) {
-    Extent extent = extents.get(partition);
-    if (extent == null) {
-      return null;
-    }
-    Long waits = behindMs(partition);
-    long stands = seen.commit(partition).stoodMs(nowMs);
-    // With several readers nobody can tell which of them belongs to this group.
+  private @Nullable String reason(PartitionLag worst) {
+    TopicPartition partition = worst.partition();
+    LogRange range = Objects.requireNonNull(worst.range());
+    // A fetch does not name its group, so it can be attributed only if there is one reader.
     List<ReaderPlace> places = readers.getOrDefault(partition, List.of());
     ReaderPlace reader = places.size() == 1 ? places.getFirst() : null;
     return Reasons.of(
@@ -105,11 +97,11 @@ record Judgement(
             group.members().size(),
             seen.memberChanges(),
             seen.isFalling(),
-            extent.start(),
-            committed(partition),
-            extent.end(),
-            stands,
-            waits == null ? 0 : waits,
+            range.start(),
+            Objects.requireNonNull(worst.committed()),
+            range.end(),
+            seen.commit(partition).stoodMs(nowMs),
+            orZero(worst.delayMs(times, nowMs)),
             reader == null ? -1 : reader.offset(),
             reader == null ? 0 : TimeUnit.NANOSECONDS.toMillis(reader.idleNanos()),
             reader != null
@@ -118,31 +110,21 @@ record Judgement(
             stable.getOrDefault(partition, -1L)));
   }
 
-  private List<GroupView.Place> places() {
-    Map<TopicPartition, Integer> readBy = new HashMap<>();
-    group.members().forEach(member -> member.reads().forEach(it -> readBy.put(it, member.n())));
-    TreeSet<TopicPartition> all =
-        new TreeSet<>(
-            Comparator.comparing(TopicPartition::topic)
-                .thenComparingInt(TopicPartition::partition));
-    all.addAll(readBy.keySet());
-    all.addAll(group.committed().keySet());
-    List<GroupView.Place> places = new ArrayList<>();
-    for (TopicPartition each : all) {
-      Long committed = group.committed().get(each);
-      Extent extent = extents.get(each);
-      long movedMs = seen.commit(each).movedMs();
-      places.add(
-          new GroupView.Place(
-              each.topic(),
-              each.partition(),
-              readBy.get(each),
-              committed == null ? null : committed.toString(),
-              extent == null ? null : String.valueOf(extent.end()),
-              committed == null || extent == null ? null : String.valueOf(lag(each)),
-              committed == null ? null : behindMs(each),
-              movedMs > 0 ? Long.valueOf(movedMs) : null));
-    }
-    return places;
+  private GroupView.Place place(PartitionLag it, @Nullable Integer member) {
+    long movedMs = seen.commit(it.partition()).movedMs();
+    return new GroupView.Place(
+        it.partition().topic(),
+        it.partition().partition(),
+        member,
+        text(it.committed()),
+        it.range() == null ? null : text(it.range().end()),
+        text(it.lag()),
+        text(it.expired()),
+        it.delayMs(times, nowMs),
+        movedMs > 0 ? Long.valueOf(movedMs) : null);
+  }
+
+  private static @Nullable String text(@Nullable Long number) {
+    return number == null ? null : number.toString();
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.console.group;
 
+import io.millrace.admin.group.GroupSnapshot;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -32,7 +33,7 @@ final class Progress {
   private boolean catchingUp;
   private long quietSinceMs = -1;
 
-  void look(long nowMs, GroupFacts group, long behind) {
+  void look(long nowMs, GroupSnapshot group, long behind) {
     group
         .committed()
         .forEach((partition, offset) -> {
@@ -44,7 +45,7 @@ final class Progress {
           }
         });
     commits.keySet().retainAll(group.committed().keySet());
-    int hash = group.members().stream().map(GroupFacts.Member::id).sorted().toList().hashCode();
+    int hash = group.members().stream().map(GroupSnapshot.Member::id).sorted().toList().hashCode();
     if (nowMs - changesSinceMs > 5 * WINDOW_MS) {
       changesSinceMs = nowMs;
       memberChanges = 0;

@@ -1,6 +1,8 @@
 package io.millrace.console.rights;
 
+import io.millrace.admin.acl.Verdict;
 import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.config.QuotaWords;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.call.Visitor;
@@ -68,7 +70,10 @@ public final class AccessCall implements CallHandler {
   record User(String name, List<String> signIn) {}
 
   /// Without a name: for all that have none of their own.
+  ///
+  /// @param entity the arguments of `millrace quota` that name it; null if none can
   record Quota(
+      @Nullable List<String> entity,
       @Nullable String user,
       @Nullable String client,
       @Nullable String address,
@@ -82,38 +87,23 @@ public final class AccessCall implements CallHandler {
     MetadataImage image = node.image();
     Collection<StandardAcl> acls = image.acls().acls().values();
     Question question = Question.of(call);
-    StandardAcl rule = question == null ? null : deciding(acls, question);
+    Verdict verdict =
+        question == null
+            ? null
+            : question.verdict(visitor, acls.stream().map(StandardAcl::toBinding).toList());
+    StandardAcl rule =
+        verdict == null || verdict.by().isEmpty()
+            ? null
+            : StandardAcl.fromAclBinding(verdict.by().getFirst());
     boolean seesQuotas =
         visitor.may(AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     call.answer(
         new Access(
-            question == null ? null : allows(visitor, question),
+            verdict == null ? null : verdict.isAllowed(),
             rule == null ? null : Rule.of(rule),
             users(image),
             rules(acls, Question.text(call, "user")),
             seesQuotas ? quotas(image) : List.of()));
-  }
-
-  private static boolean allows(Visitor visitor, Question question) {
-    return visitor
-            .rights()
-            .allow(
-                question.user(),
-                visitor.address(),
-                question.operation(),
-                question.type(),
-                question.name())
-        || (question.isAlsoOnCluster() && allows(visitor, question.onCluster()));
-  }
-
-  private static @Nullable StandardAcl deciding(Collection<StandardAcl> acls, Question question) {
-    if (question.isAlsoOnCluster()) {
-      StandardAcl onCluster = DecidingRule.of(acls, question.onCluster());
-      if (onCluster != null && onCluster.permissionType() == AclPermissionType.ALLOW) {
-        return onCluster;
-      }
-    }
-    return DecidingRule.of(acls, question);
   }
 
   /// Those of the user that is looked for, and of everybody.
@@ -154,6 +144,7 @@ public final class AccessCall implements CallHandler {
                 .forEach((key, value) ->
                     quotas.add(
                         new Quota(
+                            words(entity),
                             name(entity, ClientQuotaEntity.USER),
                             name(entity, ClientQuotaEntity.CLIENT_ID),
                             name(entity, ClientQuotaEntity.IP),
@@ -169,5 +160,12 @@ public final class AccessCall implements CallHandler {
     }
     String name = entity.entries().get(type);
     return name == null ? "(all others)" : name;
+  }
+
+  /// A user or client that is really named `default`, or has an empty name, has no such arguments.
+  private static @Nullable List<String> words(ClientQuotaEntity entity) {
+    boolean ambiguous =
+        entity.entries().containsValue("default") || entity.entries().containsValue("");
+    return ambiguous ? null : QuotaWords.words(entity.entries());
   }
 }

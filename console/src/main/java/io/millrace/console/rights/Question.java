@@ -1,12 +1,20 @@
 package io.millrace.console.rights;
 
+import io.millrace.admin.acl.AclWords;
+import io.millrace.admin.acl.Verdict;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Call;
+import io.millrace.console.call.Visitor;
+import java.util.List;
 import java.util.Locale;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.utils.internals.SecurityUtils;
 import org.jspecify.annotations.Nullable;
 
 /// May this user do that?
@@ -35,21 +43,23 @@ record Question(
     return name.isEmpty()
         ? null
         : new Question(
-            new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user.replaceFirst("^User:", "")),
+            SecurityUtils.parseKafkaPrincipal(AclWords.principal(user)),
             asked,
             kind,
             name,
             call.visitor().address().getHostAddress());
   }
 
-  /// The same about the cluster as a whole.
-  Question onCluster() {
-    return new Question(user, operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME, host);
-  }
-
-  /// Who may create on the cluster may create every topic.
-  boolean isAlsoOnCluster() {
-    return operation == AclOperation.CREATE && type == ResourceType.TOPIC;
+  /// The decision of the node's authorizer, with the ACLs that explain it.
+  Verdict verdict(Visitor visitor, List<AclBinding> acls) {
+    var resource = new ResourcePattern(type, name, PatternType.LITERAL);
+    boolean allowed =
+        Verdict.candidates(operation, resource).stream()
+            .anyMatch(it ->
+                visitor
+                    .rights()
+                    .allow(user, visitor.address(), operation, it.resourceType(), it.name()));
+    return Verdict.of(acls, user.toString(), operation, resource, host).withDecision(allowed);
   }
 
   static String text(Call call, String name) {

@@ -20,7 +20,8 @@ class TopicOrderTest {
       new TopicOrder(new Traffic(), Map.of("b", behind(0), "d", behind(9_000)));
 
   private static GroupRow behind(long ms) {
-    return new GroupRow("billing", "Stable", "classic", List.of(), "1", ms, null, null, 1);
+    return new GroupRow(
+        "billing", "Stable", "classic", List.of(), "1", true, "0", ms, null, null, 1);
   }
 
   private List<String> sorted(String by, boolean descending) throws CallFailure {

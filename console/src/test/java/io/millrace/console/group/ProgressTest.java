@@ -2,15 +2,18 @@ package io.millrace.console.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.admin.group.GroupSnapshot;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
 import org.junit.jupiter.api.Test;
 
 class ProgressTest {
 
-  private static final GroupFacts GROUP =
-      new GroupFacts("billing", GroupState.STABLE, "classic", List.of(), Map.of());
+  private static final GroupSnapshot GROUP =
+      new GroupSnapshot(
+          "billing", GroupType.CLASSIC, GroupState.STABLE, "range", List.of(), Map.of());
 
   private static Progress afterALookEachMinute(long... lags) {
     Progress progress = new Progress();

@@ -17,20 +17,30 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 /// @param protocol that its members speak, such as `consumer` or `connect`; empty for none
 /// @param state in Kafka's words: `Stable`, `Empty`, `PreparingRebalance`, `Reconciling` and others
 /// @param offsets that it has committed
+/// @param assigned to its members; may include partitions that do not exist
 public record GroupView(
-    String id, String type, String protocol, String state, Map<TopicPartition, Long> offsets) {
+    String id,
+    String type,
+    String protocol,
+    String state,
+    Map<TopicPartition, Long> offsets,
+    int members,
+    List<TopicPartition> assigned) {
 
   /// All groups of a shard, as of what is committed. On the shard's loop.
   static List<GroupView> of(GroupCoordinatorShard shard, long committedOffset) {
     List<GroupView> groups = new ArrayList<>();
     for (ListedGroup group : shard.listGroups(List.of(), List.of(), committedOffset)) {
+      List<List<TopicPartition>> members = Assignments.of(shard, group, committedOffset);
       groups.add(
           new GroupView(
               group.groupId(),
               group.groupType(),
               group.protocolType(),
               group.groupState(),
-              offsets(shard, group, committedOffset)));
+              offsets(shard, group, committedOffset),
+              members.size(),
+              members.stream().flatMap(List::stream).toList()));
     }
     return groups;
   }

@@ -1,5 +1,6 @@
 package io.millrace.server.management;
 
+import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.CoordinatedGroup;
 import io.millrace.coordination.group.GroupView;
@@ -51,7 +52,7 @@ public record GroupReports(
 
   private static void add(List<CoordinatedGroup> groups, GroupView group) {
     GroupType type = GroupType.parse(group.type());
-    if (CoordinatedGroup.consumes(type, group.protocol())) {
+    if (GroupSnapshot.commitsOffsets(type, group.protocol())) {
       groups.add(
           new CoordinatedGroup(group.id(), type, GroupState.parse(group.state()), group.offsets()));
     }

@@ -1,8 +1,10 @@
 package io.millrace.server.metrics.group;
 
+import io.millrace.admin.topic.LogRange;
 import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.state.PartitionStatus;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,6 +19,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
 
 /// The ends of partitions, wherever they are led: of those that this broker has in sync from here,
 /// of the others from their leaders. Any thread.
@@ -37,30 +40,56 @@ public final class PartitionEnds {
     this.leaders = new LeaderEnds(loop, links);
   }
 
-  /// @param then gets the ends that are known; any thread
-  void find(Collection<TopicPartition> partitions, Consumer<Map<TopicPartition, Long>> then) {
-    Map<TopicPartition, Long> ends = new LinkedHashMap<>();
-    Map<Integer, List<TopicPartition>> elsewhere = new TreeMap<>();
+  boolean exists(TopicPartition partition) {
+    return registration(partition) != null;
+  }
+
+  /// @param then receives the ranges that are known, on any thread
+  void find(Collection<TopicPartition> partitions, Consumer<Map<TopicPartition, LogRange>> then) {
+    Map<TopicPartition, LogRange> ranges = new LinkedHashMap<>();
+    List<TopicPartition> remote = new ArrayList<>();
     TopicTable table = hosted.get();
     for (TopicPartition partition : partitions) {
       Partition here = table.partition(partition);
-      if (here != null && (here.isLeader() || here.isInSync())) {
-        ends.put(partition, here.highWatermark());
+      PartitionStatus status =
+          here != null && (here.isLeader() || here.isInSync()) ? here.status() : null;
+      if (status != null && status.logStartOffset() >= 0) {
+        ranges.put(partition, new LogRange(status.logStartOffset(), status.highWatermark()));
       } else {
-        addToItsLeader(partition, elsewhere);
+        remote.add(partition);
       }
     }
-    if (elsewhere.isEmpty()) {
-      then.accept(ends);
-    } else {
-      leaders.ask(
-          elsewhere,
-          _ -> ListOffsetsRequest.LATEST_TIMESTAMP,
-          more -> {
-            more.forEach((partition, end) -> ends.put(partition, end.offset()));
-            then.accept(ends);
-          });
+    list(
+        remote,
+        ListOffsetsRequest.LATEST_TIMESTAMP,
+        ends ->
+            list(
+                ends.keySet(),
+                ListOffsetsRequest.EARLIEST_TIMESTAMP,
+                starts -> {
+                  ranges.putAll(LogRange.join(starts, ends));
+                  then.accept(ranges);
+                }));
+  }
+
+  private void list(
+      Collection<TopicPartition> partitions,
+      long timestamp,
+      Consumer<Map<TopicPartition, Long>> then) {
+    if (partitions.isEmpty()) {
+      then.accept(Map.of());
+      return;
     }
+    Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
+    partitions.forEach(partition -> addToItsLeader(partition, byLeader));
+    leaders.ask(
+        byLeader,
+        _ -> timestamp,
+        found -> {
+          Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+          found.forEach((partition, place) -> offsets.put(partition, place.offset()));
+          then.accept(offsets);
+        });
   }
 
   /// Finds each partition's first record of a time or later. This broker asks itself like any other
@@ -75,11 +104,14 @@ public final class PartitionEnds {
 
   private void addToItsLeader(
       TopicPartition partition, Map<Integer, List<TopicPartition>> byLeader) {
-    TopicImage topic = image.get().topics().getTopic(partition.topic());
-    PartitionRegistration registration =
-        topic == null ? null : topic.partitions().get(partition.partition());
+    PartitionRegistration registration = registration(partition);
     if (registration != null && registration.leader >= 0) {
       byLeader.computeIfAbsent(registration.leader, _ -> new ArrayList<>()).add(partition);
     }
+  }
+
+  private @Nullable PartitionRegistration registration(TopicPartition partition) {
+    TopicImage topic = image.get().topics().getTopic(partition.topic());
+    return topic == null ? null : topic.partitions().get(partition.partition());
   }
 }

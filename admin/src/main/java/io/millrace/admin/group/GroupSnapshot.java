@@ -1,0 +1,81 @@
+package io.millrace.admin.group;
+
+import io.millrace.admin.text.Counts;
+import io.millrace.admin.topic.LogRange;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// A classic, consumer or streams group, as its coordinator describes it.
+///
+/// @param members ordered by id
+public record GroupSnapshot(
+    String id,
+    GroupType type,
+    GroupState state,
+    String assignor,
+    List<Member> members,
+    Map<TopicPartition, Long> committed) {
+  /// A member and its assignment.
+  public record Member(String id, String client, String host, List<TopicPartition> assigned) {}
+
+  public GroupSnapshot {
+    members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
+  }
+
+  /// A group without members.
+  public static GroupSnapshot empty(
+      String id, GroupType type, Map<TopicPartition, Long> committed) {
+    return new GroupSnapshot(id, type, GroupState.EMPTY, "", List.of(), committed);
+  }
+
+  /// Whether such groups commit offsets. Share groups and Connect workers do not.
+  public static boolean commitsOffsets(GroupType type, String protocol) {
+    return switch (type) {
+      case CONSUMER, STREAMS -> true;
+      case CLASSIC, UNKNOWN -> protocol.isEmpty() || protocol.equals("consumer");
+      case SHARE -> false;
+    };
+  }
+
+  /// All partitions that these groups have committed or are assigned.
+  public static Set<TopicPartition> partitions(Collection<GroupSnapshot> groups) {
+    Set<TopicPartition> partitions = new HashSet<>();
+    for (GroupSnapshot group : groups) {
+      partitions.addAll(group.committed.keySet());
+      partitions.addAll(group.assigned());
+    }
+    return partitions;
+  }
+
+  private List<TopicPartition> assigned() {
+    return members.stream().flatMap(member -> member.assigned.stream()).toList();
+  }
+
+  public GroupProgress progress(Map<TopicPartition, LogRange> ranges) {
+    return GroupProgress.of(committed, assigned(), ranges);
+  }
+
+  public boolean isRebalancing() {
+    return switch (state) {
+      case PREPARING_REBALANCE, COMPLETING_REBALANCE, ASSIGNING, RECONCILING -> true;
+      case STABLE, EMPTY, DEAD, NOT_READY, UNKNOWN -> false;
+    };
+  }
+
+  /// The reason that the group cannot be reset or deleted now; null if it can.
+  @Nullable String blocked() {
+    return members.isEmpty()
+        ? null
+        : "The group has "
+            + Counts.of(members.size(), "active member")
+            + ". Stop its consumers first";
+  }
+}

@@ -1,0 +1,62 @@
+package io.millrace.cli.config;
+
+import io.millrace.admin.config.ConfigChange;
+import io.millrace.admin.config.ConfigSnapshot;
+import io.millrace.admin.plan.Plan;
+import io.millrace.cli.client.AdminCommand;
+import io.millrace.cli.client.Change;
+import io.millrace.cli.client.Failures;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Json;
+import io.millrace.cli.command.PlanOutput;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import picocli.CommandLine.Mixin;
+
+/// The common part of `config set` and `config unset`.
+abstract class ConfigCommand extends AdminCommand {
+  @Mixin ConfigTarget target = new ConfigTarget();
+
+  @Mixin Change mode = new Change();
+
+  ConfigCommand(Console console) {
+    super(console);
+  }
+
+  /// @param verb `set` or `unset`
+  /// @param arguments the keys or settings, for the output
+  final int alter(Admin admin, List<AlterConfigOp> operations, String verb, Object arguments) {
+    boolean acts = mode.acts();
+    var change =
+        ConfigChange.of(
+            Failures.call(target.toString(), () -> ConfigSnapshot.read(admin, target.resource())),
+            operations);
+    Failures.await(target.toString(), change.apply(admin, !acts));
+    Plan plan = change.plan();
+    if (json.wanted()) {
+      console.json(
+          Json.object(
+              "type",
+              target.type,
+              "name",
+              target.name,
+              verb,
+              arguments,
+              "applied",
+              acts,
+              "plan",
+              PlanOutput.json(plan)));
+    } else if (acts) {
+      console.line(target + ": " + verb + " " + arguments);
+      plan.rows().stream()
+          .filter(row -> row.loses() != null)
+          .forEach(row -> console.note("warning: " + row.loses()));
+    } else {
+      console.line(plan.title() + " (dry run)");
+      PlanOutput.print(console, plan);
+    }
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,92 @@
+package io.millrace.console.change;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.client.Futures;
+import io.millrace.admin.config.ConfigChange;
+import io.millrace.admin.config.ConfigSnapshot;
+import io.millrace.admin.plan.Plan;
+import io.millrace.admin.plan.PlannedChange;
+import io.millrace.console.access.AuditNotes;
+import io.millrace.console.access.BrokerResource;
+import io.millrace.console.access.UserRequests;
+import io.millrace.console.call.Visitor;
+import io.millrace.server.NodeView;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+
+/// Plans `set` and `set-broker`. A null value unsets the key.
+final class ConfigPlanners {
+  private final NodeView node;
+  private final ClusterClients clients;
+
+  ConfigPlanners(NodeView node, ClusterClients clients) {
+    this.node = node;
+    this.clients = clients;
+  }
+
+  PlannedChange topic(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
+    String name =
+        TopicPlanners.find(
+                node, visitor, request.path("topic").asText(), AclOperation.DESCRIBE_CONFIGS)
+            .name();
+    return plan(visitor, new ConfigResource(ConfigResource.Type.TOPIC, name), request);
+  }
+
+  PlannedChange broker(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
+    return plan(
+        visitor, BrokerResource.find(node, visitor, request.path("broker").asText()), request);
+  }
+
+  private PlannedChange plan(Visitor visitor, ConfigResource resource, JsonNode request)
+      throws CallFailure, InterruptedException {
+    String key = request.path("key").asText();
+    if (key.isEmpty() || key.contains("=")) {
+      throw CallFailure.badRequest("The key must be the name of a setting");
+    }
+    AlterConfigOp operation = ConfigChange.operation(key, request.path("value").asText(null));
+    ConfigSnapshot snapshot = ConfigSnapshot.read(clients.admin(), resource);
+    var change = ConfigChange.of(snapshot, List.of(operation));
+    return change
+        .plan()
+        .blockedBy(Validation.error(() -> apply(visitor, change, true)))
+        .with(_ -> {
+          apply(visitor, change, false);
+          return new Plan.Done(change.plan().title(), change.undo());
+        });
+  }
+
+  private void apply(Visitor visitor, ConfigChange change, boolean validateOnly)
+      throws CallFailure, InterruptedException {
+    ConfigResource resource = change.resource();
+    if (!isOtherBroker(resource)) {
+      var request =
+          new IncrementalAlterConfigsRequest.Builder(
+              List.of(resource), Map.of(resource, change.operations()), validateOnly);
+      new UserRequests(node).send(visitor, request.build().data());
+      return;
+    }
+    // Only the broker itself can validate its settings, and only the node's client can reach it.
+    visitor.require(AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    Futures.get(change.apply(clients.admin(), validateOnly));
+    if (!validateOnly) {
+      Plan.Row row = change.plan().rows().getFirst();
+      AuditNotes.of(
+          node, visitor, ApiKeys.INCREMENTAL_ALTER_CONFIGS, "BROKER", resource.name(), row.what());
+    }
+  }
+
+  private boolean isOtherBroker(ConfigResource resource) {
+    return resource.type() == ConfigResource.Type.BROKER
+        && !resource.isDefault()
+        && !resource.name().equals(Integer.toString(node.config().nodeId()));
+  }
+}

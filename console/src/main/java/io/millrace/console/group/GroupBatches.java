@@ -1,0 +1,69 @@
+package io.millrace.console.group;
+
+import io.millrace.admin.client.Futures;
+import io.millrace.admin.group.GroupReader;
+import io.millrace.admin.group.GroupSnapshot;
+import io.millrace.admin.report.CoordinatedGroup;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
+
+/// Reads all groups in small batches. Groups that fail are omitted until the next refresh.
+final class GroupBatches {
+  private static final int TIMEOUT_MS = 5_000;
+
+  /// A coordinator responds on an event loop that also serves producers.
+  private static final int BATCH_SIZE = 50;
+
+  private GroupBatches() {}
+
+  /// Uses only Kafka's APIs, which brokers of every version support.
+  static List<GroupSnapshot> all(Admin admin) {
+    try {
+      var listed =
+          Futures.get(admin.listGroups(new ListGroupsOptions().timeoutMs(TIMEOUT_MS)).valid());
+      return read(admin, GroupReader.consumers(listed), Map.of());
+    } catch (ApiException _) {
+      // The overview must still open: it reports the brokers that do not respond.
+      return List.of();
+    }
+  }
+
+  /// Adds the members to the brokers' reports. Empty groups need no request.
+  static List<GroupSnapshot> complete(Admin admin, Collection<CoordinatedGroup> reported) {
+    List<GroupSnapshot> groups = new ArrayList<>();
+    Map<String, Map<TopicPartition, Long>> active = new HashMap<>();
+    for (CoordinatedGroup group : reported) {
+      if (group.state() == GroupState.EMPTY) {
+        groups.add(GroupSnapshot.empty(group.id(), group.type(), group.committed()));
+      } else {
+        active.put(group.id(), group.committed());
+      }
+    }
+    groups.addAll(read(admin, List.copyOf(active.keySet()), active));
+    return groups;
+  }
+
+  private static List<GroupSnapshot> read(
+      Admin admin, List<String> ids, Map<String, Map<TopicPartition, Long>> committed) {
+    List<GroupSnapshot> groups = new ArrayList<>();
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+    int from = 0;
+    while (from < ids.size()) {
+      // A dead coordinator must not cost one time-out per batch.
+      boolean late = System.nanoTime() - deadlineNanos > 0;
+      int to = late ? ids.size() : Math.min(ids.size(), from + BATCH_SIZE);
+      groups.addAll(new GroupReader(admin).read(ids.subList(from, to), committed, (_, _) -> {}));
+      from = to;
+    }
+    return groups;
+  }
+}
