@@ -46,7 +46,7 @@ final class FolderCleanup {
   List<String> run() throws IOException {
     long lowestCleaned = Long.MAX_VALUE;
     List<String> swaps = new ArrayList<>();
-    List<String> names = disk.list(dir);
+    List<String> names = endClaims(disk.list(dir));
     for (String name : names) {
       if (Compactable.Workshop.is(name)) {
         disk.deleteTree(dir.resolve(name));
@@ -55,9 +55,7 @@ final class FolderCleanup {
       if (suffix.isEmpty()) {
         continue;
       }
-      if (Claim.isFile(name)) {
-        endClaim(name);
-      } else if (suffix.endsWith(LogFiles.DELETED)) {
+      if (suffix.endsWith(LogFiles.DELETED)) {
         foundAny = true;
         deleted.add(dir.resolve(name));
       } else if (suffix.endsWith(LogFiles.CLEANED)) {
@@ -84,15 +82,26 @@ final class FolderCleanup {
   }
 
   /// Before a `.swap` takes the segment's name.
-  private void endClaim(String name) throws IOException {
-    unreplayed = !replayed;
-    if (unreplayed) {
-      LogFlush.syncIfThere(disk, LogFiles.file(dir, LogFiles.offsetOf(name), LogFiles.LOG));
+  ///
+  /// @return the remaining names
+  private List<String> endClaims(List<String> names) throws IOException {
+    List<String> claims = names.stream().filter(Claim::isFile).toList();
+    if (claims.isEmpty()) {
+      return names;
     }
-    disk.delete(dir.resolve(name));
+    unreplayed = !replayed;
+    for (String name : names) {
+      if (unreplayed && LogFiles.is(name, LogFiles.LOG)) {
+        LogFlush.syncIfThere(disk, dir.resolve(name));
+      }
+    }
+    for (String claim : claims) {
+      disk.delete(dir.resolve(claim));
+    }
     if (unreplayed) {
       disk.syncDirectory(dir);
     }
+    return names.stream().filter(name -> !Claim.isFile(name)).toList();
   }
 
   /// What was cut is durably gone.

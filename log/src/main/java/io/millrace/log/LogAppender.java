@@ -6,6 +6,7 @@ import io.millrace.log.append.FollowerValidator;
 import io.millrace.log.append.LeaderValidator;
 import io.millrace.log.codec.BatchLimits;
 import io.millrace.log.format.BatchHeader;
+import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.Segment;
 import io.millrace.runtime.ShortageException;
@@ -159,6 +160,9 @@ final class LogAppender {
         roll(lastOffset - log.nextOffset <= Integer.MAX_VALUE ? log.nextOffset : firstOffset);
         segment = log.segments.active();
       }
+      if (segment.size() == 0) {
+        prepareFirstAppend(segment);
+      }
       segment.append(bytes, position, length, log.config.indexIntervalBytes());
       noteBatches(segment, bytes, position, length);
       log.pace.onAppend(segment.file(), segment.size(), length);
@@ -251,5 +255,14 @@ final class LogAppender {
       log.supersededSnapshots.add(before);
     }
     log.bytesSinceSnapshot = 0;
+  }
+
+  /// A cleanup of empty files may have unlinked the segment. Its file is then created again, by
+  /// this append or by an earlier read, and the next flush must make the name durable.
+  private void prepareFirstAppend(Segment segment) {
+    if (!log.disk.exists(segment.path(LogFiles.LOG))) {
+      segment.closeFiles();
+    }
+    log.folderDirty = true;
   }
 }

@@ -108,7 +108,9 @@ final class LogFlush implements FlushTicket {
     if (log.journaled.claims(active)) {
       return log.journaled.claim();
     }
-    return claimIds != null && log.config.syncsBeforeAck() && log.damage.isEmpty()
+    // A segment that a power failure leaves empty could be removed by a cleanup before the replay.
+    boolean hasRecords = log.segments.active().size() > 0;
+    return claimIds != null && hasRecords && log.config.syncsBeforeAck() && log.damage.isEmpty()
         ? new Claim(log.dir, active, claimIds.getAsLong())
         : null;
   }

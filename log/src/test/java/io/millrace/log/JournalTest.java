@@ -84,7 +84,7 @@ class JournalTest {
 
   private List<Path> journalFiles() {
     return hosted.disk().filesBelow(DATA).stream()
-        .filter(path -> path.toString().contains("journal"))
+        .filter(path -> path.toString().matches(".*(journal|txnindex).*"))
         .toList();
   }
 
@@ -119,7 +119,7 @@ class JournalTest {
   @Test
   void aCleanStopLeavesOnlyKafkasFiles() {
     startWithThreeGroups();
-    assertThat(journalFiles()).hasSize(2);
+    assertThat(journalFiles()).hasSize(3);
 
     hosted.stop();
     hosted.powerOff();
@@ -341,5 +341,55 @@ class JournalTest {
     hosted.start();
 
     assertThat(hosted.content(SEGMENT)).isEqualTo(compacted);
+  }
+
+  /// Deletes, durably, the files with these suffixes. "empty" matches all files without content.
+  private void cleanUp(String suffixes) {
+    hosted.run(() -> {
+      for (Path file : hosted.disk().filesBelow(DATA)) {
+        if (file.toString().matches(".*(" + suffixes + ")")
+            || (suffixes.contains("empty") && hosted.disk().size(file) == 0)) {
+          hosted.disk().delete(file);
+        }
+      }
+      hosted.disk().syncDirectory(FOLDER);
+    });
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "deleted",
+        "empty",
+        "index",
+        "deleted|tmp|cleaned|swap|empty|[.]index|timeindex|snapshot"
+      })
+  void aCleanupBeforeAndAfterAPowerFailureLosesNothing(String suffixes) {
+    startWithThreeGroups();
+    cleanUp(suffixes);
+    produce(ORDERS, 10);
+    loseTheTail();
+    cleanUp(suffixes);
+
+    hosted.start();
+
+    hosted.verify(ORDERS, 60);
+    assertThat(hosted.log(ORDERS).integrity()).isEqualTo(Integrity.WHOLE);
+  }
+
+  @Test
+  void anEmptyActiveSegmentSurvivesACleanupOfEmptyFiles() {
+    startWithThreeGroups();
+    hosted.run(() -> hosted.log(ORDERS).roll());
+    hosted.runFor(11);
+    cleanUp("empty");
+    produce(ORDERS, 10);
+    produce(ORDERS, 10);
+    hosted.powerOff();
+    cleanUp("empty");
+
+    hosted.start();
+
+    hosted.verify(ORDERS, 70);
   }
 }

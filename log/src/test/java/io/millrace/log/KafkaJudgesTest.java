@@ -159,10 +159,12 @@ class KafkaJudgesTest {
     on.log().prepareFlush(false, () -> 7).run();
     on.log().abandon();
     assertThat(files(".journal.deleted")).hasSize(1);
+    assertThat(files(".txnindex")).hasSize(1);
 
     try (Kafka kafka = new Kafka(on.dir, 0, false)) {
       assertThat(kafka.readAll()).hasSize(3);
       assertThat(files(".journal.deleted")).isEmpty();
+      assertThat(files(".txnindex")).isEmpty();
     }
   }
 

@@ -81,7 +81,13 @@ final class PartitionInspection {
   }
 
   private void sortFiles(Set<String> names) {
+    if (names.stream().anyMatch(Claim::isFile)) {
+      checkClaim();
+    }
     for (String name : names) {
+      if (Claim.isFile(name)) {
+        continue;
+      }
       String suffix = LogFiles.suffixOf(name);
       Path file = folder.resolve(name);
       switch (suffix) {
@@ -92,9 +98,7 @@ final class PartitionInspection {
           }
         }
         default -> {
-          if (Claim.isFile(name)) {
-            checkClaim();
-          } else if (suffix.endsWith(LogFiles.DELETED) || suffix.endsWith(LogFiles.CLEANED)) {
+          if (suffix.endsWith(LogFiles.DELETED) || suffix.endsWith(LogFiles.CLEANED)) {
             findings.add(Finding.note(file, "is a leftover and is removed"));
           } else if (suffix.endsWith(LogFiles.SWAP)) {
             findings.add(

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -150,12 +149,7 @@ public final class JournalReplay {
   private boolean stands(Claim claim) throws IOException {
     Boolean stands = standing.get(claim.id());
     if (stands == null) {
-      stands =
-          disk.isDirectory(claim.folder())
-              && disk.list(claim.folder()).stream()
-                  .map(claim.folder()::resolve)
-                  .toList()
-                  .containsAll(List.of(claim.file(), claim.segment()));
+      stands = disk.isDirectory(claim.folder()) && claim.isAmong(disk.list(claim.folder()));
       standing.put(claim.id(), stands);
     }
     return stands;

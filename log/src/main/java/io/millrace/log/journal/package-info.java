@@ -10,12 +10,12 @@
 ///                                            |
 ///                                            entry: claim, position, batches
 ///                                                     |
-///  orders-0/00000000000000000000.<claim>.journal.deleted                  an empty file
+///  orders-0/00000000000000000000.<claim>.journal.deleted                  and its backup
 /// ```
 ///
-/// An entry counts as long as the file of its [Claim] exists. While it does, the segment only
-/// grows. So an entry can be replayed at any time, in any order, and any number of times. The
-/// journal needs no records of truncations, compactions, deletions or moves.
+/// An entry counts as long as a file of its [Claim] exists. While it does, the segment only grows.
+/// So an entry can be replayed at any time, in any order, and any number of times. The journal
+/// needs no records of truncations, compactions, deletions or moves.
 ///
 /// Invariants:
 ///

@@ -23,6 +23,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -228,7 +229,12 @@ public final class NioDisk implements Disk {
 
   @Override
   public void replace(Path path, byte[] content) throws IOException {
-    openFiles.withSpare(() -> replaceOnce(path, content));
+    try {
+      openFiles.withSpare(() -> replaceOnce(path, content));
+    } catch (NoSuchFileException _) {
+      // A cleanup of *.tmp may have removed the temporary file before the rename.
+      openFiles.withSpare(() -> replaceOnce(path, content));
+    }
   }
 
   private void replaceOnce(Path path, byte[] content) throws IOException {
