@@ -6,6 +6,7 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.hosted.LogStarts;
+import io.millrace.replication.hosted.ReplicaPlacement;
 import io.millrace.replication.hosted.RoleLog;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
@@ -21,9 +22,13 @@ import java.io.IOException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.ClusterImage;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicsImage;
 import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /// What the broker does for its partitions and their fetchers: syncs, repairs, reports to the
@@ -42,6 +47,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   private final LogStarts logStarts;
   private final RoleLog roles = new RoleLog();
   private volatile ClusterImage cluster = ClusterImage.EMPTY;
+  private volatile TopicsImage topics = TopicsImage.EMPTY;
   private volatile @Nullable Function<Partition, RemoteLog> remoteLogs;
 
   /// When the last committed metadata was followed.
@@ -73,9 +79,10 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
     this.logStarts = new LogStarts(directories, environment.world().workers(), reportLoop);
   }
 
-  /// The brokers are these now.
-  void onCluster(ClusterImage image) {
-    cluster = image;
+  /// Called before the partitions follow the image.
+  void onImage(MetadataImage image) {
+    cluster = image.cluster();
+    topics = image.topics();
   }
 
   /// All partitions have followed the metadata.
@@ -130,6 +137,15 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
         && !registration.fenced()
         && !registration.inControlledShutdown()
         && (epoch == -1 || epoch == registration.epoch());
+  }
+
+  @Override
+  public boolean isDirectoryOffline(TopicIdPartition id, int broker) {
+    BrokerRegistration registration = cluster.broker(broker);
+    PartitionRegistration partition = topics.getPartition(id.topicId(), id.partition());
+    return registration != null
+        && partition != null
+        && !registration.hasOnlineDir(ReplicaPlacement.of(partition, broker).directory());
   }
 
   @Override

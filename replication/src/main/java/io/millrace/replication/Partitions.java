@@ -239,7 +239,7 @@ public final class Partitions implements ImageListener {
   }
 
   private void takeOver(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
-    services.onCluster(image.cluster());
+    services.onImage(image);
     lastImage = image;
     apply(delta, image);
     if (delta.clusterDelta() != null) {
@@ -422,12 +422,10 @@ public final class Partitions implements ImageListener {
 
   /// A log directory has failed: its partitions are no longer served. Any thread.
   public void onOffline(LogDirectory directory) {
-    services
-        .roles()
-        .during(() ->
-            table.partitions().stream()
-                .filter(partition -> partition.hosted().directory() == directory)
-                .forEach(Partition::takeOffline));
+    List<Partition> failed = table.partitions().stream().filter(partition -> partition.hosted().directory() == directory).toList();
+services.roles().during(() -> failed.forEach(Partition::takeOffline));
+// Each request of a fetch session counts as a fetch of all partitions that remain in it.
+metadataLoop.execute(() -> failed.forEach(fetchers::unfollow));
   }
 
   /// A controlled shutdown begins. What the controller takes this broker out of the in-sync

@@ -30,6 +30,9 @@ final class FollowerProgress {
 
   private int sent;
 
+  private boolean inIsr;
+  private boolean silentSinceRemoval;
+
   FollowerProgress(int brokerId) {
     this.brokerId = brokerId;
   }
@@ -59,6 +62,17 @@ final class FollowerProgress {
     return epoch >= 0 || brokerEpoch < 0;
   }
 
+  /// The metadata has a new ISR, with or without this follower.
+  void onIsr(boolean member) {
+    silentSinceRemoval |= inIsr && !member;
+    inIsr = member;
+  }
+
+  /// Whether it was removed from the ISR and has not fetched since.
+  boolean isSilentSinceRemoval() {
+    return silentSinceRemoval;
+  }
+
   /// The leader epoch begins.
   void onLeaderEpoch(long leaderEnd, boolean inSync, long nowNanos) {
     caughtUpNanos = inSync ? nowNanos : NEVER;
@@ -73,6 +87,7 @@ final class FollowerProgress {
     } else if (fetchOffset >= leaderEndAtLastFetch) {
       caughtUpNanos = Math.max(caughtUpNanos, lastFetchNanos);
     }
+    silentSinceRemoval = false;
     logEndOffset = fetchOffset;
     logStartOffset = followerLogStart;
     brokerEpoch = epoch;

@@ -90,6 +90,21 @@ final class LeaderReplica implements ReplicaRole {
       beginEpoch();
     }
     maybeRecover();
+    maybeRemoveOffline();
+  }
+
+  /// A follower's directory may fail while the proposal to add it is in flight.
+  private void maybeRemoveOffline() {
+    List<Integer> offline = new ArrayList<>();
+    for (FollowerProgress follower : followers) {
+      int broker = follower.brokerId();
+      if (replica.state.isInSync(broker) && host.isDirectoryOffline(replica.id, broker)) {
+        offline.add(broker);
+      }
+    }
+    if (pending == null && !offline.isEmpty()) {
+      propose(isrMembers(NOBODY, offline));
+    }
   }
 
   private void beginEpoch() {
@@ -122,6 +137,7 @@ final class LeaderReplica implements ReplicaRole {
       if (broker != replica.brokerId) {
         FollowerProgress known = follower(broker);
         assigned.add(known != null ? known : new FollowerProgress(broker));
+        assigned.getLast().onIsr(state.isInSync(broker));
       }
     }
     followers = assigned.toArray(FollowerProgress[]::new);
@@ -176,8 +192,9 @@ final class LeaderReplica implements ReplicaRole {
 
   /// Without this a follower that is nearly there could be left behind by every append.
   private boolean isAboutToJoin(FollowerProgress follower, long end, long now) {
-    return follower.isCaughtUp(end, now, maxLagNanos)
-        && host.mayJoinIsr(follower.brokerId(), follower.brokerEpoch());
+    return !follower.isSilentSinceRemoval()
+        && follower.isCaughtUp(end, now, maxLagNanos)
+        && mayJoinIsr(follower.brokerId(), follower.brokerEpoch());
   }
 
   /// The offset below which everything is deleted for good: no replica that is in sync, or that may
@@ -198,11 +215,17 @@ final class LeaderReplica implements ReplicaRole {
     }
     long low = own;
     for (FollowerProgress follower : followers) {
-      if (inMaximalIsr(follower.brokerId()) || host.mayJoinIsr(follower.brokerId(), -1)) {
+      if (inMaximalIsr(follower.brokerId()) || mayJoinIsr(follower.brokerId(), -1)) {
         low = Math.min(low, follower.logStartOffset());
       }
     }
     return low;
+  }
+
+  /// The controller does not check the directory of a replica that joins. A fetch that was sent
+  /// just before the directory failed would bring the replica back.
+  private boolean mayJoinIsr(int broker, long brokerEpoch) {
+    return host.mayJoinIsr(broker, brokerEpoch) && !host.isDirectoryOffline(replica.id, broker);
   }
 
   private boolean inMaximalIsr(int broker) {
@@ -216,7 +239,7 @@ final class LeaderReplica implements ReplicaRole {
         && follower.logEndOffset() >= replica.highWatermark()
         && follower.logEndOffset() >= epochStart
         && follower.logStartOffset() >= replica.log.logStartOffset()
-        && host.mayJoinIsr(follower.brokerId(), follower.brokerEpoch())) {
+        && mayJoinIsr(follower.brokerId(), follower.brokerEpoch())) {
       LOG.debug(
           "{}: {} has caught up at {} and is to join",
           replica,
@@ -242,13 +265,14 @@ final class LeaderReplica implements ReplicaRole {
     FollowerProgress follower = follower(broker);
     return (pending != null && !mayWiden(broker))
         || replica.state.isInSync(broker)
-        || (follower != null && !host.mayJoinIsr(broker, follower.brokerEpoch()));
+        || (follower != null && !mayJoinIsr(broker, follower.brokerEpoch()));
   }
 
   /// Time has passed: proposes to go on without followers that have not kept up for
   /// `replica.lag.time.max.ms`.
   void onTick() {
     maybeRecover();
+    maybeRemoveOffline();
     if (pending != null) {
       return;
     }

@@ -7,6 +7,7 @@ import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.RoleChange;
 import java.io.IOException;
+import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /// What a [Partition] asks of whoever hosts it. Called outside of the partition's guard, except
@@ -27,6 +28,10 @@ public interface ReplicaHost {
   /// @param brokerEpoch -1 when the broker did not tell, [FollowerProgress#UNKNOWN_EPOCH] when it
   ///   never fetched
   boolean mayJoinIsr(int brokerId, long brokerEpoch);
+
+  /// Whether the metadata places that broker's replica in a log directory that has failed or is
+  /// missing. May be called under a guard.
+  boolean isDirectoryOffline(TopicIdPartition partition, int brokerId);
 
   /// Whether this broker still hears of the metadata log, so that it would soon know if it led no
   /// more. May be called under a guard.

@@ -96,4 +96,25 @@ class JoiningTogetherTest {
         .isEqualTo(FollowerPosition.Readiness.READY);
     assertThat(position.lastFetchedEpoch).isEqualTo(-1);
   }
+
+  @Test
+  void aFetchFromAFailedDirectoryDoesNotBringTheReplicaBack() {
+    state(2, 1, 2, 3);
+    broker.brokerWithOfflineDirectory = 3;
+    state(3, 1, 2);
+    fetches(3);
+    assertThat(told()).isNull();
+
+    broker.brokerWithOfflineDirectory = -1;
+    fetches(3);
+    assertThat(told()).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aReplicaWhoseDirectoryFailedWhileItJoinedIsRemovedAtOnce() {
+    fetches(3);
+    broker.brokerWithOfflineDirectory = 3;
+    state(2, 1, 3);
+    assertThat(told()).containsExactly(1);
+  }
 }

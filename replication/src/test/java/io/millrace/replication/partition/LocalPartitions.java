@@ -66,6 +66,11 @@ public final class LocalPartitions {
     }
 
     @Override
+    public boolean isDirectoryOffline(TopicIdPartition partition, int brokerId) {
+      return false;
+    }
+
+    @Override
     public boolean mayJoinIsr(int brokerId, long brokerEpoch) {
       return true;
     }

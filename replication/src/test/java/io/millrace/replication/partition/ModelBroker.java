@@ -203,6 +203,11 @@ final class ModelBroker implements ReplicaHost {
   }
 
   @Override
+  public boolean isDirectoryOffline(TopicIdPartition partition, int brokerId) {
+    return false;
+  }
+
+  @Override
   public boolean mayJoinIsr(int brokerId, long brokerEpoch) {
     return controller.mayJoin(brokerId, brokerEpoch);
   }

@@ -45,6 +45,7 @@ public final class TwoDirectories implements ReplicaHost {
   private final VirtualWorld world;
   private final LogConfig config;
   public final VirtualNode node;
+  int brokerWithOfflineDirectory = -1;
   final LogDirectories directories;
   public final ReplicationQuotas quotas;
   public final DirectoryMoves moves;
@@ -190,6 +191,11 @@ public final class TwoDirectories implements ReplicaHost {
   @Override
   public long nanos() {
     return world.nanos();
+  }
+
+  @Override
+  public boolean isDirectoryOffline(TopicIdPartition partition, int brokerId) {
+    return brokerId == brokerWithOfflineDirectory;
   }
 
   @Override

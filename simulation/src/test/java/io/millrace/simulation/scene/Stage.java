@@ -259,6 +259,11 @@ final class Stage {
     }
 
     @Override
+    public boolean isDirectoryOffline(TopicIdPartition partition, int brokerId) {
+      return false;
+    }
+
+    @Override
     public boolean mayJoinIsr(int brokerId, long brokerEpoch) {
       return true;
     }
