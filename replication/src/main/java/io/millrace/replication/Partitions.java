@@ -65,6 +65,7 @@ public final class Partitions implements ImageListener {
   private final EventLoop reportLoop;
   private final BrokerServices services;
   private final ReplicaLogs logs;
+  private final MissingReplicas missing;
   private final DirectoryMoves moves;
   private final TrafficBook traffic = new TrafficBook();
   private volatile TopicTable table = TopicTable.EMPTY;
@@ -129,14 +130,17 @@ public final class Partitions implements ImageListener {
             reportLoop,
             partition -> table.partition(partition));
     this.fetchers = new ReplicaFetchers(services);
+    this.placements = new PlacementReports(brokerId, reports);
+    this.missing = new MissingReplicas(brokerId, directories, placements);
     this.logs =
         new ReplicaLogs(
             brokerId,
             directories,
             environment,
             services,
-            new LateReplicas(metadataLoop, this::hostLate));
-    this.placements = new PlacementReports(brokerId, reports);
+            new LateReplicas(metadataLoop, this::hostLate),
+            missing);
+
     this.moves =
         new DirectoryMoves(
             directories,
@@ -182,6 +186,10 @@ public final class Partitions implements ImageListener {
     return traffic;
   }
 
+  public MissingReplicas missing() {
+    return missing;
+  }
+
   public LogDirectories directories() {
     return directories;
   }
@@ -202,14 +210,15 @@ public final class Partitions implements ImageListener {
           topic -> settings.of(image, topic).log(),
           logs.verdict(image),
           metadataLoop,
-          this::onLoad);
+          (found, failure) -> onLoad(image, found, failure));
     }
   }
 
-  private void onLoad(List<HostedLog> found, @Nullable IOException failure) {
+  private void onLoad(MetadataImage first, List<HostedLog> found, @Nullable IOException failure) {
     if (failure == null) {
       LOG.info("loaded {} logs", found.size());
       loaded = true;
+      missing.onLoaded(first.topics());
       scheduleTick();
       for (Runnable step = waitingForLoad.poll(); step != null; step = waitingForLoad.poll()) {
         step.run();
@@ -256,6 +265,7 @@ public final class Partitions implements ImageListener {
   private void apply(MetadataDelta delta, MetadataImage image) {
     TopicsDelta topics = delta.topicsDelta();
     if (topics != null) {
+      missing.onImage(image.topics());
       TopicTable.Draft draft = table.draft();
       for (Uuid deleted : topics.deletedTopicIds()) {
         deleteTopic(draft, deleted);
@@ -348,6 +358,9 @@ public final class Partitions implements ImageListener {
       traffic.onHosted(id.topic(), partition);
       draft.add(partition);
       placements.onHosted(partition, placement.directory(), registration.replicas.length == 1);
+    } else if (placement.isLost()) {
+      // The report of the loss was still in flight when the replica was created.
+      placements.report(partition);
     }
     LeaderState state = LeaderState.of(registration);
     partition.apply(state, topicSettings);
@@ -422,10 +435,13 @@ public final class Partitions implements ImageListener {
 
   /// A log directory has failed: its partitions are no longer served. Any thread.
   public void onOffline(LogDirectory directory) {
-    List<Partition> failed = table.partitions().stream().filter(partition -> partition.hosted().directory() == directory).toList();
-services.roles().during(() -> failed.forEach(Partition::takeOffline));
-// Each request of a fetch session counts as a fetch of all partitions that remain in it.
-metadataLoop.execute(() -> failed.forEach(fetchers::unfollow));
+    List<Partition> failed =
+        table.partitions().stream()
+            .filter(partition -> partition.hosted().directory() == directory)
+            .toList();
+    services.roles().during(() -> failed.forEach(Partition::takeOffline));
+    // Each request of a fetch session counts as a fetch of all partitions that remain in it.
+    metadataLoop.execute(() -> failed.forEach(fetchers::unfollow));
   }
 
   /// A controlled shutdown begins. What the controller takes this broker out of the in-sync

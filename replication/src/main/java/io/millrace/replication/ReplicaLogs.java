@@ -12,6 +12,7 @@ import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -33,6 +34,7 @@ final class ReplicaLogs {
   private final LogEnvironment environment;
   private final BrokerServices services;
   private final LateReplicas late;
+  private final MissingReplicas missing;
   private final Set<Uuid> offlineHere = new LinkedHashSet<>();
 
   /// @param late replicas that could not be made for want of room
@@ -41,12 +43,14 @@ final class ReplicaLogs {
       LogDirectories directories,
       LogEnvironment environment,
       BrokerServices services,
-      LateReplicas late) {
+      LateReplicas late,
+      MissingReplicas missing) {
     this.brokerId = brokerId;
     this.directories = directories;
     this.environment = environment;
     this.services = services;
     this.late = late;
+    this.missing = missing;
   }
 
   /// Which of the logs that a start finds are replicas of this broker.
@@ -93,11 +97,14 @@ final class ReplicaLogs {
   /// The replica with its log; null where it cannot be served.
   @Nullable Partition host(
       TopicIdPartition id, ReplicaPlacement placement, TopicSettings topicSettings) {
+    if (missing.contains(id)) {
+      return null;
+    }
     try {
       HostedLog hosted = directories.log(id.topicPartition());
       if (hosted == null) {
         LogDirectory directory = directories.directory(placement.directory());
-        if (directory == null && !placement.brokerChooses() && !isGone(placement.directory())) {
+        if (placement.mayBeOffline(directories)) {
           if (offlineHere.add(placement.directory())) {
             LOG.error(
                 "Log directory {} is not online here: {} and others in it are not served",
@@ -107,7 +114,11 @@ final class ReplicaLogs {
           return null;
         }
         if (directory == null) {
-          directory = directories.directoryForNewLog(id.topicPartition());
+          // Replacements of lost replicas belong on the new disk. Other logs avoid it.
+          boolean isNew = placement.directory().equals(DirectoryId.UNASSIGNED);
+          directory =
+              directories.directoryForNewLog(
+                  id.topicPartition(), each -> isNew && missing.areExpectedIn(each));
         }
         hosted =
             directories.create(

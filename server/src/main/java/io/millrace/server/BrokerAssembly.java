@@ -251,8 +251,9 @@ final class BrokerAssembly {
       return;
     }
     loaded = true;
-    if (directories.logs().stream()
-        .anyMatch(hosted -> hosted.log().integrity() != Integrity.WHOLE)) {
+    if (partitions.missing().lostReplicatedLog()
+        || directories.logs().stream()
+            .anyMatch(hosted -> hosted.log().integrity() != Integrity.WHOLE)) {
       quorum.retractCleanStop();
     }
     directories.start(dutyLoop);

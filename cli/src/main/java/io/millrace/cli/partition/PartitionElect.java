@@ -36,7 +36,8 @@ public final class PartitionElect extends AdminCommand {
       names = "--unclean",
       description =
           "Of partitions without a leader, make any replica that is there the leader. Records that"
-              + " only the lost replicas have are lost for good.")
+              + " only the lost replicas have are lost for good. If the logs of all replicas"
+              + " are missing, the partition starts again empty.")
   boolean unclean;
 
   public PartitionElect(Console console) {

@@ -166,7 +166,7 @@ final class DirectoryCheckpoints {
   /// Writes what has changed since the last time. Blocks.
   void write(LogDirectory directory) throws IOException {
     int loweredBefore = lowered(directory);
-    Map<TopicPartition, Long> points = new LinkedHashMap<>();
+    Map<TopicPartition, Long> points = ofMissingLogs(directory, OffsetCheckpoint.RECOVERY_POINTS);
     for (LogEntry entry : owner.entriesIn(directory)) {
       TopicPartition partition = entry.hosted.partition();
       // An owner that no longer lets anybody in leaves what was stored before.
@@ -186,7 +186,8 @@ final class DirectoryCheckpoints {
   /// Writes the log starts if one has changed. Blocks.
   void writeLogStarts(LogDirectory directory) throws IOException {
     synchronized (startsRound) {
-      Map<TopicPartition, Long> starts = new LinkedHashMap<>();
+      Map<TopicPartition, Long> starts =
+          ofMissingLogs(directory, OffsetCheckpoint.LOG_START_OFFSETS);
       for (LogEntry entry : owner.entriesIn(directory)) {
         TopicPartition partition = entry.hosted.partition();
         long before = logStartAtLoad(directory, partition);
@@ -228,7 +229,8 @@ final class DirectoryCheckpoints {
       }
     }
     synchronized (startsRound) {
-      Set<TopicPartition> here = new HashSet<>();
+      Set<TopicPartition> here = new HashSet<>(owner.inventory().retained());
+      here.remove(partition);
       owner.entriesIn(directory).forEach(entry -> here.add(entry.hosted.partition()));
       drop(
           directory,
@@ -250,6 +252,17 @@ final class DirectoryCheckpoints {
     }
   }
 
+  /// The entries of logs whose folder is missing. They are needed if the folder returns.
+  private Map<TopicPartition, Long> ofMissingLogs(LogDirectory directory, String name) {
+    Map<TopicPartition, Long> kept = new LinkedHashMap<>();
+    for (TopicPartition partition : owner.inventory().retained()) {
+      synchronized (guard) {
+        kept.computeIfAbsent(partition, of(directory).file(name)::get);
+      }
+    }
+    return kept;
+  }
+
   private Map<TopicPartition, Long> copy(LogDirectory directory, String name) {
     return new LinkedHashMap<>(of(directory).file(name));
   }
@@ -257,7 +270,8 @@ final class DirectoryCheckpoints {
   /// Writes the high watermarks if one has changed. Blocks.
   void writeHighWatermarks(LogDirectory directory) throws IOException {
     int loweredBefore = lowered(directory);
-    Map<TopicPartition, Long> watermarks = new LinkedHashMap<>();
+    Map<TopicPartition, Long> watermarks =
+        ofMissingLogs(directory, OffsetCheckpoint.HIGH_WATERMARKS);
     for (LogEntry entry : owner.entriesIn(directory)) {
       LogOwner guardian = entry.owner;
       TopicPartition partition = entry.hosted.partition();
@@ -275,7 +289,7 @@ final class DirectoryCheckpoints {
   /// Writes how far logs are compacted, if that has changed. Blocks.
   void writeCompacted(LogDirectory directory) throws IOException {
     int loweredBefore = lowered(directory);
-    Map<TopicPartition, Long> compacted = new LinkedHashMap<>();
+    Map<TopicPartition, Long> compacted = ofMissingLogs(directory, OffsetCheckpoint.COMPACTED);
     for (LogEntry entry : owner.entriesIn(directory)) {
       entry.guarded(log -> {
         if (log.compactable().compactedBelow() > 0) {

@@ -84,6 +84,7 @@ final class DirectoryClose {
         return;
       }
     }
+    owner.inventory().close();
     List<LogDirectory> online =
         owner.directories().stream().filter(LogDirectory::isOnline).toList();
     for (LogDirectory directory : online) {

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -92,6 +93,7 @@ final class DirectoryLoad {
       DirectoryStart start = DirectoryStart.begin(world.disk(), directory.path());
       LastStop lastStop = start.lastStop();
       owner.checkpoints().read(directory);
+      owner.inventory().read(directory);
       for (String name : world.disk().list(directory.path())) {
         TopicPartition partition = partitionOpenedAtStart(name);
         if (partition != null) {
@@ -303,7 +305,9 @@ final class DirectoryLoad {
       }
       Uuid stored = topicId(folder.path());
       Uuid topicId = identify(directory, folder, stored);
-      if (topicId == null || !verdict.belongsHere(partition, topicId, directory)) {
+      if (topicId == null
+          || !verdict.belongsHere(partition, topicId, directory)
+          || hasLostAllSegments(directory, folder, topicId)) {
         removal.markStray(directory, folder.path(), partition);
         return;
       }
@@ -314,6 +318,25 @@ final class DirectoryLoad {
     } catch (IOException e) {
       failed(directory, e);
     }
+  }
+
+  private boolean isListed(LogDirectory directory, Folder folder, Uuid topicId) {
+    return owner
+        .inventory()
+        .wasListedIn(directory, new TopicIdPartition(topicId, folder.partition()));
+  }
+
+  /// Such a folder counts as missing, instead of opening as an empty log. A tiered log may have all
+  /// its records in the remote store.
+  private boolean hasLostAllSegments(LogDirectory directory, Folder folder, Uuid topicId)
+      throws IOException {
+    TopicPartition partition = folder.partition();
+    return isListed(directory, folder, topicId)
+        && owner.checkpoints().recoveryPointAtLoad(directory, partition)
+            > owner.checkpoints().logStartAtLoad(directory, partition)
+        && !config(partition.topic()).tier().enabled()
+        && world.disk().list(folder.path()).stream()
+            .noneMatch(name -> LogFiles.suffixOf(name).startsWith(LogFiles.LOG));
   }
 
   /// Whose log a folder holds. The name alone does not tell: the topic may have been deleted and
@@ -330,7 +353,9 @@ final class DirectoryLoad {
       case SAME -> current;
       case OTHER -> null;
       case UNKNOWN ->
-          stored.equals(Uuid.ZERO_UUID) && !holdsUnflushedRecordsOnly(directory, folder)
+          stored.equals(Uuid.ZERO_UUID)
+                  && (isListed(directory, folder, current)
+                      || !holdsUnflushedRecordsOnly(directory, folder))
               ? current
               : null;
     };

@@ -26,6 +26,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,7 @@ public final class LogDirectories {
   private final Scrubber scrubber;
   private final Compactor compactor;
   private final LogTable table;
+  private final ReplicaInventory inventory;
 
   private LogDirectories(
       World world,
@@ -77,6 +80,7 @@ public final class LogDirectories {
     this.directories = List.copyOf(directories);
     this.table = new LogTable(this.directories);
     this.locks = locks;
+    this.inventory = new ReplicaInventory(world, this);
     this.unbrokenBrokerEpoch = unbrokenBrokerEpoch;
     this.notes = new BootNotes(world.disk(), this.directories);
     this.checkpoints = new DirectoryCheckpoints(world.disk(), this);
@@ -254,6 +258,7 @@ public final class LogDirectories {
 
   void add(HostedLog hosted) {
     table.put(newEntry(hosted));
+    inventory.onChange();
   }
 
   /// Another log takes the place of one, with the same owner.
@@ -261,6 +266,7 @@ public final class LogDirectories {
     LogEntry entry = newEntry(now);
     entry.owner = before.owner;
     table.put(entry);
+    inventory.onChange();
   }
 
   private LogEntry newEntry(HostedLog hosted) {
@@ -271,6 +277,10 @@ public final class LogDirectories {
   /// What the directory's device has yet to take.
   public Backlog backlog(LogDirectory directory) {
     return Objects.requireNonNull(backlogs.get(directory));
+  }
+
+  public ReplicaInventory inventory() {
+    return inventory;
   }
 
   DirectoryCheckpoints checkpoints() {
@@ -320,8 +330,11 @@ public final class LogDirectories {
 
   /// The online directory that a new replica should go to: the one that was asked for, or of those
   /// that are not cordoned the one with the fewest logs; a cordoned one where there is no other.
-  public LogDirectory directoryForNewLog(TopicPartition partition) throws IOException {
-    return table.place(partition);
+  ///
+  /// @param avoided further directories to treat as cordoned
+  public LogDirectory directoryForNewLog(TopicPartition partition, Predicate<LogDirectory> avoided)
+      throws IOException {
+    return table.place(partition, avoided);
   }
 
   /// Creates the folder and files of a new replica, or gives the log that is there. Blocks (a few
@@ -365,6 +378,7 @@ public final class LogDirectories {
       removal.removeFolder(
           entry.hosted.directory(), log.dir(), partition, log.config().fileDeleteDelayMs());
     }
+    inventory.onChange();
     checkpoints.forget(entry.hosted.directory(), partition);
   }
 
@@ -465,6 +479,8 @@ public final class LogDirectories {
     listener.onOffline(directory, cause);
     journal(directory).onOffline();
     for (LogEntry entry : entriesIn(directory)) {
+      inventory.retain(
+          new TopicIdPartition(entry.hosted.topicId(), entry.hosted.partition()), directory.name());
       table.remove(entry.hosted.partition());
       entry.hosted.log().abandon();
     }

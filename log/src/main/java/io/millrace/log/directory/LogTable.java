@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +82,8 @@ final class LogTable {
   }
 
   /// As [LogDirectories#directoryForNewLog].
-  synchronized LogDirectory place(TopicPartition partition) throws IOException {
+  synchronized LogDirectory place(TopicPartition partition, Predicate<LogDirectory> avoided)
+      throws IOException {
     LogDirectory wanted = preferred.remove(partition);
     if (wanted != null && wanted.isOnline()) {
       return wanted;
@@ -89,7 +91,9 @@ final class LogTable {
     LogDirectory best = null;
     long fewest = Long.MAX_VALUE;
     for (LogDirectory directory : directories) {
-      long logs = of(directory).size() + (cordoned.contains(directory) ? 1L << 40 : 0);
+      long logs =
+          of(directory).size()
+              + (cordoned.contains(directory) || avoided.test(directory) ? 1L << 40 : 0);
       if (directory.isOnline() && logs < fewest) {
         best = directory;
         fewest = logs;

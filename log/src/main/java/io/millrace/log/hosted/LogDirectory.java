@@ -24,6 +24,11 @@ public final class LogDirectory {
     return path;
   }
 
+  /// The absolute path, as DescribeLogDirs reports it.
+  public String name() {
+    return path.toAbsolutePath().toString();
+  }
+
   /// `directory.id` of its `meta.properties`.
   public Uuid id() {
     return id;

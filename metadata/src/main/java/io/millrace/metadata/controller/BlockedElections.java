@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.image.ImageListener;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -9,6 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.controller.EligibleLeaders;
 import org.apache.kafka.controller.QuorumController;
+import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicDelta;
@@ -16,6 +18,7 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.loader.LoaderManifest;
 import org.apache.kafka.metadata.LeaderConstants;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +27,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Kafka's controller elects the last known leader only when no eligible one is left (KIP-966). A
 /// replica that a reassignment took away stays eligible, so the partition would wait for ever.
+///
+/// The controller also holds no election when a replica is assigned to an online directory again,
+/// as after its missing log has returned. Such partitions are found here too.
 ///
 /// Every controller keeps the list, and the active one acts on it. On the `metadata` loop.
 public final class BlockedElections implements ImageListener {
@@ -43,8 +49,12 @@ public final class BlockedElections implements ImageListener {
   @Override
   public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
     if (delta.topicsDelta() != null) {
-      blocked.removeIf(partition -> !isBlocked(registration(image, partition)));
-      delta.topicsDelta().changedTopics().values().forEach(this::noteBlocked);
+      blocked.removeIf(partition -> !isBlocked(registration(image, partition), image.cluster()));
+      delta
+          .topicsDelta()
+          .changedTopics()
+          .values()
+          .forEach(topic -> noteBlocked(topic, image.cluster()));
     }
     unblock();
   }
@@ -55,11 +65,11 @@ public final class BlockedElections implements ImageListener {
     unblock();
   }
 
-  private void noteBlocked(TopicDelta topic) {
+  private void noteBlocked(TopicDelta topic, ClusterImage brokers) {
     topic
         .partitionChanges()
         .forEach((index, now) -> {
-          if (isBlocked(now)) {
+          if (isBlocked(now, brokers)) {
             blocked.add(new TopicPartition(topic.name(), index));
           }
         });
@@ -84,9 +94,22 @@ public final class BlockedElections implements ImageListener {
     return topic == null ? null : topic.partitions().get(partition.partition());
   }
 
-  private static boolean isBlocked(@Nullable PartitionRegistration partition) {
+  private static boolean isBlocked(
+      @Nullable PartitionRegistration partition, ClusterImage brokers) {
     return partition != null
         && partition.leader == LeaderConstants.NO_LEADER
-        && EligibleLeaders.hasStrangers(partition);
+        && (EligibleLeaders.hasStrangers(partition) || hasOnlineCandidate(partition, brokers));
+  }
+
+  private static boolean hasOnlineCandidate(PartitionRegistration partition, ClusterImage brokers) {
+    int[] eligible = partition.elr.length > 0 ? partition.elr : partition.lastKnownElr;
+    return Arrays.stream(partition.isr.length > 0 ? partition.isr : eligible)
+        .filter(id -> Replicas.contains(partition.replicas, id))
+        .mapToObj(brokers::broker)
+        .anyMatch(broker ->
+            broker != null
+                && !broker.fenced()
+                && !broker.inControlledShutdown()
+                && broker.hasOnlineDir(partition.directory(broker.id())));
   }
 }

@@ -4,11 +4,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -20,6 +25,9 @@ public final class EligibleLeaders {
 
   /// The first version of the record that names eligible leaders, who have to be there already.
   private static final short RECORD_VERSION = 2;
+
+  /// The first version of the record that names directories.
+  private static final short DIRECTORIES_VERSION = 1;
 
   /// Of one call; the controller writes at most 10,000 records at once.
   private static final int MOST_RECORDS = 1_000;
@@ -58,6 +66,67 @@ public final class EligibleLeaders {
             "electWithoutStrangers",
             context.deadlineNs(),
             () -> ControllerResult.of(elections(controller.replicationControl(), some), null)));
+  }
+
+  /// Handles ElectLeaders. An unclean election that names its partitions may also choose a replica
+  /// whose log is lost, if no registered broker has a copy. That replica starts empty. Any thread.
+  public static CompletableFuture<ElectLeadersResponseData> elect(
+      Controller controller, ControllerRequestContext context, ElectLeadersRequestData request) {
+    if (request.electionType() != ElectionType.UNCLEAN.value
+        || request.topicPartitions() == null
+        || !(controller instanceof QuorumController quorum)) {
+      return controller.electLeaders(context, request);
+    }
+    // The controller's queue keeps the order: the election sees the first event's records.
+    return quorum
+        .appendWriteEvent(
+            "resetLostReplicas",
+            context.deadlineNs(),
+            () -> ControllerResult.of(resetLost(quorum, request), null))
+        .thenCombine(controller.electLeaders(context, request), (_, response) -> response);
+  }
+
+  private static List<ApiMessageAndVersion> resetLost(
+      QuorumController controller, ElectLeadersRequestData request) {
+    ReplicationControlManager replication = controller.replicationControl();
+    List<ApiMessageAndVersion> records = new ArrayList<>();
+    for (var topic : request.topicPartitions()) {
+      for (int index : new TreeSet<>(topic.partitions())) {
+        PartitionRegistration now =
+            registration(replication, new TopicPartition(topic.topic(), index));
+        int chosen = now == null ? -1 : replicaToReset(now, controller.clusterControl());
+        if (now != null && chosen >= 0) {
+          Uuid[] directories = now.directories.clone();
+          directories[chosen] = DirectoryId.UNASSIGNED;
+          records.add(
+              new ApiMessageAndVersion(
+                  new PartitionChangeRecord()
+                      .setTopicId(replication.getTopicId(topic.topic()))
+                      .setPartitionId(index)
+                      .setDirectories(List.of(directories)),
+                  DIRECTORIES_VERSION));
+        }
+      }
+    }
+    return records;
+  }
+
+  /// The index of the first lost replica on an active broker; -1 if there is none, or a copy
+  /// exists.
+  private static int replicaToReset(
+      PartitionRegistration partition, ClusterControlManager brokers) {
+    int chosen = -1;
+    for (int i = partition.replicas.length - 1; i >= 0; i--) {
+      BrokerRegistration broker = brokers.registration(partition.replicas[i]);
+      if (broker != null && broker.hasOnlineDir(partition.directories[i])) {
+        return -1;
+      }
+      if (partition.directories[i].equals(DirectoryId.LOST)
+          && brokers.isActive(partition.replicas[i])) {
+        chosen = i;
+      }
+    }
+    return chosen;
   }
 
   /// Whether one of the partition's eligible leaders is no replica of it.

@@ -1,5 +1,7 @@
 package io.millrace.replication.hosted;
 
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.hosted.LogDirectory;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -23,5 +25,18 @@ public record ReplicaPlacement(boolean here, Uuid directory) {
 
   public boolean brokerChooses() {
     return DirectoryId.reserved(directory);
+  }
+
+  /// Whether this broker has reported the replica's log as missing.
+  public boolean isLost() {
+    return directory.equals(DirectoryId.LOST);
+  }
+
+  /// Whether the assigned directory may be one that has failed. The id of such a directory is not
+  /// always known.
+  public boolean mayBeOffline(LogDirectories directories) {
+    return !brokerChooses()
+        && directories.directory(directory) == null
+        && !directories.directories().stream().allMatch(LogDirectory::isOnline);
   }
 }

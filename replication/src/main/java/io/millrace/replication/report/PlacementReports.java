@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.DirectoryId;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.TopicsImage;
@@ -17,13 +18,14 @@ import org.slf4j.LoggerFactory;
 /// Tells the controller in which log directory a replica lies, where that is not the one that the
 /// metadata names (KIP-858).
 ///
-/// A replica whose directory is gone, because its disk was replaced, is made anew and empty. It is
-/// told of only when there is a leader to copy from in a metadata image that has this broker's
-/// registration. Until then the controller does not know its directory, and so cannot elect it: not
-/// even as the last known leader of KIP-966, which it is where it registers last of all after a
-/// power failure. It would have the others, who may have lost nothing, cut all that they have. A
-/// leader that is elected after the registration ends that: nobody is the last known one any more,
-/// and this replica is not in sync. Kafka's broker tells at once.
+/// A replica whose directory is gone, because its disk was replaced, is made anew and empty unless
+/// it may be the last copy ([io.millrace.replication.MissingReplicas]). It is told of only when
+/// there is a leader to copy from in a metadata image that has this broker's registration. Until
+/// then the controller does not know its directory, and so cannot elect it: not even as the last
+/// known leader of KIP-966, which it is where it registers last of all after a power failure. It
+/// would have the others, who may have lost nothing, cut all that they have. A leader that is
+/// elected after the registration ends that: nobody is the last known one any more, and this
+/// replica is not in sync. Kafka's broker tells at once.
 ///
 /// Where there is no other replica, nothing is left to wait for. Where no other replica has its
 /// directory, one that no clean election would choose is told of. An unclean election then finds
@@ -100,5 +102,10 @@ public final class PlacementReports {
   /// Tells where the replica lies. Any thread.
   public void report(Partition partition) {
     reports.onPlaced(partition.id(), partition.hosted().directory().id());
+  }
+
+  /// Reports that the replica's log is missing.
+  public void reportLost(TopicIdPartition replica) {
+    reports.onPlaced(replica, DirectoryId.LOST);
   }
 }

@@ -53,6 +53,7 @@ import org.apache.kafka.common.requests.AlterClientQuotasRequest;
 import org.apache.kafka.common.requests.AlterClientQuotasResponse;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
+import org.apache.kafka.controller.EligibleLeaders;
 import org.apache.kafka.metadata.BrokerHeartbeatReply;
 import org.apache.kafka.metadata.BrokerRegistrationReply;
 import org.apache.kafka.server.config.ServerConfigs;
@@ -127,7 +128,7 @@ public final class ControllerCalls {
         ApiKeys.ELECT_LEADERS,
         (request, body, _) -> {
           authorization.requireOnCluster(request.caller(), AclOperation.ALTER);
-          return controller.electLeaders(contexts.of(request, body.timeoutMs()), body);
+          return EligibleLeaders.elect(controller, contexts.of(request, body.timeoutMs()), body);
         });
     this.<AlterPartitionReassignmentsRequestData>put(
         ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
