@@ -18,6 +18,7 @@ import io.millrace.simulation.client.admin.QuorumOperator;
 import io.millrace.simulation.client.reader.ReaderClient;
 import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.CoordinatorTimes;
+import io.millrace.simulation.cluster.DurableEndHolds;
 import io.millrace.simulation.cluster.FaultInjector;
 import io.millrace.simulation.cluster.ImagesAgree;
 import io.millrace.simulation.cluster.LeaderStory;
@@ -33,6 +34,7 @@ import io.millrace.simulation.cluster.WallClocks;
 import io.millrace.simulation.replica.ReplicaProbe;
 import io.millrace.simulation.rewrite.CoverageMark;
 import io.millrace.simulation.rewrite.CoverageMarks;
+import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultSchedule;
@@ -80,6 +82,7 @@ public final class ClusterRun {
   private final ImagesAgree images = new ImagesAgree();
   private final SlowIsNotDead slow = new SlowIsNotDead();
   private final SyncedSurvives synced = new SyncedSurvives();
+  private final DurableEndHolds durable = new DurableEndHolds();
   private final LeaderStory leaders;
   private final Ledger ledger;
   private final VirtualNode clientMachine;
@@ -226,7 +229,10 @@ public final class ClusterRun {
     List<Fault> faults =
         FaultSchedule.draw(world.seed(), from, to, scenario.nodes(), scenario.possibleFaults());
     scheduledFaults = faults.size();
-    mayBeCorrupt = faults.stream().anyMatch(fault -> fault.kind() == FaultKind.BIT_FLIP);
+    mayBeCorrupt =
+        faults.stream()
+            .anyMatch(fault ->
+                fault.kind() == FaultKind.BIT_FLIP || fault.kind() == FaultKind.CORRUPT_JOURNAL);
     injector.schedule(faults, to);
     chaos = true;
     agenda.runUntil(to);
@@ -295,6 +301,9 @@ public final class ClusterRun {
   }
 
   private void afterEvent() {
+    if (scenario.durability() == Durability.FSYNC) {
+      durable.check(cluster.nodes());
+    }
     tiered.ifPresent(TieredWork::glance);
     if (world.seed() % SEEDS_A_CLOSE_LOOK == 0) {
       glance();

@@ -115,7 +115,7 @@ public final class RunLoader {
             call(DaysRun.class, "inside", new Class<?>[] {long.class, long.class}, seed, dayMs));
   }
 
-  private Object call(Class<?> type, String method, Class<?>[] types, Object... arguments) {
+  Object call(Class<?> type, String method, Class<?>[] types, Object... arguments) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(loader);

@@ -16,21 +16,21 @@ import java.util.function.BooleanSupplier;
 /// A cluster to which nothing happens but what a run does to it on purpose, and a topic with three
 /// replicas, with a steady client a partition where one is wanted: what [HandoverRun], [FreezeRun],
 /// [BalanceRun] and [DaysRun] have in common.
-final class SteadyCluster {
+public final class SteadyCluster {
 
-  static final long SECOND = 1_000_000_000L;
+  public static final long SECOND = 1_000_000_000L;
 
   private static final long PATIENCE_NANOS = 120 * SECOND;
   private static final long STEP_NANOS = SECOND / 100;
   private static final int REPLICAS = 3;
-  static final String TOPIC = "orders";
+  public static final String TOPIC = "orders";
 
-  final VirtualWorld world;
-  final SimulatedCluster cluster;
-  final List<SteadyClient> clients = new ArrayList<>();
+  public final VirtualWorld world;
+  public final SimulatedCluster cluster;
+  public final List<SteadyClient> clients = new ArrayList<>();
 
   /// @param properties of every node, beside those of any cluster
-  SteadyCluster(long seed, int nodes, Map<String, String> properties) {
+  public SteadyCluster(long seed, int nodes, Map<String, String> properties) {
     world = VirtualWorld.builder(seed).loops(2).build();
     cluster =
         new SimulatedCluster(
@@ -46,7 +46,13 @@ final class SteadyCluster {
   /// @return the clients' machine
   VirtualNode makeTopic(int partitions) {
     VirtualNode machine = world.node(SimulatedCluster.CLIENTS);
-    TopicSetUp topic = new TopicSetUp(machine, cluster.bootstrap(), TOPIC, partitions, REPLICAS);
+    TopicSetUp topic =
+        new TopicSetUp(
+            machine,
+            cluster.bootstrap(),
+            TOPIC,
+            partitions,
+            Math.min(REPLICAS, cluster.nodes().size()));
     topic.start();
     await("the topic", topic::isDone);
     return machine;
@@ -55,7 +61,7 @@ final class SteadyCluster {
   /// Makes the topic and starts the clients.
   ///
   /// @param patienceMs of a client with a connection that does not answer
-  void serve(int partitions, int patienceMs) {
+  public void serve(int partitions, int patienceMs) {
     VirtualNode machine = makeTopic(partitions);
     for (int i = 0; i < partitions; i++) {
       SteadyClient client = new SteadyClient(machine, cluster.bootstrap(), TOPIC, i, patienceMs);
@@ -64,7 +70,7 @@ final class SteadyCluster {
     }
   }
 
-  void await(String what, BooleanSupplier condition) {
+  public void await(String what, BooleanSupplier condition) {
     long end = world.nanos() + PATIENCE_NANOS;
     while (!condition.getAsBoolean()) {
       if (world.nanos() >= end) {

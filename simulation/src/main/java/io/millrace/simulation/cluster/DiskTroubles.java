@@ -3,6 +3,7 @@ package io.millrace.simulation.cluster;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.journal.Journal;
 import io.millrace.runtime.virtual.DiskFaults;
+import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.scenario.Fault;
 import java.nio.file.Path;
@@ -124,10 +125,62 @@ final class DiskTroubles {
     // It may not have been ready for a clean stop, or somebody else has started it.
     node.kill();
     if (empty) {
-      node.empty(directory);
+      node.beforeNextStart(DiskChange.delete(directory));
     }
     node.start();
     bad.remove(node.id());
     lacking.remove(node.id());
+  }
+
+  /// @param synced whether the node survives a power failure; it is killed otherwise
+  void cleanUp(SimulatedNode node, Fault fault, boolean synced) {
+    VirtualNode machine = node.machine();
+    bad.add(node.id());
+    lacking.add(node.id());
+    machine.dedicatedLoop("cleanup").execute(() -> DiskChange.cleanup().applyTo(machine));
+    agenda.after(
+        LOOK_NANOS,
+        () -> {
+          if (synced) {
+            node.powerOff();
+          } else {
+            node.kill();
+          }
+          startLater(node, fault, DiskChange.cleanup());
+          bad.remove(node.id());
+          lacking.remove(node.id());
+        });
+  }
+
+  void corruptJournal(SimulatedNode node, Fault fault) {
+    node.powerOff();
+    startLater(node, fault, JournalFile.corruption(fault.detail()));
+  }
+
+  private void startLater(SimulatedNode node, Fault fault, DiskChange change) {
+    node.beforeNextStart(change);
+    agenda.after(fault.lastsNanos(), node::start);
+  }
+
+  void startWithoutDirectory(SimulatedNode node, Fault fault) {
+    List<Path> directories = node.spareableDirectories();
+    Path directory = directories.get(fault.detail() % directories.size());
+    bad.add(node.id());
+    lacking.add(node.id());
+    node.kill();
+    node.beforeNextStart(DiskChange.unmount(directory));
+    node.start();
+    agenda.after(fault.lastsNanos(), () -> mountAgain(node, directory));
+  }
+
+  /// The disk hides the replicas that were copied to its mount point, so others must be in sync.
+  private void mountAgain(SimulatedNode node, Path directory) {
+    if (isSpare.test(node)) {
+      timeline.tell("fault", directory + " of " + node.name() + " is mounted again");
+      node.beforeNextStart(DiskChange.mount(directory));
+      startWithAll(node, directory, false);
+    } else {
+      agenda.after(LOOK_NANOS, () -> mountAgain(node, directory));
+    }
   }
 }

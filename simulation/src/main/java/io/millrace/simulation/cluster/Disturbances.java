@@ -1,5 +1,6 @@
 package io.millrace.simulation.cluster;
 
+import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,8 +48,16 @@ final class Disturbances {
 
   /// Freezes a node's process: nobody can wake it before.
   void freeze(SimulatedNode node, long nanos) {
-    node.machine().pause(nanos);
-    last(node.name(), nanos);
+    freeze(node.machine(), nanos);
+  }
+
+  void freezeClients(long nanos) {
+    freeze(world.node(SimulatedCluster.CLIENTS), nanos);
+  }
+
+  private void freeze(VirtualNode machine, long nanos) {
+    machine.pause(nanos);
+    last(machine.name(), nanos);
     frozenUntilNanos = Math.max(frozenUntilNanos, world.nanos() + nanos);
   }
 

@@ -193,6 +193,10 @@ public final class FaultInjector {
       case READ_ERROR -> disks.failReads(node, fault);
       case DISK_FULL -> disks.fill(node, fault);
       case DEAD_DIRECTORY -> disks.loseDirectory(node, fault);
+      case CLEANUP -> disks.cleanUp(node, fault, scenario.durability() == Durability.FSYNC);
+      case CORRUPT_JOURNAL -> disks.corruptJournal(node, fault);
+      case ABSENT_DIRECTORY -> disks.startWithoutDirectory(node, fault);
+      case SILENT_CLIENTS -> disturbances.freezeClients(fault.lastsNanos());
       case SLOW_LINK -> network.slowDown(fault);
       case SLOW_PROCESS -> {
         VirtualNode starved = node.machine();
@@ -273,14 +277,16 @@ public final class FaultInjector {
       case INDEX_FLIP -> othersAreWhole() ? null : "another replica may be the only one";
       case UPGRADE -> upgrade == null || upgrade.isOver() ? null : "one is under way";
       case BLACKOUT, CUT_PAIR, LOSS, CLOCK_JUMP, CLOCK_DRIFT, SLOW_DISK -> null;
-      case SLOW_LINK -> null;
+      case SLOW_LINK, SILENT_CLIENTS -> null;
+      case CLEANUP -> node.isReady() && disks.isQuiet() ? null : "it is down, or a disk is failing";
+      case CORRUPT_JOURNAL -> othersHaveAll() ? null : "another replica may be the only one";
       case CUT, CUT_ONE_WAY, DELAY, BANDWIDTH, RESET ->
           cluster.machine(fault.node()).equals(cluster.machine(fault.other()))
               ? "one machine only"
               : null;
       case DISK_ERROR, READ_ERROR, DISK_FULL ->
           scenario.nodes() > 1 && othersAreWhole() ? null : "another replica may be the only one";
-      case DEAD_DIRECTORY ->
+      case DEAD_DIRECTORY, ABSENT_DIRECTORY ->
           node.spareableDirectories().isEmpty()
               ? "it has one directory"
               : othersHaveAll() ? null : "another replica may be the only one";

@@ -153,7 +153,9 @@ public final class SimulatedCluster {
     boolean much = scenario.faults().size() > 3;
     String first = SimulatedNode.METADATA_DIRECTORY.toString();
     boolean two =
-        scenario.isTiered() || scenario.possibleFaults().contains(FaultKind.DEAD_DIRECTORY);
+        scenario.isTiered()
+            || scenario.possibleFaults().contains(FaultKind.DEAD_DIRECTORY)
+            || scenario.possibleFaults().contains(FaultKind.ABSENT_DIRECTORY);
     if (!two || (much && choice == 0)) {
       return Map.of("log.dirs", first);
     }

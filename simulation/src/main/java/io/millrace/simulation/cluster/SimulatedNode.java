@@ -8,10 +8,9 @@ import io.millrace.server.NodeStartException;
 import io.millrace.server.config.InvalidConfiguration;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.simulation.audit.Timeline;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +47,7 @@ public final class SimulatedNode {
   private long readyNanos;
   private boolean stopping;
   private boolean retired;
-  private @Nullable Path emptied;
+  private final ArrayDeque<DiskChange> diskChanges = new ArrayDeque<>();
 
   SimulatedNode(
       VirtualWorld world,
@@ -103,19 +102,9 @@ public final class SimulatedNode {
         .toList();
   }
 
-  /// The next start finds this directory gone, as after its device was replaced.
-  void empty(Path directory) {
-    emptied = directory;
-  }
-
-  /// In a step of the machine, before the node starts. A power failure does not undo it.
-  private static void clear(VirtualNode incarnation, Path directory) {
-    try {
-      incarnation.disk().deleteTree(directory);
-      incarnation.disk().syncDirectory(Path.of("/"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /// Applies a change to the disk just before the node next starts.
+  public void beforeNextStart(DiskChange change) {
+    diskChanges.add(change);
   }
 
   /// The last incarnation, alive or not.
@@ -145,7 +134,7 @@ public final class SimulatedNode {
 
   /// The next start takes these settings beside those of the cluster; those of the last call no
   /// more.
-  void configure(Map<String, String> settings) {
+  public void configure(Map<String, String> settings) {
     properties.clear();
     properties.putAll(original);
     properties.putAll(settings);
@@ -161,8 +150,7 @@ public final class SimulatedNode {
     ready = false;
     stopping = false;
     VirtualNode incarnation = machine;
-    Path gone = emptied;
-    emptied = null;
+
     try {
       NodeAssembly made =
           new NodeAssembly(
@@ -176,8 +164,8 @@ public final class SimulatedNode {
           .loops()
           .getFirst()
           .execute(() -> {
-            if (gone != null) {
-              clear(incarnation, gone);
+            while (!diskChanges.isEmpty()) {
+              diskChanges.remove().applyTo(incarnation);
             }
             try {
               made.open(() -> onReady(incarnation));

@@ -67,7 +67,23 @@ public enum FaultKind {
   SLOW_PROCESS,
   /// One disk fails for a moment and is mounted again. Its process ends, and what was not synced is
   /// gone in part, although the machine runs on.
-  REMOUNT;
+  REMOUNT,
+  /// Empty files and `*.deleted` are removed from a running node, and again after a crash.
+  CLEANUP,
+  /// One machine loses power, and its journal is corrupt or missing at the next start.
+  CORRUPT_JOURNAL,
+  /// A node starts once without one of its log directories.
+  ABSENT_DIRECTORY,
+  /// All clients stop sending and reading, and keep their connections open.
+  SILENT_CLIENTS;
+
+  /// Caused from outside the node's process. Drawn from a separate stream, and not among the usual.
+  public boolean isExternal() {
+    return switch (this) {
+      case CLEANUP, CORRUPT_JOURNAL, ABSENT_DIRECTORY, SILENT_CLIENTS -> true;
+      default -> false;
+    };
+  }
 
   /// What takes long and comes seldom. Drawn from a stream of its own, and not among the usual
   /// kinds: seeds that tests rely on were chosen without.
@@ -114,7 +130,7 @@ public enum FaultKind {
 
   /// Whether it is drawn from the stream of what usually goes wrong.
   public boolean isUsual() {
-    return !isLong() && !isSilent() && !isPartial() && !isSlow();
+    return !isLong() && !isSilent() && !isPartial() && !isSlow() && !isExternal();
   }
 
   /// Whether a run may hold many of it: a disk is lost once, and what may be corrupted must be

@@ -28,6 +28,7 @@ public final class FaultSchedule {
   private static final long LEAST_SLOW_GAP_NANOS = SECOND;
   private static final long MOST_SLOW_GAP_NANOS = 20 * SECOND;
   private static final long SLOW_FAULTS = 0x736c6f77L;
+  private static final long EXTERNAL_FAULTS = 0x657874L;
 
   /// Among other faults: else nobody would get much done in the whole run.
   private static final long MOST_SLOW_NANOS = 8 * SECOND;
@@ -77,6 +78,12 @@ public final class FaultSchedule {
         faults.set(i, faults.get(i).lasting(MOST_SLOW_NANOS));
       }
     }
+    draw(
+        new SplittableRandom(mix(seed ^ EXTERNAL_FAULTS)),
+        kinds.stream().filter(FaultKind::isExternal).toList(),
+        new Times(fromNanos, toNanos, LEAST_LONG_GAP_NANOS, MOST_LONG_GAP_NANOS),
+        nodes,
+        faults);
     return faults;
   }
 
@@ -116,6 +123,7 @@ public final class FaultSchedule {
     long longest =
         switch (kind) {
           case KILL, POWER, REMOUNT, RESTART, BLACKOUT, DISK_LOSS -> 4 * SECOND;
+          case CLEANUP, CORRUPT_JOURNAL, ABSENT_DIRECTORY, SILENT_CLIENTS -> 4 * SECOND;
           case PAUSE -> (nodes == 1 ? 3 : 6) * SECOND;
           case VOTER, MEMBERSHIP, CUT, CUT_ONE_WAY, CLOCK_DRIFT -> 6 * SECOND;
           case CUT_PAIR, DEAD_DIRECTORY -> 12 * SECOND;

@@ -92,7 +92,10 @@ public record Scenario(
   /// goes on without its disk, and without fsync nobody who has what its power failure takes.
   public Set<FaultKind> possibleFaults() {
     EnumSet<FaultKind> possible = copy(FaultKind.class, faults);
+
     if (nodes == 1) {
+      possible.remove(FaultKind.CORRUPT_JOURNAL);
+      possible.remove(FaultKind.ABSENT_DIRECTORY);
       possible.remove(FaultKind.DISK_ERROR);
       possible.remove(FaultKind.DISK_FULL);
       possible.remove(FaultKind.DISK_LOSS);

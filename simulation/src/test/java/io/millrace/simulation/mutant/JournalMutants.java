@@ -18,6 +18,21 @@ final class JournalMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.of(
+                "the journal's claim has no backup",
+                ONE + "kill,cleanup",
+                in("log.journal.Claim", "writeBackup").isEmpty())
+            .caught(2, Mutant.LOST),
+        Mutant.of(
+                "the journal acknowledges more than it wrote",
+                ONE + "power",
+                in("log.journal.Coverage", "onJournaled").isOff("Extent.endOffset", 1))
+            .caught(1, Set.of("DurableEndHolds", "Violation")),
+        Mutant.of(
+                "the journal acknowledges a group that it never wrote",
+                ONE + "kill",
+                in("log.journal.Journal", "commit").doesNotCall("DiskFile.write"))
+            .caught(1, Set.of("DurableEndHolds")),
+        Mutant.of(
                 "the journal is not synced",
                 ONE + "power",
                 in("log.journal.Journal", "commit").doesNotCall("DiskFile.sync"))

@@ -17,6 +17,28 @@ final class SceneMutants {
   static List<Mutant> all() {
     return List.of(
         of(
+            "the high watermark waits for a removed replica",
+            "DiskScenes.writesResumeWithinASecondOfADirectoryFailure",
+            in("replication.BrokerServices", "isDirectoryOffline").takes("hasOnlineDir", true),
+            in("replication.partition.FollowerProgress", "onIsr").isEmpty()),
+        of(
+            "a replica of a failed directory rejoins the ISR",
+            "DiskScenes.anIdleReplicaOfAFailedDirectoryStaysOutOfTheIsr",
+            in("replication.BrokerServices", "isDirectoryOffline").takes("hasOnlineDir", true),
+            in("replication.fetcher.ReplicaFetchers", "unfollow").isEmpty()),
+        of(
+            "a missing log is created empty",
+            "DiskScenes.theOnlyCopyReturnsWithItsDisk",
+            in("replication.MissingReplicas", "check").isEmpty()),
+        of(
+            "a missing log was never added to the inventory",
+            "DiskScenes.theOnlyCopyReturnsWithItsFolder",
+            in("log.directory.ReplicaInventory", "onChange").isEmpty()),
+        of(
+            "connections of silent clients stay open",
+            "DiskScenes.replicasConvergeWhenClientsFallSilent",
+            in("network.request.connection.Activity", "closeIfIdle").isEmpty()),
+        of(
             "a time index leads behind the record",
             "LogScenes.recordsAreFoundByTheirTime",
             in("log.segment.TimeIndex", "below").isOff("Entry.timestampMs", -20)),
