@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.tiering.store.StoreAddress;
 import io.millrace.tiering.store.StoreSettings;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
@@ -40,6 +41,15 @@ final class TierChecks {
           properties.get(StoreSettings.KEY_FILE),
           "only the stores of tier.store encrypt with it",
           "Remove the property, and use the plugin's own encryption");
+    }
+    for (String key : List.of(StoreSettings.S3_SSE, StoreSettings.S3_KMS_KEY)) {
+      problems.require(
+          !set.test(key)
+              || properties.getOrDefault(StoreSettings.STORE, "").strip().startsWith("s3:"),
+          key,
+          properties.get(key),
+          "server-side encryption needs an S3 bucket in tier.store",
+          "Remove the property; " + StoreSettings.KEY_FILE + " encrypts a folder");
     }
     problems.require(
         set.test(StoreSettings.S3_ACCESS_KEY) == set.test(StoreSettings.S3_SECRET_KEY),

@@ -25,6 +25,8 @@ public final class StoreSettings extends AbstractConfig {
   public static final String S3_REGION = "tier.s3.region";
   public static final String S3_PATH_STYLE = "tier.s3.path.style";
   public static final String S3_CA_FILE = "tier.s3.ca.file";
+  public static final String S3_SSE = "tier.s3.sse";
+  public static final String S3_KMS_KEY = "tier.s3.sse.kms.key.id";
   public static final String S3_ACCESS_KEY = "tier.s3.access.key.id";
   public static final String S3_SECRET_KEY = "tier.s3.secret.access.key";
 
@@ -45,6 +47,12 @@ public final class StoreSettings extends AbstractConfig {
     define(S3_REGION, Type.STRING, "", null);
     define(S3_PATH_STYLE, Type.BOOLEAN, null, null);
     define(S3_CA_FILE, Type.STRING, "", null);
+    define(S3_SSE, Type.STRING, "", ValidString.in("", "AES256", "aws:kms", "aws:kms:dsse"));
+    define(
+        S3_KMS_KEY,
+        Type.STRING,
+        "",
+        readBy(StoreSettings::checkKmsKey, "a KMS key id, ARN or alias"));
     define(S3_ACCESS_KEY, Type.STRING, "", null);
     define(S3_SECRET_KEY, Type.PASSWORD, "", null);
   }
@@ -85,6 +93,12 @@ public final class StoreSettings extends AbstractConfig {
           }
         },
         () -> forms);
+  }
+
+  private static void checkKmsKey(String id) {
+    if (!id.matches("\\p{Graph}{1,2048}")) {
+      throw new IllegalArgumentException("is not a KMS key id, ARN or alias");
+    }
   }
 
   private static void checkEndpoint(String url) {

@@ -28,7 +28,8 @@ class S3StoreTest {
                       StoreSettings.S3_SECRET_KEY,
                       "test",
                       StoreSettings.TIMEOUT_MS,
-                      "100")));
+                      "100")),
+              Map.of());
       byte[] moreThanSocketsHold = new byte[16 << 20];
 
       assertThatThrownBy(() ->

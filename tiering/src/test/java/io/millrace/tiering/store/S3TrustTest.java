@@ -72,6 +72,10 @@ class S3TrustTest {
   }
 
   private static String delete(String authorities) {
+    return delete(authorities, Map.of());
+  }
+
+  private static String delete(String authorities, Map<String, String> environment) {
     S3Store store =
         new S3Store(
             new StoreAddress.Bucket("bucket", ""),
@@ -84,11 +88,27 @@ class S3TrustTest {
                     StoreSettings.S3_ACCESS_KEY,
                     "test",
                     StoreSettings.S3_SECRET_KEY,
-                    "test")));
+                    "test")),
+            environment);
     try {
       return StoreBench.await(then -> store.delete("key", then));
     } finally {
       store.close();
+    }
+  }
+
+  @Test
+  void isReachedThroughAnAuthenticatingProxy() throws IOException {
+    String file = Files.writeString(directory.resolve("proxied.pem"), pem).toString();
+    try (TunnelProxy proxy = new TunnelProxy(server.getAddress(), "user:p@ss+")) {
+      String url = "http://user:p%40ss+@127.0.0.1:" + proxy.port();
+      delete(file, Map.of("HTTPS_PROXY", url, "NO_PROXY", "127.0.0.1"));
+      assertThat(proxy.tunnels).isEmpty();
+      assertThatThrownBy(() -> delete(file, Map.of("HTTPS_PROXY", url.replace("user", "other"))))
+          .hasMessageContaining("password in HTTPS_PROXY");
+      delete(file, Map.of("HTTPS_PROXY", url));
+      assertThat(proxy.tunnels)
+          .containsExactly("CONNECT 127.0.0.1:" + server.getAddress().getPort() + " HTTP/1.1");
     }
   }
 

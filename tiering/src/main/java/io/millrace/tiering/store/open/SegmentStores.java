@@ -40,6 +40,10 @@ public final class SegmentStores {
     if (settings.text(StoreSettings.STORE).isPresent()) {
       settings.text(StoreSettings.KEY_FILE).ifPresent(file -> keys(file, disk));
       settings.text(StoreSettings.S3_CA_FILE).ifPresent(Authorities::in);
+      if (StoreAddress.parse(settings.getString(StoreSettings.STORE))
+          instanceof StoreAddress.Bucket bucket) {
+        new S3Store(bucket, settings).close();
+      }
     } else {
       PluginStore.check(nodeSettings);
     }

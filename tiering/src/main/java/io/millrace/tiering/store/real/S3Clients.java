@@ -10,7 +10,6 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
@@ -30,15 +29,12 @@ final class S3Clients {
   private S3Clients() {}
 
   /// May wait for the network, where the instance is asked for its region.
-  static S3Client of(StoreSettings settings) {
-    Optional<String> endpoint =
-        settings
-            .text(StoreSettings.S3_ENDPOINT)
-            .or(() -> variable("AWS_ENDPOINT_URL_S3"))
-            .or(() -> variable("AWS_ENDPOINT_URL"));
+  static S3Client of(StoreSettings settings, S3PutOptions puts, EnvironmentProxy proxy) {
+    ProxiedHttpService.install();
+    Optional<String> endpoint = endpoint(settings);
     Optional<String> authorities =
         settings.text(StoreSettings.S3_CA_FILE).or(() -> variable("AWS_CA_BUNDLE"));
-    Apache5HttpClient.Builder http = Apache5HttpClient.builder();
+    Apache5HttpClient.Builder http = proxy.httpClient();
     authorities
         .map(Authorities::in)
         .ifPresent(trusted -> http.tlsTrustManagersProvider(() -> trusted));
@@ -51,10 +47,7 @@ final class S3Clients {
                 Objects.requireNonNullElse(
                     settings.getBoolean(StoreSettings.S3_PATH_STYLE), endpoint.isPresent()))
             .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-            .requestChecksumCalculation(
-                settings.provesAll()
-                    ? RequestChecksumCalculation.WHEN_REQUIRED
-                    : RequestChecksumCalculation.WHEN_SUPPORTED)
+            .requestChecksumCalculation(puts.checksums())
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
     endpoint.map(URI::create).ifPresent(builder::endpointOverride);
     settings
@@ -69,6 +62,13 @@ final class S3Clients {
         .map(StaticCredentialsProvider::create)
         .ifPresent(builder::credentialsProvider);
     return builder.build();
+  }
+
+  static Optional<String> endpoint(StoreSettings settings) {
+    return settings
+        .text(StoreSettings.S3_ENDPOINT)
+        .or(() -> variable("AWS_ENDPOINT_URL_S3"))
+        .or(() -> variable("AWS_ENDPOINT_URL"));
   }
 
   private static Optional<String> variable(String name) {

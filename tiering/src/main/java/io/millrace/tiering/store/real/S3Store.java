@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.security.cert.CertificateException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
@@ -21,13 +22,22 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /// Objects in a bucket of S3 or of a compatible server. The first request makes the client.
 public final class S3Store implements ObjectStore {
   private final StoreAddress.Bucket bucket;
+  private final S3PutOptions puts;
   private final OnDemand<S3Client> client;
   private final StoreThreads writers = StoreThreads.writers();
   private final StoreThreads readers = StoreThreads.readers();
 
   public S3Store(StoreAddress.Bucket bucket, StoreSettings settings) {
+    this(bucket, settings, System.getenv());
+  }
+
+  /// @param environment has the proxy variables
+  public S3Store(
+      StoreAddress.Bucket bucket, StoreSettings settings, Map<String, String> environment) {
+    EnvironmentProxy proxy = new EnvironmentProxy(environment);
     this.bucket = bucket;
-    this.client = new OnDemand<>(() -> S3Clients.of(settings));
+    this.puts = S3PutOptions.of(settings);
+    this.client = new OnDemand<>(() -> S3Clients.of(settings, puts, proxy));
   }
 
   @Override
@@ -40,7 +50,10 @@ public final class S3Store implements ObjectStore {
               client
                   .get()
                   .putObject(
-                      put -> put.bucket(bucket.name()).key(bucket.prefix() + key),
+                      puts.request(content)
+                          .bucket(bucket.name())
+                          .key(bucket.prefix() + key)
+                          .build(),
                       RequestBody.fromContentProvider(
                           content::get, bytes, "application/octet-stream"));
               return key;
@@ -140,6 +153,7 @@ public final class S3Store implements ObjectStore {
       case 301 -> ". Set " + StoreSettings.S3_REGION + " to the bucket's region";
       case 401, 403 -> ". Check the credentials and their rights on the bucket";
       case 404 -> ". Create the bucket, or correct " + StoreSettings.STORE;
+      case 407 -> ". Check the user and password in HTTPS_PROXY or HTTP_PROXY";
       default -> "";
     };
   }
