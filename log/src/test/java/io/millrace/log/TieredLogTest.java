@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.producer.ActiveProducer;
@@ -19,7 +20,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -173,16 +177,7 @@ class TieredLogTest {
     for (int seed = 0; seed < 400; seed++) {
       VirtualWorld world = VirtualWorld.builder(seed).epochMs(StagedWorld.START_MS).build();
       VirtualNode node = world.node("follower");
-      PartitionLog empty = open(node);
-      node.disk().syncDirectory(Path.of("/"));
-      node.disk().faults().crashAfter(1 + seed % 80, Crash.POWER);
-      try {
-        empty.tierable().beginBehind(prefix);
-        node.disk().faults().calm();
-        node.powerOff();
-      } catch (Error crash) {
-        assertThat(node.alive()).as("%s", crash).isFalse();
-      }
+      beginBehindAndCrash(node, prefix, 1 + seed % 80);
 
       PartitionLog found = open(world.node("follower"));
       ends.add(found.logEndOffset());
@@ -193,6 +188,45 @@ class TieredLogTest {
       }
     }
     assertThat(ends).containsExactly(0L, 30L);
+  }
+
+  @Test
+  void aLogThatACrashLeftEmptyAboveZeroStillNeedsItsPrefix() throws IOException {
+    offloaded().incrementLogStartOffset(5);
+    LogPrefix prefix = Objects.requireNonNull(on.log().tierable().prefix());
+    Set<Long> ends = new TreeSet<>();
+    for (int seed = 0; seed < 160; seed++) {
+      VirtualWorld world = VirtualWorld.builder(seed).epochMs(StagedWorld.START_MS).build();
+      VirtualNode node = world.node("leader");
+      beginBehindAndCrash(node, prefix, 1 + seed % 80);
+      PartitionLog found = open(world.node("leader"));
+      ends.add(found.logEndOffset());
+      assertThat(found.tierable().mayNeedPrefix()).isEqualTo(found.logEndOffset() < 30);
+      assertThat(prefix.forLog(found.logStartOffset(), found.logEndOffset())).isEqualTo(prefix);
+    }
+    assertThat(ends).containsExactly(0L, 5L, 30L);
+  }
+
+  @Test
+  void aPrefixIsIncompleteUntilItsOpenTransactionsHaveMarkers() throws IOException {
+    MemoryRecords open =
+        MemoryRecords.withTransactionalRecords(
+            31, Compression.NONE, 8, (short) 0, 0, 2, new SimpleRecord(new byte[1]));
+    on.log().appendAsFollower(open.buffer(), 0, open.sizeInBytes(), 2);
+    on.log().roll();
+    byte[] producers = Files.readAllBytes(LogFiles.file(on.dir, 32, LogFiles.SNAPSHOT));
+    on.log()
+        .tierable()
+        .beginBehind(new LogPrefix(0, 32, EpochFile.content(on.log().epochs(), 32), producers));
+    assertThat(on.log().tierable().mayNeedPrefix()).isTrue();
+  }
+
+  @Test
+  void aPrefixNeverLowersTheStartOrEndOfALog() throws IOException {
+    LogPrefix prefix = Objects.requireNonNull(offloaded().tierable().prefix());
+    assertThat(prefix.forLog(12, 12).logStartOffset()).isEqualTo(12);
+    assertThat(prefix.forLog(30, 30)).isNull();
+    assertThat(prefix.forLog(0, 31)).isNull();
   }
 
   @Test
@@ -245,6 +279,20 @@ class TieredLogTest {
       assertThat(found.producers().count()).as("seed %s", seed).isEqualTo(4);
     }
     assertThat(starts).containsExactly(0L, 10L, 20L, 30L);
+  }
+
+  private void beginBehindAndCrash(VirtualNode node, LogPrefix prefix, int diskCalls)
+      throws IOException {
+    PartitionLog empty = open(node);
+    node.disk().syncDirectory(Path.of("/"));
+    node.disk().faults().crashAfter(diskCalls, Crash.POWER);
+    try {
+      empty.tierable().beginBehind(prefix);
+      node.disk().faults().calm();
+      node.powerOff();
+    } catch (Error crash) {
+      assertThat(node.alive()).as("%s", crash).isFalse();
+    }
   }
 
   private PartitionLog open(VirtualNode node) throws IOException {
