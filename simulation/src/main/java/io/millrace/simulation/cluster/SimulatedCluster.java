@@ -190,8 +190,7 @@ public final class SimulatedCluster {
     properties.put("transaction.state.log.min.isr", minInSync);
     properties.put("transaction.state.log.num.partitions", "3");
     properties.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
-    // One cleaner lags, so that replicas differ when tiering is enabled late.
-    properties.put("log.cleaner.backoff.ms", scenario.isTiered() && id == 2 ? "20000" : "300");
+    properties.put("log.cleaner.backoff.ms", id == scenario.slowCleaner() ? "25000" : "300");
     properties.put("log.cleaner.min.cleanable.ratio", "0.3");
     properties.put("group.initial.rebalance.delay.ms", "200");
     properties.put("group.min.session.timeout.ms", "1000");

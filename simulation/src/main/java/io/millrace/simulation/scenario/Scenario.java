@@ -76,6 +76,12 @@ public record Scenario(
     return workloads.contains(Workload.TIERED);
   }
 
+  /// The broker whose log cleaner rarely runs, so that replicas differ when tiering is enabled
+  /// late. 0 for none.
+  public int slowCleaner() {
+    return isTiered() && nodes > 1 ? 2 : 0;
+  }
+
   /// Whether enough clients write and read for the run to have its least content.
   public boolean isBusy() {
     return workloads.containsAll(EnumSet.of(Workload.IDEMPOTENT, Workload.READER))

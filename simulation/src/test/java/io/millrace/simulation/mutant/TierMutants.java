@@ -11,7 +11,7 @@ final class TierMutants {
   private static final String KILLS = "nodes=1 seconds=20 workloads=tiered faults=kill";
   private static final String ELECTIONS = "nodes=3 workloads=tiered faults=kill,restart";
 
-  private static final String MOVES = "nodes=3 seconds=20 workloads=tiered faults=none";
+  private static final String MOVES = "nodes=3 workloads=tiered faults=none";
 
   private TierMutants() {}
 

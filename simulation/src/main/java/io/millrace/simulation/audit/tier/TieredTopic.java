@@ -58,6 +58,9 @@ public enum TieredTopic {
     }
     if (this == LATE) {
       all.put("min.cleanable.dirty.ratio", "0.01");
+      // Small indexes keep the cleaner from merging the whole log into one segment.
+      all.put("index.interval.bytes", "1");
+      all.put("segment.index.bytes", Integer.toString(segmentMs / 6));
       all.put("remote.log.delete.on.disable", "true");
     }
     return all;

@@ -57,9 +57,11 @@ public final class TieringSwitch implements SimulatedClient {
     Map<String, String> lagging =
         Map.of(
             ENABLE, "true", LAG_MS, Integer.toString(400 * scenario.seconds()), LOCAL_BYTES, "-2");
-    steps.add(new Step(cluster.random().nextInt(25) + (twice ? 0 : 35), () -> configure(lagging)));
-    steps.add(new Step(8, this::reassign));
-    steps.add(new Step(2, () -> send(AdminRequests.elect(TOPIC, 0))));
+    int first =
+        scenario.slowCleaner() > 0 && cluster.random().nextInt(4) > 0 ? scenario.slowCleaner() : 1;
+    addElection(twice ? cluster.random().nextInt(35) : cluster.random().nextInt(50, 65), first);
+    steps.add(new Step(1, () -> configure(lagging)));
+    addElection(8, first + 1);
     steps.add(new Step(5, () -> configure(Map.of(ENABLE, "true", LAG_MS, "0", LOCAL_BYTES, "1"))));
     schedule();
   }
@@ -84,15 +86,13 @@ public final class TieringSwitch implements SimulatedClient {
     configure(Map.of(ENABLE, "false"));
   }
 
-  private void reassign() {
-    int first = cluster.random().nextInt(scenario.nodes());
-    send(
-        AdminRequests.reassign(
-            TOPIC,
-            0,
-            IntStream.range(first, first + scenario.replicas())
-                .mapToObj(i -> 1 + i % scenario.nodes())
-                .toList()));
+  private void addElection(int pausePercent, int leader) {
+    List<Integer> replicas =
+        IntStream.range(0, scenario.replicas())
+            .mapToObj(i -> 1 + (leader - 1 + i) % scenario.nodes())
+            .toList();
+    steps.add(new Step(pausePercent, () -> send(AdminRequests.reassign(TOPIC, 0, replicas))));
+    steps.add(new Step(2, () -> send(AdminRequests.elect(TOPIC, 0))));
   }
 
   private void send(ApiMessage request) {
