@@ -64,10 +64,10 @@ export const questions = {
     4,
     async (user) => {
       await user.click('delay-alerts');
-      await user.click('Move the group…');
-      await user.click('To the start');
+      await user.click('Reset offsets…');
+      await user.click('Earliest');
       await user.sees(/Replays/);
-      await user.click(/^Move the group in/);
+      await user.click(/^Reset offsets in/);
       await user.page.locator('dialog [role=status]').waitFor();
     },
   ],

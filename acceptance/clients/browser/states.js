@@ -40,8 +40,8 @@ const STATES = {
     async (user) => {
       await user.opens('/groups?g=delay-alerts&do=reset');
       await user.sees('3 members are connected');
-      assert.ok(await user.find(/^Move the group in/).isDisabled());
-      await user.click(/^Move the group in/);
+      assert.ok(await user.find(/^Reset offsets in/).isDisabled());
+      await user.click(/^Reset offsets in/);
       await user.sees('Done.');
     },
   ],

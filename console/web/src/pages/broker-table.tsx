@@ -15,7 +15,7 @@ export function BrokerTable({ brokers, short }: { brokers: Broker[]; short?: boo
             <th>Broker</th>
             {!short && <th class="wide-only">Address</th>}
             <th class="wide-only">Rack</th>
-            <th class="n">Leads</th>
+            <th class="n">Leaders</th>
             {!short && <th class="n wide-only">Replicas</th>}
             <th class="n">
               Written/s
@@ -26,6 +26,7 @@ export function BrokerTable({ brokers, short }: { brokers: Broker[]; short?: boo
               <span class="unit" />
             </th>
             <th>Disk</th>
+            {!short && <td />}
           </tr>
         </thead>
         <tbody>
@@ -80,6 +81,7 @@ function BrokerRow({ broker, short }: { broker: Broker; short?: boolean }) {
           </td>
         </>
       )}
+      {!short && <td class="n">{!gone && <a href={`/brokers?settings=${broker.id}`}>Settings</a>}</td>}
     </Row>
   );
 }

@@ -13,7 +13,12 @@ export function Brokers() {
       {({ rows, quorum }) => (
         <>
           <h1>{headline(rows)}</h1>
-          <h2>Brokers</h2>
+          <div class="line heading">
+            <h2>Brokers</h2>
+            <a class="button right" href="/brokers?settings=default">
+              Cluster-wide settings
+            </a>
+          </div>
           <BrokerTable brokers={rows} />
           {rows.length > 1 && <Moves brokers={rows} />}
           {quorum && (
@@ -29,7 +34,7 @@ export function Brokers() {
                   <thead>
                     <tr>
                       <th>Node</th>
-                      <th class="n">Records behind</th>
+                      <th class="n">Lag</th>
                       <th class="grow" />
                     </tr>
                   </thead>

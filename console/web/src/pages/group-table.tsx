@@ -7,7 +7,8 @@ import { plain } from '../words/plain';
 import { duration, moment } from '../words/time';
 
 /** Whether a group has something left to read that is worth a line. */
-export const isBehind = (group: GroupRow): boolean => group.reason !== undefined || (group.behindMs ?? 0) > 60_000;
+export const isBehind = (group: GroupRow): boolean =>
+  group.reason !== undefined || group.complete === false || (group.behindMs ?? 0) > 60_000;
 
 /** The groups that are behind, slowest first as the node gave them. */
 export function BehindTable({ groups }: { groups: GroupRow[] }) {
@@ -25,8 +26,8 @@ export function GroupTable({ groups, short }: { groups: GroupRow[]; short?: bool
             <th>Group</th>
             <th class="wide-only">Topics</th>
             {!short && <th class="n wide-only">Members</th>}
-            <th class="n">Behind</th>
-            <th class="n">Records</th>
+            <th class="n">Time lag</th>
+            <th class="n">Lag</th>
           </tr>
         </thead>
         <tbody>
@@ -57,16 +58,23 @@ export function GroupLine({ group, short, flat }: { group: GroupRow; short?: boo
       <td class="n">
         <Behind group={group} />
       </td>
-      <td class="n">{group.behind === '0' ? '–' : digits(group.behind)}</td>
+      <td class="n">{lag(group)}</td>
     </Row>
   );
+}
+
+function lag({ behind, complete }: GroupRow): string {
+  if (complete !== false) return digits(behind);
+  return behind === '0' ? 'unknown' : `${digits(behind)} or more`;
 }
 
 /** Less than this is the way of things: consumers commit every few seconds. */
 export const KEEPS_UP_MS = 10_000;
 
 export function Behind({ group }: { group: GroupRow }) {
+  if (group.behindMs === undefined) return <span class="soft">unknown</span>;
   const time = (group.behindMs ?? 0) >= KEEPS_UP_MS ? duration(group.behindMs!) : '–';
+  if (Number(group.expired) && !group.behindMs) return <Say level="warn">expired</Say>;
   return group.reason ? <Say level="warn">{time}</Say> : <>{time}</>;
 }
 

@@ -2,6 +2,7 @@
 import { ResetDialog } from './reset';
 import { Flow } from '../parts/flow';
 import { Say } from '../parts/marks';
+import { ChangeDialog } from '../parts/plan';
 import { LongBody, Row, useSight } from '../parts/rows';
 import { Answer, Empty } from '../parts/states';
 import { go, to, toTopic, usePlace, withQuery } from '../route';
@@ -14,6 +15,25 @@ import { clock, duration, moment, today } from '../words/time';
 const ROW_PX = 31;
 
 export function Group({ id }: { id: string }) {
+  const deleting = usePlace().query.get('do') === 'delete';
+  // The dialog outlives the details, which disappear with the group.
+  return (
+    <>
+      <Details id={id} />
+      {deleting && (
+        <ChangeDialog
+          title={`Delete ${plain(id)}`}
+          verb="Delete group"
+          ask={{ kind: 'delete-group', group: id }}
+          close={() => go(withQuery({ do: null }))}
+          afterwards={() => go('/groups')}
+        />
+      )}
+    </>
+  );
+}
+
+function Details({ id }: { id: string }) {
   const { query } = usePlace();
   const answer = usePolled<Figures>(to('group', { id }));
   const doing = query.get('do');
@@ -36,7 +56,7 @@ export function Group({ id }: { id: string }) {
           <>
             <h1>{plain(group.headline)}</h1>
             {group.reason && <p>{plain(group.reason)}</p>}
-            {group.flow && <Flow flow={group.flow} above="Committed" below="Behind" state />}
+            {group.flow && <Flow flow={group.flow} above="Committed" below="Lag" state />}
             <div class="line actions">
               {before && (
                 <a class="button go" href={recordOf(before)}>
@@ -49,7 +69,10 @@ export function Group({ id }: { id: string }) {
                 </a>
               )}
               <a class="button" href={withQuery({ do: 'reset' })}>
-                Move the group…
+                Reset offsets…
+              </a>
+              <a class="button" href={withQuery({ do: 'delete' })}>
+                Delete group…
               </a>
             </div>
             <h2>Partitions</h2>
@@ -59,7 +82,7 @@ export function Group({ id }: { id: string }) {
               <Empty>It has committed no offset yet.</Empty>
             )}
             <h2>Members</h2>
-            {group.members.length ? <Members group={group} /> : <Empty>None. The group can be moved now.</Empty>}
+            {group.members.length ? <Members group={group} /> : <Empty>No active members.</Empty>}
             {(doing === 'reset' || (doing === 'skip' && before)) && (
               <ResetDialog group={group} skip={doing === 'skip' ? before : undefined} close={close} />
             )}
@@ -73,7 +96,7 @@ export function Group({ id }: { id: string }) {
 /** The partition whose next record holds a group in trouble; none where nobody reads. */
 function standsBefore(group: Figures): GroupPartition | undefined {
   if (!group.reason || !group.members.length) return undefined;
-  const behind = group.partitions.filter((p) => p.committed !== undefined && p.behind !== undefined && p.behind !== '0');
+  const behind = group.partitions.filter((p) => p.committed !== undefined && p.behind !== undefined && p.behind !== '0' && !Number(p.expired));
   return behind.reduce<GroupPartition | undefined>((a, b) => (a && (a.behindMs ?? 0) >= (b.behindMs ?? 0) ? a : b), undefined);
 }
 
@@ -91,8 +114,9 @@ function Partitions({ group, stuck }: { group: Figures; stuck: GroupPartition | 
           <th class="wide-only">Member</th>
           <th class="n">Committed</th>
           <th class="n wide-only">End</th>
-          <th class="n">Records behind</th>
-          <th class="n wide-only">Time behind</th>
+          <th class="n">Lag</th>
+          <th class="n wide-only">Expired</th>
+          <th class="n wide-only">Time lag</th>
           <th class="wide-only">Last commit</th>
         </tr>
       </thead>
@@ -121,7 +145,8 @@ function Partitions({ group, stuck }: { group: Figures; stuck: GroupPartition | 
               </td>
               <td class="n">{digits(p.committed)}</td>
               <td class="n wide-only">{digits(p.end)}</td>
-              <td class="n">{p.behind === '0' ? '–' : digits(p.behind)}</td>
+              <td class="n">{p.behind === undefined ? 'unknown' : digits(p.behind)}</td>
+              <td class="n wide-only">{Number(p.expired) ? <Say level="warn">{digits(p.expired)}</Say> : '–'}</td>
               <td class="n wide-only">{p.behindMs ? duration(p.behindMs) : '–'}</td>
               <td class="wide-only">{p === stuck ? <Say level="warn">{last}</Say> : last}</td>
             </Row>

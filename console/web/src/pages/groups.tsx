@@ -81,8 +81,8 @@ function LongGroups({ rows }: { rows: GroupRow[] }) {
           <th>Group</th>
           <th class="wide-only">Topics</th>
           <th class="n wide-only">Members</th>
-          <th class="n">Behind</th>
-          <th class="n">Records</th>
+          <th class="n">Time lag</th>
+          <th class="n">Lag</th>
         </tr>
       </thead>
       <tbody class="tall">

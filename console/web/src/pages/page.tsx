@@ -2,6 +2,7 @@
 import { useEffect } from 'preact/hooks';
 import { usePlace } from '../route';
 import { Access } from './access';
+import { BrokerSettings } from './broker-settings';
 import { Brokers } from './brokers';
 import { Changes } from './changes';
 import { Group } from './group';
@@ -23,7 +24,7 @@ export function Page() {
     case 'groups':
       return query.has('g') ? <Group id={query.get('g')!} key={query.get('g')} /> : <Groups />;
     case 'brokers':
-      return <Brokers />;
+      return query.has('settings') ? <BrokerSettings id={query.get('settings')!} key={query.get('settings')} /> : <Brokers />;
     case 'access':
       return <Access />;
     case 'changes':

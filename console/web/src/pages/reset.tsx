@@ -8,17 +8,18 @@ import { plain } from '../words/plain';
 import { fieldTime, fieldValue, zone } from '../words/time';
 
 const TARGETS = [
-  ['start', 'To the start'],
-  ['end', 'To the end'],
-  ['time', 'To a time'],
-  ['offset', 'To an offset'],
+  ['start', 'Earliest'],
+  ['end', 'Latest'],
+  ['time', 'Timestamp'],
+  ['offset', 'Specific offset'],
 ] as const;
 
 const HOUR_MS = 3_600_000;
 
 /** @param skip the partition of which the next record is skipped, and nothing else */
 export function ResetDialog({ group, skip, close }: { group: Group; skip?: GroupPartition; close: () => void }) {
-  const topics = [...new Set(group.partitions.map((p) => p.topic))];
+  const committed = group.partitions.filter((p) => p.committed !== undefined);
+  const topics = [...new Set(committed.map((p) => p.topic))];
   const [target, setTarget] = useState<(typeof TARGETS)[number][0]>('time');
   const [time, setTime] = useState(nodeNow() - HOUR_MS);
   const [offset, setOffset] = useState('');
@@ -37,15 +38,15 @@ export function ResetDialog({ group, skip, close }: { group: Group; skip?: Group
     ...(topic && { topic }),
     ...(topic && partition && { partitions: [Number(partition)] }),
   };
-  const partitions = group.partitions.filter((p) => p.topic === topic);
+  const partitions = committed.filter((p) => p.topic === topic);
   return (
     <ChangeDialog
-      title={`Move ${plain(group.id)}`}
-      verb="Move the group"
+      title={`Reset offsets of ${plain(group.id)}`}
+      verb="Reset offsets"
       ask={target === 'offset' && !/^\d+$/.test(offset) ? null : ask}
       close={close}
     >
-      <div class="fields" role="radiogroup" aria-label="Where to">
+      <div class="fields" role="radiogroup" aria-label="Reset to">
         {TARGETS.map(([value, words]) => (
           <label key={value} class="check">
             <input type="radio" name="to" value={value} checked={target === value} onChange={() => setTarget(value)} /> {words}

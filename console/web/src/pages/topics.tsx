@@ -20,7 +20,7 @@ const ONLY = [
   ['internal', 'Internal'],
 ] as const;
 
-const SORTS = ['name', 'rate', 'size', 'growth', 'lag'];
+const SORTS = ['name', 'count', 'rate', 'size', 'growth', 'lag'];
 
 export function Topics() {
   const { query } = usePlace();
@@ -81,10 +81,11 @@ export function Topics() {
 
 const COLUMNS = [
   ['name', 'Topic', ''],
+  ['count', 'Records', 'n wide-only'],
   [null, 'Records/s', 'n wide-only'],
   ['rate', 'Written/s', 'n'],
   ['size', 'Size', 'n'],
-  ['growth', 'Grows a day', 'n wide-only'],
+  ['growth', 'Growth/day', 'n wide-only'],
   [null, 'Partitions', 'n wide-only'],
   ['lag', 'Slowest group', 'wide-only'],
 ] as const;
@@ -113,7 +114,7 @@ function TopicTable({ found, question, by, desc }: Shown) {
               ) : (
                 title
               )}
-              {['Written/s', 'Size', 'Grows a day'].includes(title) && <span class="unit" />}
+              {['Written/s', 'Size', 'Growth/day'].includes(title) && <span class="unit" />}
             </th>
           ))}
         </tr>
@@ -161,6 +162,7 @@ function TopicLine({ topic }: { topic: TopicRow | undefined }) {
         <a href={toTopic(topic.name)}>{plain(topic.name)}</a>
         {topic.notInSync ? <Say level="warn">{topic.notInSync} not in sync</Say> : null}
       </td>
+      <td class="n wide-only">{topic.count === undefined ? 'unknown' : digits(topic.count)}</td>
       <td class="n wide-only">{topic.records ? count(topic.records) : '–'}</td>
       <td class="n">{size(topic.in)}</td>
       <td class="n">{size(topic.bytes)}</td>
@@ -175,8 +177,9 @@ function TopicLine({ topic }: { topic: TopicRow | undefined }) {
 
 function Slowest({ topic }: { topic: TopicRow }) {
   const group = topic.slowest;
-  if (!group) return <span class="soft">nobody reads</span>;
-  if ((group.behindMs ?? 0) < KEEPS_UP_MS && !group.reason) return <span class="soft">{plain(group.id)} keeps up</span>;
+  if (!group) return <span class="soft">no groups</span>;
+  if ((group.behindMs ?? Infinity) < KEEPS_UP_MS && !group.reason && group.complete !== false)
+    return <span class="soft">{plain(group.id)} keeps up</span>;
   return (
     <>
       <Behind group={group} /> <span class="soft">{plain(group.id)}</span>

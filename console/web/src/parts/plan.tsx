@@ -12,15 +12,17 @@ import { Say } from './marks';
 
 export interface ChangeProps {
   title: string;
-  /** What the button says: "Move the group". */
+  /** What the button says: "Reset offsets". */
   verb: string;
   /** The question for the node; null while the form lacks something. */
   ask: Record<string, unknown> | null;
   close: () => void;
+  /** Replaces `close` once the change is applied. */
+  afterwards?: () => void;
   children?: ComponentChildren;
 }
 
-export function ChangeDialog({ title, verb, ask, close, children }: ChangeProps) {
+export function ChangeDialog({ title, verb, ask, close, afterwards = close, children }: ChangeProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const { plan, error, forget } = usePlan(ask);
   const [typed, setTyped] = useState('');
@@ -48,7 +50,7 @@ export function ChangeDialog({ title, verb, ask, close, children }: ChangeProps)
   };
 
   return (
-    <dialog ref={dialog} onClose={close} aria-labelledby="change-title">
+    <dialog ref={dialog} onClose={state.done ? afterwards : close} aria-labelledby="change-title">
       <form onSubmit={run}>
         <h2 id="change-title">{title}</h2>
         {state.done ? (
@@ -56,12 +58,12 @@ export function ChangeDialog({ title, verb, ask, close, children }: ChangeProps)
             <p>{plain(state.done.done!)}</p>
             {state.done.undo && (
               <>
-                <p class="soft">This undoes it:</p>
+                <p class="soft">To undo:</p>
                 <Command text={state.done.undo} />
               </>
             )}
             <p class="buttons">
-              <button type="button" class="go" onClick={close}>
+              <button type="button" class="go" onClick={afterwards}>
                 Close
               </button>
             </p>
@@ -85,7 +87,7 @@ export function ChangeDialog({ title, verb, ask, close, children }: ChangeProps)
             {plan?.confirm && !reason && (
               <p>
                 <label>
-                  Records are lost. Type <b>{plain(plan.confirm)}</b>{' '}
+                  To confirm, type <b>{plain(plan.confirm)}</b>{' '}
                   <input value={typed} onInput={(e) => setTyped(e.currentTarget.value)} autocomplete="off" spellcheck={false} />
                 </label>
               </p>
@@ -113,10 +115,10 @@ function PlanRows({ plan }: { plan: Plan }) {
           <table>
             <thead>
               <tr>
-                <th>What</th>
-                <th>Now</th>
-                <th>Then</th>
-                <th>Which means</th>
+                <th>Item</th>
+                <th>Current</th>
+                <th>New</th>
+                <th>Effect</th>
               </tr>
             </thead>
             <tbody>
@@ -134,7 +136,7 @@ function PlanRows({ plan }: { plan: Plan }) {
           </table>
         </div>
       )}
-      {plan.command && <Command text={plan.command} />}
+      {plan.command ? <Command text={plan.command} /> : <p class="soft">No command does exactly the same.</p>}
     </>
   );
 }

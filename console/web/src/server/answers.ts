@@ -57,6 +57,9 @@ export interface GroupRow {
   kind: string;
   topics: string[];
   behind?: string;
+  /** False if `behind` is only a lower bound. */
+  complete?: boolean;
+  expired?: string;
   behindMs?: number;
   since?: number;
   /** There only where the group is in trouble. */
@@ -88,6 +91,8 @@ export interface TopicRow {
   internal?: boolean;
   partitions: number;
   replicas: number;
+  /** Stored records; missing unless every leader responded. */
+  count?: string;
   records?: number;
   in?: number;
   out?: number;
@@ -136,6 +141,8 @@ export interface Setting {
   source: string;
   default?: string;
   doc?: string;
+  readOnly?: boolean;
+  sensitive?: boolean;
 }
 
 export interface HotKeys {
@@ -168,6 +175,7 @@ export interface GroupPartition {
   committed?: string;
   end?: string;
   behind?: string;
+  expired?: string;
   behindMs?: number;
   lastCommit?: number;
 }
@@ -204,7 +212,7 @@ export interface Access {
   rule?: Rule;
   users: { name: string; signIn?: string[] }[];
   rules: Rule[];
-  quotas: { user?: string; client?: string; address?: string; key: string; value: number }[];
+  quotas: { entity?: string[]; user?: string; client?: string; address?: string; key: string; value: number }[];
 }
 
 export interface Value {

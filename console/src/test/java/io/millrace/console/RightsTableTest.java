@@ -109,6 +109,16 @@ class RightsTableTest {
       plan {"kind":"send-back","from":"payroll","to":"open"}        | 404 | 403 | all | all | all | all | all | all | all
       plan {"kind":"send-back","from":"open","to":"payroll"}        | 404 | all | 403 | all | all | all | all | all | all
       plan {"kind":"reset-group","group":"payday","to":"start"}     | 400 | 400 | all | all | all | all | 404 | 403 | all
+      plan {"kind":"empty-topic","name":"payroll"}                  | 404 | all | all | 403 | all | all | all | all | all
+      plan {"kind":"delete-group","group":"payday"}                 | all | all | all | all | all | all | 404 | all | all
+      broker/settings id=1                                          | all | all | all | all | all | all | all | all | 403
+      plan {"kind":"set-broker","broker":"1","key":"log.retention.ms"} | all | all | all | all | all | all | all | all | 403
+      plan {"kind":"add-acl","user":"x","allow":true,"operation":"ALL","type":"CLUSTER"} | all | all | all | all | all | all | all | all | 403
+      plan {"kind":"delete-acl","user":"User:x","allow":true,"operation":"ALL","type":"CLUSTER"} | all | all | all | all | all | all | all | all | 403
+      plan {"kind":"add-user","user":"x","password":"y"}            | all | all | all | all | all | all | all | all | 403
+      plan {"kind":"set-password","user":"x","password":"y"}        | all | all | all | all | all | all | all | all | 403
+      plan {"kind":"delete-user","user":"x"}                        | all | all | all | all | all | all | all | all | 403
+      plan {"kind":"set-quota","entity":["user","x"],"key":"request_percentage"} | all | all | all | all | all | all | all | all | 403
       """;
 
   private record Answer(int status, String text) {}

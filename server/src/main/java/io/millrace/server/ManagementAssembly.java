@@ -21,6 +21,7 @@ import io.millrace.security.Authorization;
 import io.millrace.server.config.AuditSettings;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.hot.HotPartitions;
+import io.millrace.server.management.AccessCheck;
 import io.millrace.server.management.AuditReports;
 import io.millrace.server.management.DirectoryProbe;
 import io.millrace.server.management.GroupReports;
@@ -58,6 +59,7 @@ final class ManagementAssembly {
   private final EventLoop loop;
   private final OperationDispatcher dispatcher;
   private final HealthService health;
+  private final AccessCheck access;
   private final List<Runnable> onClose = new ArrayList<>();
 
   ManagementAssembly(
@@ -74,6 +76,7 @@ final class ManagementAssembly {
     this.nodeId = configs.node().nodeId();
     this.peers = peers;
     this.image = image;
+    this.access = new AccessCheck(authorization);
 
     loop = world.backgroundLoop("management");
     this.apis = configs.node().roles().broker() ? local : throughBroker();
@@ -129,6 +132,7 @@ final class ManagementAssembly {
     onClose.add(traffic::close);
     traffic.register(registry);
     health.register(registry);
+    access.register(registry);
     new PartitionReports(partitions, sessions, image).register(registry);
     new GroupReports(partitions, broker.coordinators().groups()::groups, loop).register(registry);
     new TierReports(broker.tiering()).register(registry);

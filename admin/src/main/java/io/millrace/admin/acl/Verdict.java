@@ -36,7 +36,7 @@ public record Verdict(Outcome outcome, List<AclBinding> by, List<AclBinding> els
   }
 
   /// @param host the client's address; `*` for any
-  public static Verdict of(
+  static Verdict of(
       Collection<AclBinding> acls,
       String principal,
       AclOperation operation,
@@ -53,7 +53,7 @@ public record Verdict(Outcome outcome, List<AclBinding> by, List<AclBinding> els
   }
 
   /// The resources of which one must allow an operation. CREATE on the cluster covers all topics.
-  public static List<ResourcePattern> candidates(AclOperation operation, ResourcePattern resource) {
+  static List<ResourcePattern> candidates(AclOperation operation, ResourcePattern resource) {
     return operation == AclOperation.CREATE && resource.resourceType() == ResourceType.TOPIC
         ? List.of(CLUSTER, resource)
         : List.of(resource);

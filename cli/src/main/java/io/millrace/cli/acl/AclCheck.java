@@ -1,7 +1,10 @@
 package io.millrace.cli.acl;
 
+import io.millrace.admin.acl.AccessQuery;
 import io.millrace.admin.acl.AclWords;
 import io.millrace.admin.acl.Verdict;
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.client.Futures;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
@@ -12,6 +15,9 @@ import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import picocli.CommandLine.Command;
@@ -22,8 +28,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check",
     description = {
-      "Tell whether a user may do something, and by which ACLs. Exit status 1 where it may not.",
-      "Super users may do everything; only the nodes' configuration knows them."
+      "Check whether a user is authorized, and show the deciding ACLs. Exits with 1 if not.",
+      "The broker's authorizer decides, so super users count."
     })
 final class AclCheck extends AdminCommand {
 
@@ -79,15 +85,34 @@ final class AclCheck extends AdminCommand {
     String from = AclWords.host(host);
     Collection<AclBinding> acls = Acls.all(admin);
     boolean allowed = true;
+    boolean authoritative = true;
     for (ResourcePattern resource : asked()) {
       for (AclOperation operation : AclWords.operations(operations, resource.resourceType())) {
-        Verdict verdict = Verdict.of(acls, principal, operation, resource, from);
-        allowed &= verdict.outcome() == Verdict.Outcome.ALLOWED;
+        var query =
+            new AccessQuery(
+                principal,
+                AclWords.word(operation),
+                AclWords.word(resource.resourceType()),
+                resource.name(),
+                from.equals(AclWords.ANYWHERE) ? null : from);
+        Verdict verdict = query.match(acls);
+        try {
+          var management = new ManagementClient(admin, client.timeoutSeconds() * 1_000);
+          verdict =
+              verdict.withDecision(
+                  Futures.get(management.read(AccessQuery.OPERATION, query)).allowed());
+        } catch (InvalidTopicException
+            | UnknownTopicOrPartitionException
+            | TopicAuthorizationException _) {
+          // Apache Kafka and earlier releases take the operation's path for a topic name.
+          authoritative = false;
+        }
+        allowed &= verdict.isAllowed();
         print(principal, operation, resource, verdict);
       }
     }
-    if (!allowed && !json.wanted()) {
-      console.note("Super users may do it all the same: see super.users of the nodes.");
+    if (!allowed && !authoritative && !json.wanted()) {
+      console.note("This cluster reports only ACLs. Super users are allowed regardless.");
     }
     return allowed ? ExitCode.OK : ExitCode.FAILED;
   }
@@ -109,7 +134,10 @@ final class AclCheck extends AdminCommand {
     String what = principal + " " + AclWords.word(operation) + " " + AclText.resource(resource);
     console.line(
         switch (verdict.outcome()) {
-          case ALLOWED -> "allowed  " + what;
+          case ALLOWED ->
+              "allowed  "
+                  + what
+                  + (verdict.by().isEmpty() ? ": a super user, or allowed by default" : "");
           case DENIED -> "denied  " + what;
           case NOT_ALLOWED -> "not allowed  " + what + ": no ACL allows it";
           case NO_ACL ->

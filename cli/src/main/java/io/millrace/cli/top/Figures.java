@@ -41,7 +41,7 @@ record Figures(
 
   /// A topic. Bytes are those of one copy.
   ///
-  /// @param bytesOut what groups have read a second, as far as they commit it
+  /// @param bytesOut fetched per second; estimated from commits if the brokers have no counters
   /// @param growth bytes a second, less what retention deletes
   record Topic(
       String name,

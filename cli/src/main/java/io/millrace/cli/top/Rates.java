@@ -52,6 +52,7 @@ final class Rates {
           sums[0] += its.recordsIn();
           sums[1] += its.bytesIn();
         });
+    useCounters(topics);
     // A broker that leads nothing takes nothing in.
     double idle = before == null ? Double.NaN : 0;
     List<Figures.Broker> brokers =
@@ -62,6 +63,31 @@ final class Rates {
             .toList();
     return new Figures(
         at, now.diagnosis(), brokers, List.copyOf(topics.values()), groups, now.hidden());
+  }
+
+  /// Replaces the estimate from committed offsets where the brokers count fetched bytes.
+  private void useCounters(Map<String, Figures.Topic> topics) {
+    FetchCounters from = before == null ? null : before.fetched();
+    FetchCounters to = now.fetched();
+    if (from == null || to == null) {
+      return;
+    }
+    Map<String, Double> rates = to.ratesSince(from);
+    now.partitions()
+        .forEach((partition, extent) -> {
+          if (!to.covers(from, extent.leader())) {
+            rates.remove(partition.topic());
+          }
+        });
+    topics.replaceAll((name, it) ->
+        new Figures.Topic(
+            name,
+            it.partitions(),
+            it.recordsIn(),
+            it.bytesIn(),
+            rates.getOrDefault(name, Double.NaN),
+            it.growth(),
+            it.bytes()));
   }
 
   private static Figures.Broker broker(Sample.Broker broker, double[] traffic) {

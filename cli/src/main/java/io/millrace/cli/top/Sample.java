@@ -41,7 +41,8 @@ record Sample(
     List<Broker> brokers,
     Map<TopicPartition, Extent> partitions,
     List<Group> groups,
-    int hidden) {
+    int hidden,
+    @Nullable FetchCounters fetched) {
 
   /// A broker that does not answer for so long is shown without a time.
   private static final int PATIENCE_MS = 3_000;
@@ -96,7 +97,8 @@ record Sample(
             .toList(),
         partitions,
         groups,
-        ids.size() - groups.size());
+        ids.size() - groups.size(),
+        FetchCounters.read(admin));
   }
 
   private static List<Group> groups(

@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
       "Show what the cluster does right now: troubles, brokers, the busiest topics, the slowest"
           + " groups.",
       "Keys: q quits, 1 2 3 or the arrows choose a part, / filters it by name, s sorts it.",
-      "What is read (out/s, reads/s) is what groups commit. Without a terminal one page is printed."
+      "out/s is counted by the brokers; against Apache Kafka it is estimated from commits.",
+      "reads/s is what groups commit. Without a terminal one page is printed."
     })
 public final class TopCommand implements Callable<Integer> {
   private static final int LONGEST_SECONDS = 3_600;

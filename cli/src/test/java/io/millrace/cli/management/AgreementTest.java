@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.Node;
@@ -177,6 +178,56 @@ class AgreementTest {
   }
 
   @Test
+  void bytesOutIncludeConsumersThatNeverCommit() throws Exception {
+    var command = new FutureTask<>(() -> node.json("millrace top --once --interval 1"));
+    Thread.ofVirtual().start(command);
+    var consumer = MEMBERS.getFirst();
+    ManagedNode.await(() -> {
+      consumer.seekToBeginning(consumer.assignment());
+      consumer.poll(Duration.ofMinutes(1));
+      return consoleTopic("orders").path("out").asDouble() > 0 && command.isDone();
+    });
+
+    assertThat(
+            row(command.get().get("topics"), "topic", "orders")
+                .get("bytes_out_per_second")
+                .asDouble())
+        .isPositive();
+    assertThat(node.metric("kafka_server_brokertopicmetrics_bytesout_total", "orders").getSum())
+        .isPositive();
+  }
+
+  @Test
+  void theTopicListCountsRecordsUnlessALeaderIsDown() throws Exception {
+    assertThat(consoleTopic("orders").get("count").asLong()).isEqualTo(52);
+    assertThat(consoleTopic("trimmed").get("count").asLong()).isZero();
+    assertThat(consoleTopic("split").has("count")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "root, read, true",
+    "root, write, true",
+    "alice, read, true",
+    "alice, write, false",
+    "bob, read, false"
+  })
+  void aclChecksKnowSuperUsers(String user, String operation, boolean allowed) throws Exception {
+    node.run("millrace acl allow alice read topic orders");
+    node.run("millrace acl deny * write topic orders");
+
+    assertThat(
+            node.run("millrace acl check %s %s topic orders".formatted(user, operation)).status())
+        .isEqualTo(allowed ? 0 : 1);
+    assertThat(
+            node.get(
+                    "access?user=%s&operation=%s&type=TOPIC&name=orders".formatted(user, operation))
+                .get("allowed")
+                .asBoolean())
+        .isEqualTo(allowed);
+  }
+
+  @Test
   void aShorterRetentionHasOnePlan() throws Exception {
     node.run("millrace topic create kept -c retention.ms=-1");
     assertSamePlan(
@@ -210,6 +261,10 @@ class AgreementTest {
     for (String key : List.of("title", "rows", "blocked")) {
       assertThat(dryRun.path(key)).isEqualTo(console.path(key));
     }
+  }
+
+  private static JsonNode consoleTopic(String name) throws Exception {
+    return row(node.get("topics").get("rows"), "name", name);
   }
 
   private static JsonNode consoleRow(String group) throws Exception {

@@ -68,6 +68,7 @@ class RatesTest {
                 1.0)),
         Map.of(ORDERS, extent),
         List.of(new Sample.Group(group, progress, null)),
-        0);
+        0,
+        null);
   }
 }

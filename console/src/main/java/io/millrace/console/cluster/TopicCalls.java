@@ -151,11 +151,13 @@ final class TopicCalls {
       TopicShapes.Shape topic, @Nullable GroupRow slowest, Traffic traffic) {
     TopicTraffic seen = traffic.ofTopic(topic.name());
     Rates rates = seen.rates();
+    Long count = traffic.recordCount(topic.name(), topic.partitions());
     return new TopicRow(
         topic.name(),
         Topic.isInternal(topic.name()),
         topic.partitions(),
         topic.replicas(),
+        count == null ? null : count.toString(),
         rates == null ? null : rates.records(),
         rates == null ? null : rates.in(),
         rates == null ? null : rates.out(),

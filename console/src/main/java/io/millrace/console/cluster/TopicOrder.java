@@ -23,32 +23,33 @@ record TopicOrder(Traffic traffic, Map<String, GroupRow> slowest) {
     if (by == null || by.equals("name")) {
       return descending ? byName.reversed() : byName;
     }
-    ToDoubleFunction<String> figure = figure(by);
+    ToDoubleFunction<Shape> figure = figure(by);
     Comparator<Ranked> order = Comparator.comparingDouble(Ranked::figure);
     return byName.stream()
-        .map(topic -> new Ranked(topic, figure.applyAsDouble(topic.name())))
+        .map(topic -> new Ranked(topic, figure.applyAsDouble(topic)))
         .sorted(descending ? order.reversed() : order)
         .map(Ranked::topic)
         .toList();
   }
 
-  private ToDoubleFunction<String> figure(String by) throws CallFailure {
+  private ToDoubleFunction<Shape> figure(String by) throws CallFailure {
     return switch (by) {
+      case "count" -> topic -> orZero(traffic.recordCount(topic.name(), topic.partitions()));
       case "rate" -> this::rate;
-      case "size" -> topic -> orZero(traffic.ofTopic(topic).bytes());
-      case "growth" -> topic -> orZero(traffic.ofTopic(topic).bytesPerDay());
+      case "size" -> topic -> orZero(traffic.ofTopic(topic.name()).bytes());
+      case "growth" -> topic -> orZero(traffic.ofTopic(topic.name()).bytesPerDay());
       case "lag" -> this::lagMs;
-      default -> throw CallFailure.badRequest("by is name, rate, size, growth or lag");
+      default -> throw CallFailure.badRequest("by is name, count, rate, size, growth or lag");
     };
   }
 
-  private double rate(String topic) {
-    Rates rates = traffic.ofTopic(topic).rates();
+  private double rate(Shape topic) {
+    Rates rates = traffic.ofTopic(topic.name()).rates();
     return rates == null ? 0 : rates.in();
   }
 
-  private double lagMs(String topic) {
-    GroupRow group = slowest.get(topic);
+  private double lagMs(Shape topic) {
+    GroupRow group = slowest.get(topic.name());
     Long ms = group == null ? null : group.behindMs();
     return ms == null ? -1 : ms;
   }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A topic as the list shows it.
 ///
+/// @param count stored records, as text because it may exceed 53 bits; null if unknown
 /// @param records written a second; rates are null while nothing is known of them
 /// @param bytes of one replica of each partition
 /// @param slowest the group that is furthest behind on it
@@ -14,6 +15,7 @@ record TopicRow(
     boolean internal,
     int partitions,
     int replicas,
+    @Nullable String count,
     @Nullable Double records,
     @Nullable Double in,
     @Nullable Double out,

@@ -1,5 +1,7 @@
 package io.millrace.console.figures;
 
+import org.jspecify.annotations.Nullable;
+
 /// Rates and size of one topic, summed over its leaders. Belongs to the guard of [Traffic].
 ///
 /// Each look changes it in place, and writes only numbers. The next collection would copy new
@@ -15,6 +17,7 @@ final class TopicFigures {
   private double records;
   private double in;
   private double out;
+  private long stored;
 
   private final Size now = new Size();
   private final Size before = new Size();
@@ -41,6 +44,7 @@ final class TopicFigures {
     records = 0;
     in = 0;
     out = 0;
+    stored = 0;
     before.set(now);
     now.bytes = 0;
     now.partitions = 0;
@@ -53,7 +57,8 @@ final class TopicFigures {
     out += more.out();
   }
 
-  void addSize(int partitions, long bytes) {
+  void addSize(int partitions, long bytes, long storedRecords) {
+    stored += storedRecords;
     now.partitions += partitions;
     now.bytes += bytes;
   }
@@ -78,6 +83,10 @@ final class TopicFigures {
         hasRates ? new Rates(records, in, out) : null,
         sized ? now.bytes : null,
         sized && ms >= LEAST_GROWTH_MS ? (long) ((now.bytes - base.bytes) * (DAY_MS / ms)) : null);
+  }
+
+  @Nullable Long recordCount(int partitions) {
+    return now.partitions == partitions ? stored : null;
   }
 
   Flow flow() {

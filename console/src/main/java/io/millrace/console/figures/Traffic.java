@@ -88,7 +88,7 @@ public final class Traffic {
   private void addTopics(Broker broker, Iterable<TopicReport> told, long uptimeMs) {
     for (TopicReport topic : told) {
       TopicFigures figures = topics.computeIfAbsent(topic.name(), _ -> new TopicFigures());
-      figures.addSize(topic.led(), topic.ledBytes());
+      figures.addSize(topic.led(), topic.ledBytes(), topic.ledRecords());
       LastCounts last = broker.topics.computeIfAbsent(topic.name(), _ -> new LastCounts());
       if (last.uptimeMs >= 0) {
         figures.addRates(
@@ -102,6 +102,12 @@ public final class Traffic {
   public synchronized TopicTraffic ofTopic(String topic) {
     TopicFigures figures = topics.get(topic);
     return figures == null ? TopicTraffic.UNKNOWN : figures.traffic();
+  }
+
+  /// The number of stored records; null unless the leaders of all `partitions` have reported.
+  public synchronized @Nullable Long recordCount(String topic, int partitions) {
+    TopicFigures figures = topics.get(topic);
+    return figures == null ? null : figures.recordCount(partitions);
   }
 
   /// Null for a broker that has not answered.

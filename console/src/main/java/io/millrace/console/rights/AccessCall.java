@@ -1,8 +1,10 @@
 package io.millrace.console.rights;
 
+import io.millrace.admin.acl.AccessQuery;
 import io.millrace.admin.acl.Verdict;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.config.QuotaWords;
+import io.millrace.admin.text.InvalidInput;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.call.Visitor;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -86,11 +89,7 @@ public final class AccessCall implements CallHandler {
     visitor.require(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     MetadataImage image = node.image();
     Collection<StandardAcl> acls = image.acls().acls().values();
-    Question question = Question.of(call);
-    Verdict verdict =
-        question == null
-            ? null
-            : question.verdict(visitor, acls.stream().map(StandardAcl::toBinding).toList());
+    Verdict verdict = check(call, acls);
     StandardAcl rule =
         verdict == null || verdict.by().isEmpty()
             ? null
@@ -102,8 +101,36 @@ public final class AccessCall implements CallHandler {
             verdict == null ? null : verdict.isAllowed(),
             rule == null ? null : Rule.of(rule),
             users(image),
-            rules(acls, Question.text(call, "user")),
+            rules(acls, text(call, "user")),
             seesQuotas ? quotas(image) : List.of()));
+  }
+
+  /// Null if the call lacks a parameter of the check.
+  private static @Nullable Verdict check(Call call, Collection<StandardAcl> acls)
+      throws CallFailure {
+    String type = text(call, "type");
+    String name = type.equalsIgnoreCase("cluster") ? Resource.CLUSTER_NAME : text(call, "name");
+    var query =
+        new AccessQuery(
+            text(call, "user"),
+            text(call, "operation"),
+            type,
+            name,
+            call.visitor().address().getHostAddress());
+    if (List.of(query.principal(), query.operation(), type, name).contains("")) {
+      return null;
+    }
+    try {
+      return query
+          .match(acls.stream().map(StandardAcl::toBinding).toList())
+          .withDecision(query.decide(call.visitor().rights()::allow).allowed());
+    } catch (InvalidInput e) {
+      throw CallFailure.badRequest(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static String text(Call call, String name) {
+    return Objects.requireNonNullElse(call.parameter(name), "").strip();
   }
 
   /// Those of the user that is looked for, and of everybody.

@@ -24,13 +24,15 @@ class TrafficTest {
   private static TrafficReport report(long run, Sample... samples) {
     Counts counts = samples[samples.length - 1].counts();
     return new TrafficReport(
-        run, List.of(samples), List.of(new TopicReport("orders", counts, 0, 0)));
+        run, List.of(samples), List.of(new TopicReport("orders", counts, 0, 0, 0)));
   }
 
   private static TrafficReport leads(int partitions, long bytes) {
     Sample sample = sample(0, 0);
     return new TrafficReport(
-        1, List.of(sample), List.of(new TopicReport("orders", sample.counts(), partitions, bytes)));
+        1,
+        List.of(sample),
+        List.of(new TopicReport("orders", sample.counts(), partitions, bytes, 0)));
   }
 
   private void look(long seconds, Map<Integer, TrafficReport> reports) {

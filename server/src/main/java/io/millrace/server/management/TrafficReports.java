@@ -5,6 +5,7 @@ import io.millrace.admin.report.TopicReport;
 import io.millrace.admin.report.TrafficReport;
 import io.millrace.admin.report.TrafficReport.Counts;
 import io.millrace.admin.report.TrafficReport.Sample;
+import io.millrace.admin.topic.LogRange;
 import io.millrace.network.management.OperationContext;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.replication.Partitions;
@@ -78,15 +79,18 @@ public final class TrafficReports {
     HostedTopic topic = partitions.table().topic(name);
     int led = 0;
     long bytes = 0;
+    long records = 0;
     for (int i = 0; topic != null && i < topic.bound(); i++) {
       Partition partition = topic.partition(i);
       long size = partition == null ? -1 : partition.ledBytes();
-      if (size >= 0) {
+      if (partition != null && size >= 0) {
+
+        records += new LogRange(partition.logStartOffset(), partition.highWatermark()).records();
         led++;
         bytes += size;
       }
     }
-    return new TopicReport(name, counts(totals), led, bytes);
+    return new TopicReport(name, counts(totals), led, bytes, records);
   }
 
   private Sample sample(TrafficTotals totals) {

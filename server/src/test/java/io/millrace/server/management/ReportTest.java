@@ -84,7 +84,7 @@ class ReportTest {
         new TrafficReport(
             9,
             List.of(new Sample(60, new Counts(1, 2, 3))),
-            List.of(new TopicReport("orders", new Counts(4, 5, Long.MAX_VALUE), 7, 8)));
+            List.of(new TopicReport("orders", new Counts(4, 5, Long.MAX_VALUE), 7, 8, 9)));
 
     assertRoundTrip(BrokerReports.TRAFFIC, traffic);
     assertThat(LegacyReportText.traffic(traffic))

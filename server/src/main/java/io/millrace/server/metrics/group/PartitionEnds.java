@@ -4,7 +4,6 @@ import io.millrace.admin.topic.LogRange;
 import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.state.PartitionStatus;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,10 +50,8 @@ public final class PartitionEnds {
     TopicTable table = hosted.get();
     for (TopicPartition partition : partitions) {
       Partition here = table.partition(partition);
-      PartitionStatus status =
-          here != null && (here.isLeader() || here.isInSync()) ? here.status() : null;
-      if (status != null && status.logStartOffset() >= 0) {
-        ranges.put(partition, new LogRange(status.logStartOffset(), status.highWatermark()));
+      if (here != null && (here.isLeader() || here.isInSync())) {
+        ranges.put(partition, new LogRange(here.logStartOffset(), here.highWatermark()));
       } else {
         remote.add(partition);
       }
