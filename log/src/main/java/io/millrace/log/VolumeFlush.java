@@ -5,6 +5,7 @@ import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -70,7 +71,13 @@ public final class VolumeFlush {
 
   public void publishEpochs() throws IOException {
     if (epochs != null) {
-      log.disk.rename(temporary(), log.dir.resolve(LogFiles.LEADER_EPOCHS));
+      Path file = log.dir.resolve(LogFiles.LEADER_EPOCHS);
+      try {
+        log.disk.rename(temporary(), file);
+      } catch (NoSuchFileException _) {
+        // A cleanup of *.tmp has removed it.
+        log.disk.replace(file, epochs);
+      }
     }
   }
 

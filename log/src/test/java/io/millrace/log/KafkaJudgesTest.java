@@ -160,6 +160,9 @@ class KafkaJudgesTest {
     on.log().abandon();
     assertThat(files(".journal.deleted")).hasSize(1);
     assertThat(files(".txnindex")).hasSize(1);
+    try (var backup = new TransactionIndex(0, files(".txnindex").getFirst().toFile())) {
+      assertThat(backup.allAbortedTxns()).isEmpty();
+    }
 
     try (Kafka kafka = new Kafka(on.dir, 0, false)) {
       assertThat(kafka.readAll()).hasSize(3);
