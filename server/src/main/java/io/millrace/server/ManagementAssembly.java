@@ -120,6 +120,7 @@ final class ManagementAssembly {
     registry.remote(BrokerReports.GROUPS);
     registry.remote(BrokerReports.TIERED);
     registry.remote(BrokerReports.CORRUPT);
+    registry.remote(BrokerReports.MISSING_LOGS);
     registry.remote(BrokerReports.AUDIT_CHANGES);
     var hot = new HotPartitions(world, nodeId, peers, () -> TopicTable.EMPTY, image, loop);
     new HotKeyOperations(hot, fanOut(HOT_TOPICS_TIMEOUT_MS), image).register(registry);

@@ -1,15 +1,18 @@
 package io.millrace.admin.health;
 
+import io.millrace.admin.report.MissingLog;
 import io.millrace.metadata.balance.ByteCount;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
-/// Log directories that have failed, are full or soon will be.
+/// Log directories that have failed, lack logs, are full or soon will be.
 final class DiskHealth {
   /// Below this a large batch or a new segment finds no room, and the metadata log rests.
   private static final long FULL_BYTES = 8L << 20;
@@ -23,6 +26,11 @@ final class DiskHealth {
   private DiskHealth() {}
 
   static void check(HealthSnapshot snapshot, Findings findings) {
+    snapshot
+        .stored()
+        .known()
+        .ifPresent(stored ->
+            stored.missing().forEach((broker, logs) -> checkMissing(findings, broker, logs)));
     ClusterFacts cluster = snapshot.cluster();
     for (Node broker : cluster.brokers().values()) {
       var directories = cluster.directories().getOrDefault(broker.id(), Map.of());
@@ -51,7 +59,7 @@ final class DiskHealth {
                       + where
                       + " has failed: "
                       + directory.error().getMessage(),
-                  "replace the disk, then restart the broker; it copies its replicas anew")
+                  "repair the disk and restart the broker. With a new disk, start it once with --cluster-id")
               .at(at));
       return;
     }
@@ -85,6 +93,24 @@ final class DiskHealth {
                   remedy)
               .at(at));
     }
+  }
+
+  private static void checkMissing(Findings findings, int broker, List<MissingLog> logs) {
+    Map<String, List<TopicPartition>> byDirectory = new TreeMap<>();
+    logs.forEach(log ->
+        byDirectory.computeIfAbsent(log.directory(), _ -> new ArrayList<>()).add(log.partition()));
+    byDirectory.forEach((directory, partitions) -> {
+      findings.unreadable(partitions);
+      findings.unwritable(partitions);
+      findings.add(
+          Problem.of(
+                  ProblemKind.LOG_MISSING,
+                  "logs are missing from log directory " + directory + " on broker " + broker,
+                  "mount the disk or restore the folders, check log.dirs, and restart the broker."
+                      + " To give up their records: millrace partition elect --unclean TOPIC:N")
+              .on(partitions)
+              .at(List.of(broker)));
+    });
   }
 
   static boolean isFull(LogDirDescription directory) {

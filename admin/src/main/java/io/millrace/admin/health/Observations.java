@@ -14,8 +14,8 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 /// Collects [Observation]s with Kafka's admin client.
 public final class Observations {
 
-  /// Enough for two reports that each wait for an unresponsive broker.
-  private static final int TIMEOUT_MS = 7_000;
+  /// Enough for three reports that each wait for an unresponsive broker.
+  private static final int TIMEOUT_MS = 10_000;
 
   private Observations() {}
 
@@ -36,7 +36,8 @@ public final class Observations {
     var client = new ManagementClient(admin, TIMEOUT_MS);
     var tiered = client.read(BrokerReports.TIERED, new NoParameters()).toCompletionStage();
     var corrupt = client.read(BrokerReports.CORRUPT, new NoParameters()).toCompletionStage();
-    return await(tiered.thenCombine(corrupt, StoredRecords::of).toCompletableFuture());
+    var missing = client.read(BrokerReports.MISSING_LOGS, new NoParameters()).toCompletionStage();
+    return await(StoredRecords.of(tiered, corrupt, missing).toCompletableFuture());
   }
 
   private static String reason(Throwable failure) {

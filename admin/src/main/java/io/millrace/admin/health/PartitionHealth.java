@@ -103,8 +103,8 @@ final class PartitionHealth {
                   ProblemKind.NO_LEADER,
                   count(leaderless, "has no leader", "have no leader"),
                   awayOfLeaderless.isEmpty()
-                      ? "all their brokers run: millrace partition elect --unclean TOPIC:N takes the"
-                          + " replica that has most, and gives up the rest"
+                      ? "all their brokers run: restore failed or missing disks first. As a last resort,"
+                          + " millrace partition elect --unclean TOPIC:N elects a replica that may lack records"
                       : "start " + brokers.named(awayOfLeaderless))
               .on(leaderless)
               .at(awayOfLeaderless));

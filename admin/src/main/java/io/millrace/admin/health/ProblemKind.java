@@ -16,6 +16,7 @@ public enum ProblemKind {
   UNDER_REPLICATED(Impact.DEGRADED, Visibility.PUBLIC),
   INTERNAL_TOPIC_REPLICAS(Impact.ADVISORY, Visibility.CLUSTER),
   DISK_FAILED(Impact.DEGRADED, Visibility.CLUSTER),
+  LOG_MISSING(Impact.OUTAGE, Visibility.CLUSTER),
   DISK_FULL(Impact.OUTAGE, Visibility.CLUSTER),
   DISK_SCARCE(Impact.ADVISORY, Visibility.CLUSTER),
   CORRUPT_RECORDS(Impact.ADVISORY, Visibility.PUBLIC),

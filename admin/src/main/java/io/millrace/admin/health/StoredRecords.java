@@ -2,11 +2,13 @@ package io.millrace.admin.health;
 
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.report.CorruptRange;
+import io.millrace.admin.report.MissingLog;
 import io.millrace.admin.report.TieredPartition;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +18,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param tiered by the leader's id
 /// @param corrupt by the broker's id
+/// @param missing by the broker's id
 public record StoredRecords(
-    Map<Integer, List<TieredPartition>> tiered, Map<Integer, List<CorruptRange>> corrupt) {
+    Map<Integer, List<TieredPartition>> tiered,
+    Map<Integer, List<CorruptRange>> corrupt,
+    Map<Integer, List<MissingLog>> missing) {
 
-  public static StoredRecords of(
-      ClusterReport<List<TieredPartition>> tiered, ClusterReport<List<CorruptRange>> corrupt) {
-    return new StoredRecords(tiered.brokers(), corrupt.brokers());
+  public static CompletionStage<StoredRecords> of(
+      CompletionStage<ClusterReport<List<TieredPartition>>> tiered,
+      CompletionStage<ClusterReport<List<CorruptRange>>> corrupt,
+      CompletionStage<ClusterReport<List<MissingLog>>> missing) {
+    return tiered.thenCompose(tiers ->
+        corrupt.thenCombine(
+            missing,
+            (ranges, logs) ->
+                new StoredRecords(tiers.brokers(), ranges.brokers(), logs.brokers())));
   }
 
   /// What the leaders of tiered partitions cannot do with the store, and why.
@@ -45,13 +56,14 @@ public record StoredRecords(
   }
 
   boolean covers(int broker) {
-    return tiered.containsKey(broker) && corrupt.containsKey(broker);
+    return tiered.containsKey(broker) && corrupt.containsKey(broker) && missing.containsKey(broker);
   }
 
   public StoredRecords restrictedTo(Predicate<String> topics) {
     return new StoredRecords(
         filter(tiered, it -> topics.test(it.id().topic())),
-        filter(corrupt, it -> topics.test(it.partition().topic())));
+        filter(corrupt, it -> topics.test(it.partition().topic())),
+        filter(missing, it -> topics.test(it.partition().topic())));
   }
 
   private static <T> Map<Integer, List<T>> filter(Map<Integer, List<T>> all, Predicate<T> keep) {

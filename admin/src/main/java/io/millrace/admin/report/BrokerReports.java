@@ -53,6 +53,13 @@ public final class BrokerReports {
           NoParameters.class,
           new TypeReference<>() {});
 
+  public static final Operation<NoParameters, ClusterReport<List<MissingLog>>> MISSING_LOGS =
+      Operation.status(
+          "missing-logs",
+          "Replicas that are offline because their log was not found at startup.",
+          NoParameters.class,
+          new TypeReference<>() {});
+
   /// Requires ALTER, because the events name resources regardless of the caller's other ACLs.
   public static final Operation<AuditTail.Request, ClusterReport<AuditTail>> AUDIT_CHANGES =
       new Operation<>(

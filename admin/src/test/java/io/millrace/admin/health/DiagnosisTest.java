@@ -205,10 +205,11 @@ class DiagnosisTest {
   }
 
   private static Observation<StoredRecords> reportsFrom(int... brokers) {
-    var reports = new StoredRecords(new HashMap<>(), new HashMap<>());
+    var reports = new StoredRecords(new HashMap<>(), new HashMap<>(), new HashMap<>());
     for (int broker : brokers) {
       reports.tiered().put(broker, List.of());
       reports.corrupt().put(broker, List.of());
+      reports.missing().put(broker, List.of());
     }
     return Observation.of(reports);
   }

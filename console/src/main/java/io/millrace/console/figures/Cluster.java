@@ -87,7 +87,7 @@ public final class Cluster {
   }
 
   public StoredRecords stored() throws InterruptedException {
-    return stored.get().known().orElseGet(() -> new StoredRecords(Map.of(), Map.of()));
+    return stored.get().known().orElseGet(() -> new StoredRecords(Map.of(), Map.of(), Map.of()));
   }
 
   /// What is wrong, by the topics that somebody may see.

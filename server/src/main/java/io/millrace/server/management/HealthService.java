@@ -72,7 +72,8 @@ public record HealthService(
   public CompletableFuture<Observation<StoredRecords>> stored(Caller caller) {
     var tiered = dispatcher.read(caller, BrokerReports.TIERED, new NoParameters());
     var corrupt = dispatcher.read(caller, BrokerReports.CORRUPT, new NoParameters());
-    return observe(tiered.thenCombine(corrupt, StoredRecords::of));
+    var missing = dispatcher.read(caller, BrokerReports.MISSING_LOGS, new NoParameters());
+    return observe(StoredRecords.of(tiered, corrupt, missing));
   }
 
   /// Without keys, since health does not require READ on topics.

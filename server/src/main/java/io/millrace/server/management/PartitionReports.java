@@ -3,6 +3,7 @@ package io.millrace.server.management;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.CorruptRange;
 import io.millrace.admin.report.LedPartition;
+import io.millrace.admin.report.MissingLog;
 import io.millrace.admin.report.ReaderPlace;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.replication.Partitions;
@@ -23,7 +24,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 
-/// Serves `partitions`, `fetch-positions` and `corrupt-records`.
+/// Serves `partitions`, `fetch-positions`, `missing-logs` and `corrupt-records`.
 public record PartitionReports(
     Partitions partitions, FetchSessions sessions, Supplier<MetadataImage> image) {
 
@@ -35,6 +36,10 @@ public record PartitionReports(
     registry.perBrokerRows(
         BrokerReports.FETCH_POSITIONS,
         request -> CompletableFuture.completedFuture(fetchPositions(topics(request))),
+        row -> row.partition().topic());
+    registry.perBrokerRows(
+        BrokerReports.MISSING_LOGS,
+        _ -> CompletableFuture.completedFuture(missingLogs()),
         row -> row.partition().topic());
     registry.perBrokerRows(BrokerReports.CORRUPT, _ -> corrupt(), row -> row.partition().topic());
   }
@@ -91,5 +96,15 @@ public record PartitionReports(
             .map(it ->
                 new CorruptRange(it.partition(), it.firstOffset(), it.lastOffset(), it.lost()))
             .toList());
+  }
+
+  private List<MissingLog> missingLogs() {
+    List<MissingLog> logs = new ArrayList<>();
+    partitions
+        .missing()
+        .byDirectory()
+        .forEach((directory, replicas) ->
+            replicas.forEach(id -> logs.add(new MissingLog(id.topicPartition(), directory))));
+    return logs;
   }
 }

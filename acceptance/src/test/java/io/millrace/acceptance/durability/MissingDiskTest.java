@@ -1,0 +1,71 @@
+package io.millrace.acceptance.durability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeInPlace;
+import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+/// A single node with two log directories gets `--cluster-id` at every start, as in a container.
+@OnlyMillrace
+class MissingDiskTest {
+
+  @Test
+  void aPartitionWaitsForItsDiskUntilTheOperatorGivesItUp() throws IOException {
+    try (NodeInPlace node =
+        new NodeInPlace(2).startedWith("--cluster-id", Uuid.randomUuid().toString())) {
+      node.start(Software.MILLRACE);
+      String topic = node.clients().topic("orders", 2, Map.of("flush.messages", "1"));
+      produceTenToEachPartition(node, topic);
+      Path disk = node.logDirs().getLast();
+      Path unmounted = disk.resolveSibling("unmounted");
+      int partition = Files.exists(disk.resolve(topic + "-0")) ? 0 : 1;
+      node.kill();
+
+      Files.move(disk, unmounted);
+      node.start(Software.MILLRACE);
+      Program.Ended health = Millrace.command("health", "-b", node.bootstrap()).run();
+      assertThat(health.exitCode()).isEqualTo(1);
+      assertThat(health.out()).contains(disk + " on broker 1: " + topic + "-" + partition);
+      String later = node.clients().topic("later", 2);
+      produceTenToEachPartition(node, later);
+      node.stop();
+
+      Suite.delete(disk);
+      Files.move(unmounted, disk);
+      node.start(Software.MILLRACE);
+      assertThat(node.clients().readAll(topic)).hasSize(20);
+      assertThat(node.clients().readAll(later)).as("avoided the bare mount point").hasSize(20);
+      node.stop();
+
+      Suite.delete(disk);
+      node.start(Software.MILLRACE);
+      Millrace.command("partition", "elect", "--unclean", topic, "-b", node.bootstrap())
+          .run()
+          .expectSuccess();
+      produceTenToEachPartition(node, topic);
+      assertThat(node.clients().readAll(topic)).hasSize(30);
+      Millrace.command("health", "-b", node.bootstrap()).run().expectSuccess();
+    }
+  }
+
+  private static void produceTenToEachPartition(NodeInPlace node, String topic) {
+    try (Producer<String, String> producer = node.clients().producer()) {
+      for (int i = 0; i < 20; i++) {
+        Clients.get(producer.send(new ProducerRecord<>(topic, i % 2, null, "record " + i)));
+      }
+    }
+  }
+}
