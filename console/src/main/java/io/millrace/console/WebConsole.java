@@ -1,8 +1,10 @@
 package io.millrace.console;
 
 import io.millrace.console.access.AuditNotes;
+import io.millrace.console.access.AuditedRefusals;
 import io.millrace.console.access.NodeClients;
 import io.millrace.console.access.NodeRights;
+import io.millrace.console.call.RefusalLog;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor.Rights;
 import io.millrace.console.change.ChangeLog;
@@ -14,6 +16,7 @@ import io.millrace.console.figures.Cluster;
 import io.millrace.console.group.GroupCalls;
 import io.millrace.console.group.GroupWatch;
 import io.millrace.console.http.ConsoleServer;
+import io.millrace.console.http.ManagementCalls;
 import io.millrace.console.keys.HotKeysCall;
 import io.millrace.console.records.RecordCalls;
 import io.millrace.console.records.RecordSettings;
@@ -89,6 +92,7 @@ public final class WebConsole implements AutoCloseable {
     RecordSettings records = recordSettings(node);
     NodeClients clients = new NodeClients(node);
     boolean withMetrics = settings.listener().equals(node.config().metrics());
+    RefusalLog refusals = new AuditedRefusals(node);
     HttpServer server =
         ConsoleServer.open(
             new ConsoleServer.Setup(
@@ -98,7 +102,11 @@ public final class WebConsole implements AutoCloseable {
                 names(node),
                 door,
                 () -> routes(node, clients, records, version.get(), door.way()),
-                () -> node.httpRoutes(withMetrics)));
+                () -> node.httpRoutes(withMetrics),
+                refusals,
+                node.config().roles().broker()
+                    ? new ManagementCalls(node.operations(), !records.masks().isEmpty(), refusals)
+                    : null));
     return new WebConsole(server, clients);
   }
 

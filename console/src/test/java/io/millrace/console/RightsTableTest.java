@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.access.NodeClients;
 import io.millrace.console.access.NodeRights;
+import io.millrace.console.call.CallTrace;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.records.HandWrittenCall;
@@ -121,7 +122,7 @@ class RightsTableTest {
       plan {"kind":"set-quota","entity":["user","x"],"key":"request_percentage"} | all | all | all | all | all | all | all | all | 403
       """;
 
-  private record Answer(int status, String text) {}
+  private record Answer(int status, String text, List<CallTrace.Denial> audited) {}
 
   @Test
   void eachCallTellsAndDoesWhatTheVisitorMay(@TempDir Path dir) throws Exception {
@@ -223,6 +224,10 @@ class RightsTableTest {
             }
             default -> answer.status == Integer.parseInt(wanted);
           };
+      if (answer.audited.size() != (answer.status == 200 ? 0 : 1)
+          || answer.audited.contains(null)) {
+        faults.add(call + " without " + lacks + " is audited wrongly: " + answer);
+      }
       if (!fits) {
         faults.add(call + " without " + lacks + " is not " + wanted + ": " + answer);
       }
@@ -241,11 +246,14 @@ class RightsTableTest {
     String rest = line.substring(path.length()).strip();
     String[] parameters = change || rest.isEmpty() ? new String[0] : rest.split("[ =]");
     HandWrittenCall call = HandWrittenCall.by(visitor, parameters).with(change ? rest : "{}");
+    List<CallTrace.Denial> audited = new ArrayList<>();
     try {
-      call.answeredBy(routes.handler(!change, path));
-      return new Answer(200, call.lines + call.file());
+      call.answeredBy(
+          CallTrace.audited(
+              path, routes.handler(!change, path), (_, _, _, denial, _) -> audited.add(denial)));
+      return new Answer(200, call.lines + call.file(), audited);
     } catch (CallFailure e) {
-      return new Answer(e.status(), String.valueOf(e.getMessage()));
+      return new Answer(e.status(), String.valueOf(e.getMessage()), audited);
     }
   }
 }

@@ -19,7 +19,7 @@ public final class NodeRights implements Rights {
   /// How the audit log names the way by which visitors come.
   static final ListenerName LISTENER = new ListenerName("CONSOLE");
 
-  private static final String CLIENT = "console";
+  static final String CLIENT = "console";
 
   private final NodeView node;
 

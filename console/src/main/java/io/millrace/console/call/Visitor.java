@@ -25,12 +25,17 @@ public record Visitor(
   }
 
   public boolean may(AclOperation operation, ResourceType type, String name) {
-    return rights.allow(principal, address, operation, type, name);
+    boolean allowed = rights.allow(principal, address, operation, type, name);
+    if (!allowed) {
+      CallTrace.onDenial(new CallTrace.Denial(operation, type, name), false);
+    }
+    return allowed;
   }
 
   /// @throws CallFailure which names the missing right
   public void require(AclOperation operation, ResourceType type, String name) throws CallFailure {
     if (!may(operation, type, name)) {
+      CallTrace.onDenial(new CallTrace.Denial(operation, type, name), true);
       throw CallFailure.forbidden(operation + " on " + type + " " + name);
     }
   }

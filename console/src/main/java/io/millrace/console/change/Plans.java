@@ -5,7 +5,10 @@ import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.console.call.Call;
+import io.millrace.console.call.CallTrace;
+import io.millrace.console.call.Planner;
 import io.millrace.console.call.Routes;
+import io.millrace.console.call.Visitor;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -40,7 +43,8 @@ public final class Plans {
     routes.post("plan", plans::plan).post("do", plans::carryOut);
   }
 
-  private record Kept(Plan plan, Plan.Work work, KafkaPrincipal principal, long nanos) {}
+  private record Kept(
+      String kind, Plan plan, Plan.Work work, KafkaPrincipal principal, long nanos) {}
 
   record Shown(
       String plan,
@@ -52,9 +56,13 @@ public final class Plans {
 
   private void plan(Call call) throws CallFailure, IOException, InterruptedException {
     JsonNode wish = call.body();
-    PlannedChange change = routes.planner(wish.path("kind").asText()).plan(call.visitor(), wish);
+    String kind = wish.path("kind").asText();
+    Planner planner = routes.planner(kind);
+    CallTrace.onChange(kind);
+    PlannedChange change = planner.plan(call.visitor(), wish);
     Plan plan = change.plan();
-    String id = keep(new Kept(plan, change.work(), call.visitor().principal(), System.nanoTime()));
+    String id =
+        keep(new Kept(kind, plan, change.work(), call.visitor().principal(), System.nanoTime()));
     call.answer(
         new Shown(
             id,
@@ -78,11 +86,14 @@ public final class Plans {
   }
 
   /// Takes the plan away, so that it is done once. One that is not confirmed stays.
-  private synchronized Kept take(String id, KafkaPrincipal principal, String confirmed)
-      throws CallFailure {
+  private synchronized Kept take(String id, Visitor visitor, String confirmed) throws CallFailure {
     Kept kept = plans.get(id);
+    if (kept != null) {
+      CallTrace.onChange(kept.kind);
+    }
+    visitor.requireChanges();
     if (kept == null
-        || !kept.principal.equals(principal)
+        || !kept.principal.equals(visitor.principal())
         || System.nanoTime() - kept.nanos > KEPT_NANOS) {
       throw new CallFailure(409, "This plan is too old, or was done already: look at it again");
     }
@@ -97,10 +108,9 @@ public final class Plans {
   }
 
   private void carryOut(Call call) throws CallFailure, IOException, InterruptedException {
-    call.visitor().requireChanges();
+
     JsonNode body = call.body();
-    Kept plan =
-        take(body.path("plan").asText(), call.visitor().principal(), body.path("confirm").asText());
+    Kept plan = take(body.path("plan").asText(), call.visitor(), body.path("confirm").asText());
     Growing answer = new Growing(call);
     Plan.Done done =
         plan.work()

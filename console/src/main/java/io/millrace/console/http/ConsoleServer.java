@@ -1,5 +1,7 @@
 package io.millrace.console.http;
 
+import io.millrace.admin.api.Operation;
+import io.millrace.console.call.RefusalLog;
 import io.millrace.console.call.Routes;
 import io.millrace.console.signin.Door;
 import io.millrace.network.http.HttpRoutes;
@@ -24,6 +26,7 @@ public final class ConsoleServer {
   /// @param names by which browsers may call this node, in small letters
   /// @param routes asked for when the first browser comes
   /// @param nodeRoutes the probes, and `/metrics` if it has the console's address
+  /// @param management null on a node that is not a broker
   public record Setup(
       String host,
       int port,
@@ -31,7 +34,9 @@ public final class ConsoleServer {
       Supplier<Collection<String>> names,
       Door door,
       Supplier<Routes> routes,
-      Supplier<HttpRoutes> nodeRoutes) {}
+      Supplier<HttpRoutes> nodeRoutes,
+      RefusalLog refusals,
+      @Nullable ManagementCalls management) {}
 
   /// @throws IOException when the address cannot be bound, or the certificates cannot be used
   public static HttpServer open(Setup setup) throws IOException {
@@ -45,11 +50,22 @@ public final class ConsoleServer {
 
   private static HttpRoutes routes(Setup setup, Limits limits) {
     Guard guard = new Guard(setup.names());
-    return setup
-        .nodeRoutes()
-        .get()
-        .add("/", new Pages())
-        .wrap(guard::protect)
-        .add(Reception.CALLS, new Reception(guard, setup.door(), setup.routes().get(), limits));
+    Dispatch dispatch = new Dispatch(setup.door(), limits, setup.refusals());
+    HttpRoutes routes =
+        setup
+            .nodeRoutes()
+            .get()
+            .add("/", new Pages())
+            .wrap(guard::protect)
+            .add(
+                Reception.CALLS,
+                new Reception(
+                    guard, setup.door(), setup.routes().get(), limits, dispatch, setup.refusals()));
+    ManagementCalls management = setup.management();
+    return management == null
+        ? routes
+        : routes.add(
+            Operation.PREFIX,
+            new ManagementRoute(guard, setup.door(), dispatch, setup.refusals(), management));
   }
 }

@@ -3,6 +3,8 @@ package io.millrace.console.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.CallHandler;
+import io.millrace.console.call.CallTrace;
+import io.millrace.console.call.RefusalLog;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.signin.Door;
 import io.millrace.console.signin.OpenIdDoor;
@@ -22,13 +24,16 @@ import org.slf4j.LoggerFactory;
 final class Dispatch {
 
   static final String SIGN_OUT = "session/end";
+  static final String UNAUTHENTICATED = "Credentials are missing, invalid or expired";
 
   private static final Logger LOG = LoggerFactory.getLogger(Dispatch.class);
 
   private final Door door;
   private final Semaphore calls;
+  private final RefusalLog refusals;
 
-  Dispatch(Door door, Limits limits) {
+  Dispatch(Door door, Limits limits, RefusalLog refusals) {
+    this.refusals = refusals;
     this.door = door;
     this.calls = new Semaphore(limits.calls());
   }
@@ -42,7 +47,17 @@ final class Dispatch {
     return Json.answer(401, Map.of("error", "Sign in first", "signIn", door.way()));
   }
 
+  /// Responds to one request, and may block.
+  @FunctionalInterface
+  interface Work {
+    void run() throws CallFailure, IOException, InterruptedException;
+  }
+
   void run(Reception.Admitted request, byte[] body, Flow flow) {
+    run(Reception.call(request.head()), flow, () -> answer(request, body, flow));
+  }
+
+  void run(String name, Flow flow, Work work) {
     if (!calls.tryAcquire()) {
       flow.send(
           failure(503, "The node answers as many calls as it takes at a time")
@@ -51,10 +66,10 @@ final class Dispatch {
     }
     Thread thread =
         Thread.ofVirtual()
-            .name("console " + Reception.call(request.head()))
+            .name("console " + name)
             .unstarted(() -> {
               try {
-                answer(request, body, flow);
+                reportFailures(name, flow, work);
               } finally {
                 calls.release();
               }
@@ -63,22 +78,27 @@ final class Dispatch {
     thread.start();
   }
 
-  private void answer(Reception.Admitted request, byte[] body, Flow flow) {
+  private void answer(Reception.Admitted request, byte[] body, Flow flow)
+      throws CallFailure, IOException, InterruptedException {
+    CallHandler handler = request.handler();
+    Visitor visitor = request.visitor();
+    if (handler != null && visitor != null) {
+      HttpCall call = new HttpCall(request.head(), visitor, body, flow);
+      CallTrace.audited(Reception.call(request.head()), handler, refusals).handle(call);
+      call.end();
+    } else if (Reception.call(request.head()).equals(SIGN_OUT)) {
+      flow.send(
+          cookie(
+              Json.answer(200, Map.of()),
+              door.signOut(request.head().header(HttpHeaderNames.COOKIE))));
+    } else {
+      flow.send(signIn(Json.object(body), request));
+    }
+  }
+
+  private void reportFailures(String name, Flow flow, Work work) {
     try {
-      CallHandler handler = request.handler();
-      Visitor visitor = request.visitor();
-      if (handler != null && visitor != null) {
-        HttpCall call = new HttpCall(request.head(), visitor, body, flow);
-        handler.handle(call);
-        call.end();
-      } else if (Reception.call(request.head()).equals(SIGN_OUT)) {
-        flow.send(
-            cookie(
-                Json.answer(200, Map.of()),
-                door.signOut(request.head().header(HttpHeaderNames.COOKIE))));
-      } else {
-        flow.send(signIn(Json.object(body), request));
-      }
+      work.run();
     } catch (IOException _) {
       flow.abort();
     } catch (CallFailure e) {
@@ -91,7 +111,7 @@ final class Dispatch {
       if (Thread.interrupted() || e instanceof org.apache.kafka.common.errors.InterruptException) {
         fail(flow, 504, "That took too long");
       } else {
-        LOG.warn("the console's call {} failed", Reception.call(request.head()), e);
+        LOG.warn("the console's call {} failed", name, e);
         fail(flow, 500, "The node cannot answer that; its log says why");
       }
     }

@@ -1,5 +1,6 @@
 package io.millrace.console.http;
 
+import io.millrace.admin.api.Operation;
 import io.millrace.network.http.Answer;
 import io.millrace.network.http.Head;
 import io.millrace.network.http.HttpRoute;
@@ -53,14 +54,16 @@ final class Guard {
       return new Refusal(
           421, "This node does not have that name. console.host.names can list further ones");
     }
-    if (!head.path().startsWith(Reception.CALLS)) {
+    boolean management = head.path().startsWith(Operation.PREFIX);
+    if (!management && !head.path().startsWith(Reception.CALLS)) {
       return head.reads() ? null : new Refusal(405, "Pages can only be read");
     }
     boolean changes = head.method().equals(HttpMethod.POST);
     if (!head.reads() && !changes) {
       return new Refusal(405, "Calls are GET or POST");
     }
-    if (!"1".equals(head.header(OURS)) || !isFromHere(head, host)) {
+    // Scripts need no header of ours: another site can neither read a response nor post JSON.
+    if (!(management || "1".equals(head.header(OURS))) || !isFromHere(head, host)) {
       return new Refusal(403, "Calls come from the console's own pages only");
     }
     if (changes && !isJson(head.header(HttpHeaderNames.CONTENT_TYPE))) {

@@ -1,6 +1,7 @@
 package io.millrace.console.http;
 
 import io.millrace.console.call.CallHandler;
+import io.millrace.console.call.RefusalLog;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.signin.Door;
@@ -24,13 +25,21 @@ final class Reception implements HttpRoute {
   private final Routes routes;
   private final Dispatch dispatch;
   private final Limits limits;
+  private final RefusalLog refusals;
 
-  Reception(Guard guard, Door door, Routes routes, Limits limits) {
+  Reception(
+      Guard guard,
+      Door door,
+      Routes routes,
+      Limits limits,
+      Dispatch dispatch,
+      RefusalLog refusals) {
     this.guard = guard;
     this.door = door;
     this.routes = routes;
     this.limits = limits;
-    this.dispatch = new Dispatch(door, limits);
+    this.dispatch = dispatch;
+    this.refusals = refusals;
   }
 
   /// An accepted call.
@@ -49,6 +58,7 @@ final class Reception implements HttpRoute {
   public HttpRoute.Decision admit(Head head, InetAddress address) {
     Guard.Refusal refused = guard.judge(head);
     if (refused != null) {
+      refusals.refused(null, address, call(head), null, refused.reason());
       return new HttpRoute.Rejected(dispatch.failure(refused.status(), refused.reason()));
     }
     Visitor visitor =
@@ -60,6 +70,10 @@ final class Reception implements HttpRoute {
       return accept(new Admitted(head, visitor, null, address), limits.signInBytes());
     }
     if (visitor == null) {
+      // Every page begins by asking whether it has a session.
+      if (!call(head).equals(SESSION) || head.header(HttpHeaderNames.AUTHORIZATION) != null) {
+        refusals.refused(null, address, call(head), null, Dispatch.UNAUTHENTICATED);
+      }
       return new HttpRoute.Rejected(dispatch.stranger());
     }
     CallHandler handler = routes.handler(head.reads(), call(head));

@@ -26,6 +26,15 @@ public interface Door {
     throw new CallFailure(404, "Nobody signs in here");
   }
 
+  /// Checks a password for a single call, without starting a session. May block.
+  ///
+  /// @return null if the password is wrong, or passwords are not accepted here
+  /// @throws CallFailure if the password cannot be checked now
+  default @Nullable Visitor authenticate(String user, String password, InetAddress address)
+      throws CallFailure {
+    return null;
+  }
+
   /// Forgets a visitor.
   ///
   /// @return what makes the browser forget its cookie

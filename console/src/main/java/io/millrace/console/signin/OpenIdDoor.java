@@ -69,11 +69,15 @@ public final class OpenIdDoor implements Door {
     OpenIdAttempt attempt = new OpenIdAttempt(Sessions.cookie(cookies), origin);
     if (attempt.secret().isEmpty()
         || !Utils.isEqualConstantTime(attempt.state().toCharArray(), state.toCharArray())) {
+      observer.refused(
+          new RefusedSignIn(address, Sessions.LISTENER, null, "expired or foreign OpenID state"));
       throw new CallFailure(403, "This sign-in is too old, or began elsewhere: try again");
     }
     String from = address.getHostAddress();
     long wait = patience.secondsLeft(from);
     if (wait > 0) {
+      observer.refused(
+          new RefusedSignIn(address, Sessions.LISTENER, null, "too many refused sign-ins"));
       throw new CallFailure(429, "Too many refused sign-ins: try again in " + wait + " s");
     }
     enter();
@@ -137,5 +141,11 @@ public final class OpenIdDoor implements Door {
   @Override
   public String signOut(@Nullable String cookies) {
     return passwords.signOut(cookies);
+  }
+
+  @Override
+  public @Nullable Visitor authenticate(String user, String password, InetAddress address)
+      throws CallFailure {
+    return passwords.authenticate(user, password, address);
   }
 }

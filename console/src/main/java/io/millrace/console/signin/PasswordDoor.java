@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -70,36 +71,62 @@ public final class PasswordDoor implements Door {
 
   @Override
   public String signIn(String user, String password, InetAddress address) throws CallFailure {
-    String from = address.getHostAddress();
-    long wait = patience.secondsLeft(from);
-    if (wait > 0) {
-      throw new CallFailure(429, "Too many wrong passwords: try again in " + wait + " s");
+    byte[] mark = users.mark(user);
+    Visitor visitor = authenticate(user, password, address);
+    if (visitor == null || mark == null) {
+      throw new CallFailure(403, "The user or the password is wrong");
     }
-    if (!trying.tryAcquire()) {
+    return sessions.begin(visitor.principal(), () -> MessageDigest.isEqual(mark, users.mark(user)));
+  }
+
+  @Override
+  public @Nullable Visitor authenticate(String user, String password, InetAddress address)
+      throws CallFailure {
+    if (!awaitTurn()) {
       throw new CallFailure(503, "Others sign in right now: try again in a second");
     }
-    boolean right;
     try {
-      right =
-          !user.isEmpty()
-              && user.length() <= MOST_CHARACTERS
-              && password.getBytes(StandardCharsets.UTF_8).length <= MOST_CHARACTERS
-              && users.isPassword(user, password);
+      return check(user, password, address);
     } finally {
       trying.release();
     }
-    byte[] mark = users.mark(user);
-    if (!right || mark == null) {
+  }
+
+  /// Scripts call in parallel, so a check waits briefly for the ones before it.
+  private boolean awaitTurn() {
+    try {
+      return trying.tryAcquire(2, TimeUnit.SECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private @Nullable Visitor check(String user, String password, InetAddress address)
+      throws CallFailure {
+    String from = address.getHostAddress();
+    long wait = patience.secondsLeft(from);
+    if (wait > 0) {
+      observer.refused(
+          new RefusedSignIn(address, Sessions.LISTENER, null, "too many wrong passwords"));
+      throw new CallFailure(429, "Too many wrong passwords: try again in " + wait + " s");
+    }
+    boolean right =
+        !user.isEmpty()
+            && user.length() <= MOST_CHARACTERS
+            && password.getBytes(StandardCharsets.UTF_8).length <= MOST_CHARACTERS
+            && users.isPassword(user, password);
+    if (!right) {
       patience.failed(from);
       observer.refused(
           new RefusedSignIn(
               address, Sessions.LISTENER, user.isEmpty() ? null : user, "wrong password"));
-      throw new CallFailure(403, "The user or the password is wrong");
+      return null;
     }
     patience.succeeded(from);
     KafkaPrincipal principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
     observer.signedIn(principal, address, Sessions.LISTENER, "SCRAM");
-    return sessions.begin(principal, () -> MessageDigest.isEqual(mark, users.mark(user)));
+    return new Visitor(principal, address, readOnly, rights);
   }
 
   @Override

@@ -84,7 +84,9 @@ class HttpServerTest {
                 () -> List.of("node1.example"),
                 new TokenDoor("secret", KafkaPrincipal.ANONYMOUS, false, (_, _, _, _, _) -> true),
                 () -> routes,
-                () -> new HttpRoutes().get("/metrics", metrics)),
+                () -> new HttpRoutes().get("/metrics", metrics),
+                (_, _, _, _, _) -> {},
+                null),
             SMALL);
   }
 

@@ -22,7 +22,7 @@ public record Head(
     @Nullable String host,
     HttpHeaders headers) {
 
-  private static final int MOST_PARAMETERS = 50;
+  public static final int MOST_PARAMETERS = 50;
   private static final Pattern GZIP = Pattern.compile("(?i)gzip(\\s*;\\s*q=(1|0\\.0*[1-9]).*)?");
 
   /// @throws IllegalArgumentException where the target is no path

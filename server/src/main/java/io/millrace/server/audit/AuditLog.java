@@ -41,7 +41,7 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
   private final @Nullable AuditFile file;
   private final @Nullable AuditTopic topic;
   private final Repeats<RefusedSignIn> refusedSignIns;
-  private final Repeats<MissingRight> missingRights;
+  private final Repeats<RefusedRequest> missingRights;
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicLong written = new AtomicLong();
   private final AtomicLong lost = new AtomicLong();
@@ -118,10 +118,13 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
   void refused(Caller caller, AclOperation operation, ResourceType type, String name) {
     // Else a node that may not write its audit log would write of nothing else.
     if (caller.api() != ApiKeys.PRODUCE || !name.equals(topicName)) {
-      MissingRight refusal = MissingRight.of(caller, operation, type, name);
-      if (missingRights.isNew(refusal)) {
-        write(refusal.in(event("refusal")));
-      }
+      refused(RefusedRequest.of(caller, operation, type, name));
+    }
+  }
+
+  public void refused(RefusedRequest refusal) {
+    if (missingRights.isNew(refusal)) {
+      write(refusal.in(event("refusal")));
     }
   }
 

@@ -23,6 +23,10 @@ public final class Masks {
             .toList());
   }
 
+  public boolean isEmpty() {
+    return rules.isEmpty();
+  }
+
   public TopicMasks in(String topic) {
     return new TopicMasks(rules.stream().filter(rule -> rule.topic().matches(topic)).toList());
   }

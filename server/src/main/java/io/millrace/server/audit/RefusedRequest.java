@@ -6,9 +6,11 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/// A request that was refused for lack of a right, by the names of its line. What is null stands
-/// for many.
-record MissingRight(
+/// The fields of a `refusal` event. A null field is omitted: it is unknown, or the event is a
+/// summary.
+///
+/// @param call the HTTP call, if the request came through the console's listener
+public record RefusedRequest(
     @Nullable String user,
     @Nullable String address,
     @Nullable String listener,
@@ -16,14 +18,16 @@ record MissingRight(
     @Nullable String request,
     @Nullable String operation,
     @Nullable String resource,
-    @Nullable String name)
-    implements Repeats.Event<MissingRight> {
+    @Nullable String name,
+    @Nullable String call,
+    @Nullable String why)
+    implements Repeats.Event<RefusedRequest> {
 
-  private static final MissingRight OF_MANY =
-      new MissingRight(null, null, null, null, null, null, null, null);
+  private static final RefusedRequest OF_MANY =
+      new RefusedRequest(null, null, null, null, null, null, null, null, null, null);
 
-  static MissingRight of(Caller caller, AclOperation operation, ResourceType type, String name) {
-    return new MissingRight(
+  static RefusedRequest of(Caller caller, AclOperation operation, ResourceType type, String name) {
+    return new RefusedRequest(
         caller.principal().toString(),
         caller.address().getHostAddress(),
         caller.listener().value(),
@@ -31,14 +35,16 @@ record MissingRight(
         caller.requestName(),
         operation.name(),
         type.name(),
-        name);
+        name,
+        null,
+        null);
   }
 
   @Override
-  public MissingRight broader() {
-    return name == null
+  public RefusedRequest broader() {
+    return request == null
         ? OF_MANY
-        : new MissingRight(user, address, listener, null, null, null, null, null);
+        : new RefusedRequest(user, address, listener, null, null, null, null, null, null, null);
   }
 
   AuditEvent in(AuditEvent event) {
@@ -50,6 +56,8 @@ record MissingRight(
         .with("request", request)
         .with("operation", operation)
         .with("resource", resource)
-        .with("name", name);
+        .with("name", name)
+        .with("call", call)
+        .with("why", why);
   }
 }

@@ -1,0 +1,268 @@
+package io.millrace.console.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.replica.ReplicaPlan;
+import io.millrace.console.TestNodes;
+import io.millrace.console.WebConsole;
+import io.millrace.console.access.NodeClients;
+import io.millrace.server.Node;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The management API and the console's refusals over HTTP, on a node with users, ACLs and an audit
+/// log. `admin` may do everything, `monitor` may describe some resources, and `nobody` has no ACL.
+class ManagementHttpTest {
+
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final String FACTOR = "{\"topic\":\"orders\",\"factor\":1}";
+
+  @TempDir static Path dir;
+  private static Node node;
+  private static WebConsole console;
+  private static NodeClients clients;
+
+  private record Response(int status, JsonNode json) {}
+
+  @BeforeAll
+  static void start() throws Exception {
+    node =
+        TestNodes.start(
+            dir.resolve("data"),
+            Map.of(
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "super.users",
+                "User:ANONYMOUS;User:admin",
+                "audit.log.file",
+                dir.resolve("audit").toString(),
+                "console.listener",
+                "127.0.0.1:0",
+                "console.masks",
+                "payroll:key=hide"),
+            List.of());
+    console = WebConsole.open(node.view(), () -> "1", null);
+    clients = new NodeClients(node.view());
+    Admin admin = clients.admin();
+    for (String user : List.of("admin", "monitor", "nobody")) {
+      admin
+          .alterUserScramCredentials(
+              List.of(
+                  new UserScramCredentialUpsertion(
+                      user,
+                      new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096),
+                      "pass:word")))
+          .all()
+          .get();
+    }
+    admin
+        .createAcls(
+            List.of(
+                describe(ResourceType.CLUSTER, "kafka-cluster"),
+                describe(ResourceType.TOPIC, "orders"),
+                describe(ResourceType.GROUP, "billing")))
+        .all()
+        .get();
+    try (var producer = clients.producer(Map.of())) {
+      for (String topic : List.of("orders", "payroll")) {
+        admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+        for (int i = 0; i < 3; i++) {
+          producer.send(new ProducerRecord<>(topic, new byte[1])).get();
+        }
+        for (String group : List.of("billing", "payday")) {
+          admin
+              .alterConsumerGroupOffsets(
+                  group, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(1)))
+              .all()
+              .get();
+        }
+      }
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    clients.close();
+    console.close();
+    node.close();
+  }
+
+  @Test
+  void healthRunsAllChecksWithDescribeOnTheCluster() throws Exception {
+    JsonNode health = get("monitor", "health").json;
+
+    assertThat(health.path("healthy").asBoolean()).as("%s", health).isTrue();
+    assertThat(health.get("skipped")).isEmpty();
+    assertThat(get("nobody", "health").status).isEqualTo(403);
+    assertThat(awaitEvent("User:nobody", "/millrace/v1/health").path("operation").asText())
+        .isEqualTo("DESCRIBE");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"traffic", "partitions", "groups"})
+  void reportsOmitHiddenTopicsAndGroups(String operation) throws Exception {
+    assertThat(get("admin", operation).json.toString()).contains("orders", "payroll");
+    assertThat(get("monitor", operation).json.toString()).contains("orders").doesNotContain("pay");
+  }
+
+  @Test
+  void aChangeIsAppliedAndAuditedOnceForItsId() throws Exception {
+    assertThat(post("monitor", "replication-factor?id=first", FACTOR).status).isEqualTo(403);
+    Response first = post("admin", "replication-factor?id=first", FACTOR);
+
+    assertThat(first.status).isEqualTo(200);
+    assertThat(post("admin", "replication-factor?id=first", FACTOR)).isEqualTo(first);
+    assertThat(
+            post("admin", "replication-factor?id=first", FACTOR.replace("orders", "payroll"))
+                .status)
+        .isEqualTo(409);
+    assertThat(post("admin", "replication-factor?id=dry&dry_run=true", FACTOR).status)
+        .isEqualTo(400);
+    new ManagementClient(clients.admin(), 60_000)
+        .apply(ReplicaPlan.OPERATION, "last", new ReplicaPlan.Request("orders", 1))
+        .get();
+    assertThat(awaitEvent("last").path("what").asText()).isEqualTo("replication factor 1");
+    assertThat(events("change", "/millrace/v1/replication-factor")).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "helth, 404, Unknown operation",
+    "partitions?topics=orders, 400, Valid parameters: [topic]",
+    "replication-factor?topic=orders, 400, Missing parameter 'factor'",
+    "replication-factor?topic=orders&factor=x, 400, Invalid value for parameter 'factor'",
+    "replication-factor?topic=orders&factor=2, 400, available brokers",
+    "replication-factor?topic=gone&factor=1, 404, Unknown topic",
+    "audit-changes?from=x, 400, BROKER:POSITION",
+    "traffic/local, 403, only for brokers",
+    "topic-traffic?topic=payroll, 403, console.masks",
+    "hot-topics, 403, console.masks"
+  })
+  void errorsNameTheirCause(String target, int status, String message) throws Exception {
+    Response response = get("admin", target);
+
+    assertThat(response.json.path("error").asText()).contains(message);
+    assertThat(response.status).isEqualTo(status);
+  }
+
+  @Test
+  void callsWithoutValidCredentialsOrFromOtherSitesAreRefusedAndAudited() throws Exception {
+    assertThat(get("mallory", "openapi").status).isEqualTo(401);
+    assertThat(send("/millrace/v1/openapi", "Authorization: Basic !", "").status()).isEqualTo(401);
+    assertThat(
+            send("/millrace/v1/groups", basic("admin") + "\nOrigin: http://other.example", "")
+                .status())
+        .isEqualTo(403);
+    assertThat(send("/api/brokers", "X-Millrace: 1", "").status()).isEqualTo(401);
+
+    assertThat(awaitEvent("User:mallory").path("result").asText()).isEqualTo("REFUSED");
+    for (String call : List.of("/millrace/v1/openapi", "/millrace/v1/groups", "brokers")) {
+      assertThat(awaitEvent("refusal", call).has("why")).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          topic?name=payroll           |                                              | topic             | Metadata DESCRIBE payroll
+          messages/export?topic=orders |                                              | messages/export   | Fetch READ orders
+          plan                         | {"kind":"send","topic":"orders","value":"x"} | plan/send         | Produce WRITE orders
+          plan                         | {"kind":"delete-topic","name":"orders"}      | plan/delete-topic | DeleteTopics DELETE orders
+          """)
+  void aRefusedConsoleCallIsAuditedUnderKafkasName(
+      String target, String body, String call, String expected) throws Exception {
+    String cookie =
+        send("/api/session", "X-Millrace: 1", "{\"user\":\"monitor\",\"password\":\"pass:word\"}")
+            .header("Set-Cookie")
+            .split(";", 2)[0];
+
+    send("/api/" + target, "X-Millrace: 1\nCookie: " + cookie, body == null ? "" : body);
+
+    JsonNode event = awaitEvent("refusal", "User:monitor", call);
+    assertThat(Stream.of("request", "operation", "name").map(it -> event.path(it).asText()))
+        .containsExactly(expected.split(" "));
+  }
+
+  private static AclBinding describe(ResourceType type, String name) {
+    return new AclBinding(
+        new ResourcePattern(type, name, PatternType.LITERAL),
+        new AccessControlEntry(
+            "User:monitor", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW));
+  }
+
+  private static Response get(String user, String target) throws IOException {
+    return post(user, target, "");
+  }
+
+  private static Response post(String user, String target, String body) throws IOException {
+    Browser.Reply reply = send("/millrace/v1/" + target, basic(user), body);
+    return new Response(reply.status(), JSON.readTree(reply.body()));
+  }
+
+  private static String basic(String user) {
+    return "Authorization: Basic "
+        + Base64.getEncoder()
+            .encodeToString((user + ":pass:word").getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// A GET if the body is empty.
+  private static Browser.Reply send(String target, String headers, String body) throws IOException {
+    return Browser.ask(
+        console.port(),
+        "%s %s HTTP/1.1\nHost: localhost\n%s\nContent-Type: application/json\nContent-Length: %d\n\n%s"
+            .formatted(body.isEmpty() ? "GET" : "POST", target, headers, body.length(), body));
+  }
+
+  private static List<String> events(String... values) throws IOException {
+    return Files.readAllLines(dir.resolve("audit")).stream()
+        .filter(line ->
+            line.endsWith("}") && Stream.of(values).allMatch(it -> line.contains(":\"" + it + '"')))
+        .toList();
+  }
+
+  /// The audit log is written asynchronously.
+  private static JsonNode awaitEvent(String... values) throws IOException {
+    long startNanos = System.nanoTime();
+    while (events(values).isEmpty()) {
+      assertThat(System.nanoTime() - startNanos)
+          .as("an event with %s", List.of(values))
+          .isLessThan(TimeUnit.SECONDS.toNanos(30));
+      Thread.yield();
+    }
+    return JSON.readTree(events(values).getFirst());
+  }
+}
