@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.admin.api.OpenApi;
+import io.millrace.admin.group.LagReport;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.metadata.QuorumNode;
@@ -27,6 +28,7 @@ import io.millrace.server.management.DirectoryProbe;
 import io.millrace.server.management.GroupReports;
 import io.millrace.server.management.HealthService;
 import io.millrace.server.management.HotKeyOperations;
+import io.millrace.server.management.LagHandler;
 import io.millrace.server.management.LegacyAliases;
 import io.millrace.server.management.LocalApis;
 import io.millrace.server.management.PartitionReports;
@@ -141,6 +143,7 @@ final class ManagementAssembly {
         .register(registry);
     new HotKeyOperations(broker.hotPartitions(), fanOut(HOT_TOPICS_TIMEOUT_MS), image)
         .register(registry);
+    registry.read(LagReport.OPERATION, new LagHandler(dispatcher, image));
     registry.change(
         ReplicaPlan.OPERATION, new ReplicationFactorChange(apis, health.disks(), image));
     registry.read(

@@ -105,6 +105,14 @@ public final class RunLoader {
     return List.of((String[]) call(BalanceRun.class, "inside", new Class<?>[] {long.class}, seed));
   }
 
+  /// Calls every management operation while nodes fail ([ManagementRun]).
+  ///
+  /// @return each operation's path and response
+  public List<String> management(long seed) {
+    return List.of(
+        (String[]) call(ManagementRun.class, "inside", new Class<?>[] {long.class}, seed));
+  }
+
   /// Lets a cluster live for eight days ([DaysRun]).
   ///
   /// @param dayMs how long a day is: shorter ones have all times to live shortened alike

@@ -9,6 +9,9 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfig
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 
@@ -37,6 +40,19 @@ public final class KafkaTransport {
                     .setResourceType(ConfigResource.Type.TOPIC.id())
                     .setResourceName(operation.path())
                     .setConfigurationKeys(chunks(ApiJson.write(request)))));
+  }
+
+  public static IncrementalAlterConfigsRequestData change(
+      Operation<?, ?> operation, String id, String request) {
+    var resource =
+        new AlterConfigsResource()
+            .setResourceType(ConfigResource.Type.TOPIC.id())
+            .setResourceName(operation.path());
+    resource.configs().add(new AlterableConfig().setName(CHANGE_ID).setValue(id));
+    resource.configs().add(new AlterableConfig().setName(CHANGE_REQUEST).setValue(request));
+    var change = new IncrementalAlterConfigsRequestData();
+    change.resources().add(resource);
+    return change;
   }
 
   /// @throws ApiException the broker's error

@@ -138,6 +138,23 @@ class ManagementHttpTest {
   }
 
   @Test
+  void lagCoversOnlyTheGroupsAndTopicsThatTheUserMayDescribe() throws Exception {
+    assertThat(get("admin", "lag").json().at("/groups").findValuesAsText("group"))
+        .containsExactly("billing", "payday");
+    assertThat(get("admin", "lag?group=billing").json().at("/groups/0/lag").asLong()).isEqualTo(4);
+    assertThat(get("monitor", "lag").json())
+        .isEqualTo(
+            JSON.readTree(
+                """
+                {"complete": true, "unavailable": {}, "groups": [
+                  {"group": "billing", "type": "CLASSIC", "state": "EMPTY", "lag": 2, "known_lag": 2, "partitions": [
+                    {"topic": "orders", "partition": 0, "committed": 1, "end": 3, "lag": 2, "expired": 0}]}]}
+                """));
+    assertThat(get("monitor", "lag?group=payday").status).isEqualTo(403);
+    assertThat(get("admin", "lag?group=missing").status).isEqualTo(404);
+  }
+
+  @Test
   void aChangeIsAppliedAndAuditedOnceForItsId() throws Exception {
     assertThat(post("monitor", "replication-factor?id=first", FACTOR).status).isEqualTo(403);
     Response first = post("admin", "replication-factor?id=first", FACTOR);

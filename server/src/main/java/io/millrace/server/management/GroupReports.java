@@ -54,15 +54,19 @@ public record GroupReports(
     GroupType type = GroupType.parse(group.type());
     if (GroupSnapshot.commitsOffsets(type, group.protocol())) {
       groups.add(
-          new CoordinatedGroup(group.id(), type, GroupState.parse(group.state()), group.offsets()));
+          new CoordinatedGroup(
+              group.id(),
+              type,
+              GroupState.parse(group.state()),
+              group.offsets(),
+              group.assigned()));
     }
   }
 
-  private static List<CoordinatedGroup> visible(
-      OperationContext context, List<CoordinatedGroup> groups) {
+  static List<CoordinatedGroup> visible(OperationContext context, List<CoordinatedGroup> groups) {
     return groups.stream()
         .filter(group -> context.may(AclOperation.DESCRIBE, ResourceType.GROUP, group.id()))
-        .map(group -> group.restrictedTo(context::seesTopic))
+        .map(group -> group.restrictedTo(it -> context.seesTopic(it.topic())))
         .toList();
   }
 }

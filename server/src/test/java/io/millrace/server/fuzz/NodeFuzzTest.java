@@ -182,7 +182,7 @@ class NodeFuzzTest {
     return ids;
   }
 
-  private static Uuid createTopic(FuzzedNode node, String name, Map<String, String> configs)
+  static Uuid createTopic(FuzzedNode node, String name, Map<String, String> configs)
       throws IOException {
     CreatableTopicConfigCollection values = new CreatableTopicConfigCollection();
     configs.forEach(

@@ -103,8 +103,12 @@ class ReportTest {
     var groups =
         List.of(
             new CoordinatedGroup(
-                "a b+\n🌊", GroupType.CLASSIC, GroupState.PREPARING_REBALANCE, Map.of(ORDERS, 7L)),
-            new CoordinatedGroup("", GroupType.CONSUMER, GroupState.EMPTY, Map.of()));
+                "a b+\n🌊",
+                GroupType.CLASSIC,
+                GroupState.PREPARING_REBALANCE,
+                Map.of(ORDERS, 7L),
+                List.of(ORDERS)),
+            new CoordinatedGroup("", GroupType.CONSUMER, GroupState.EMPTY, Map.of(), List.of()));
 
     assertRoundTrip(BrokerReports.GROUPS, groups);
     assertThat(LegacyReportText.groups(groups))
