@@ -54,6 +54,12 @@ public record Diagnosis(
     return directories.values().stream().anyMatch(DiskHealth::isFull);
   }
 
+  public Diagnosis withSkipped(String check, String reason) {
+    List<Skipped> all = new ArrayList<>(skipped);
+    all.add(new Skipped(check, reason));
+    return new Diagnosis(partitions, unwritable, unreadable, problems, all);
+  }
+
   /// Whether everybody can write and read, and still can after the next election.
   public boolean healthy() {
     return problems.stream().noneMatch(problem -> problem.kind().isError());

@@ -124,7 +124,9 @@ class ManagementHttpTest {
     JsonNode health = get("monitor", "health").json;
 
     assertThat(health.path("healthy").asBoolean()).as("%s", health).isTrue();
-    assertThat(health.get("skipped")).isEmpty();
+    assertThat(health.get("skipped").findValuesAsText("reason"))
+        .containsExactly("the user may not describe all topics");
+    assertThat(get("admin", "health").json.get("skipped")).isEmpty();
     assertThat(get("nobody", "health").status).isEqualTo(403);
     assertThat(awaitEvent("User:nobody", "/millrace/v1/health").path("operation").asText())
         .isEqualTo("DESCRIBE");

@@ -11,6 +11,7 @@ import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.StoredRecords;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.network.management.Deadlines;
+import io.millrace.network.management.OperationContext;
 import io.millrace.network.management.OperationDispatcher;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.security.Caller;
@@ -53,9 +54,18 @@ public record HealthService(
         HealthReport.OPERATION,
         (context, _) ->
             collect(context.caller())
-                .thenApplyAsync(
-                    inputs -> HealthReport.of(diagnose(inputs, context::seesTopic)),
-                    dispatcher.loop()));
+                .thenApplyAsync(inputs -> report(inputs, context), dispatcher.loop()));
+  }
+
+  /// A monitoring user with too few ACLs must not take a partial result for the whole.
+  private HealthReport report(Inputs inputs, OperationContext context) {
+    Diagnosis diagnosis = diagnose(inputs, context::seesTopic);
+    boolean seesAll =
+        image.get().topics().topicsByName().keySet().stream().allMatch(context::seesTopic);
+    return HealthReport.of(
+        seesAll
+            ? diagnosis
+            : diagnosis.withSkipped("partitions", "the user may not describe all topics"));
   }
 
   private CompletionStage<Inputs> collect(Caller caller) {
