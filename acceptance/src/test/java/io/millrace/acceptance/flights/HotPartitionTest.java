@@ -44,6 +44,7 @@ class HotPartitionTest {
 
       assertThat(run("topic", "hot", hot).out())
           .contains("takes 28 % where 17 % would be even, because its two busiest keys, ")
+          .containsPattern("± \\d\\.\\d  partition 2  LAX")
           .contains("DFW", "ORD", "millrace topic hot " + hot + " --plan ");
       JsonNode before = new ObjectMapper().readTree(run("topic", "hot", hot, "--json").out());
       assertThat(

@@ -15,7 +15,7 @@ import java.util.Map;
 
 /// A report on a topic's partitions, for people and for programs.
 final class HotText {
-  private static final int SHOWN_KEYS = 5;
+  private static final int SHOWN_KEYS = 8;
 
   private HotText() {}
 
@@ -28,15 +28,10 @@ final class HotText {
     }
     for (PartitionTraffic partition : hot) {
       lines.add(traffic.topic() + ": " + report.sentence(partition));
-      partition.keys().stream()
-          .limit(SHOWN_KEYS)
-          .forEach(key ->
-              lines.add(
-                  String.format(
-                      Locale.ROOT,
-                      "  %5.1f %%  %s",
-                      100 * report.ofTopic(partition, key),
-                      key.key().text())));
+    }
+    if (!hot.isEmpty()) {
+      lines.addAll(keyLines(report));
+      lines.add("  " + report.accuracy());
     }
     for (Cure cure : report.cures()) {
       lines.add(
@@ -52,6 +47,26 @@ final class HotText {
     }
     missing(traffic, lines);
     return lines;
+  }
+
+  /// The busiest keys of the whole topic.
+  private static List<String> keyLines(HotReport report) {
+    record Row(double share, PartitionTraffic partition, KeyTraffic key) {}
+    return report.traffic().known().stream()
+        .flatMap(partition ->
+            partition.keys().stream()
+                .map(key -> new Row(report.ofTopic(partition, key), partition, key)))
+        .sorted(Comparator.comparingDouble(Row::share).reversed())
+        .limit(SHOWN_KEYS)
+        .map(row ->
+            String.format(
+                Locale.ROOT,
+                "  %5.1f %% ± %.1f  partition %d  %s",
+                100 * row.share(),
+                100 * report.errorOfTopic(row.partition()),
+                row.partition().partition(),
+                row.key().key().text()))
+        .toList();
   }
 
   private static String calm(HotReport report) {
@@ -113,16 +128,30 @@ final class HotText {
     for (KeyTraffic key : partition.keys()) {
       keys.add(
           Json.object(
-              "key", key.key().text(),
-              "of_topic", report.ofTopic(partition, key),
-              "of_partition", partition.share(key)));
+              "key",
+              key.key().text(),
+              "of_topic",
+              report.ofTopic(partition, key),
+              "of_partition",
+              partition.share(key),
+              "of_topic_error",
+              report.errorOfTopic(partition),
+              "of_partition_error",
+              partition.shareError()));
     }
     return Json.object(
-        "partition", partition.partition(),
-        "share", report.share(partition),
-        "bytes_in", partition.bytesIn(),
-        "bytes", partition.size(),
-        "keys", keys);
+        "partition",
+        partition.partition(),
+        "share",
+        report.share(partition),
+        "bytes_in",
+        partition.bytesIn(),
+        "bytes",
+        partition.size(),
+        "keys_sampled",
+        partition.sampled() > 0,
+        "keys",
+        keys);
   }
 
   private static Map<String, Object> cure(Cure cure) {

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "hot",
     description = {
-      "Tell which partitions get over 1.5 times their share, which keys bring it, and what helps.",
-      "Figures are those of the last 5 to 10 minutes. Keys need the right to read the topic."
+      "Show partitions with over 1.5 times their even share, the busiest keys, and remedies.",
+      "Covers the last 5 to 10 minutes. Needs the Read permission on the topic."
     })
 public final class TopicHot extends AdminCommand {
   /// Brokers that are down are not waited for longer than this.
@@ -37,7 +37,8 @@ public final class TopicHot extends AdminCommand {
   @Option(
       names = "--plan",
       paramLabel = "N",
-      description = "Print places for the N busiest keys, for the partitioner of millrace-clients.")
+      description =
+          "Print a placement of the N busiest keys, for the partitioner of millrace-clients.")
   @Nullable Integer plan;
 
   public TopicHot(Console console) {

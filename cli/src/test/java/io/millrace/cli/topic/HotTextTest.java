@@ -26,8 +26,8 @@ class HotTextTest {
             "flights",
             3,
             List.of(
-                new PartitionTraffic(0, first, first, 100, keys),
-                new PartitionTraffic(1, second, second, 0, List.of()))));
+                new PartitionTraffic(0, first, first, 100, 2, keys),
+                new PartitionTraffic(1, second, second, 0, 0, List.of()))));
   }
 
   @Test
@@ -36,7 +36,8 @@ class HotTextTest {
         .startsWith(
             "flights: Partition 0 takes 90 % where 50 % would be even, because its busiest key,"
                 + " a/b, lands there.",
-            "   63.0 %  a/b", "   18.0 %  DFW")
+            "   63.0 % ± 1.8  partition 0  a/b", "   18.0 % ± 1.8  partition 0  DFW")
+        .anyMatch(line -> line.endsWith("The keys of 2 of 3 partitions were not sampled."))
         .contains("    millrace topic alter flights --partitions 6")
         .endsWith("  1 partition is left out: no leader, or no answer from it");
   }
@@ -56,7 +57,10 @@ class HotTextTest {
   void aProgramReadsTheSame() {
     assertThat(Json.write(HotText.json(report(9_000_000, 1_000_000))))
         .startsWith("{\"topic\":\"flights\",\"sentence\":\"Partition 0 takes 90 %")
-        .contains("\"hot\":[0]", "{\"key\":\"a/b\",\"of_topic\":0.63,\"of_partition\":0.7}");
+        .contains(
+            "\"hot\":[0]",
+            "{\"key\":\"a/b\",\"of_topic\":0.63,\"of_partition\":0.7,",
+            "\"of_partition_error\":0.02}");
   }
 
   @Test
@@ -65,7 +69,7 @@ class HotTextTest {
         .endsWith("topics=flights", "key.a%2Fb=0", "key.DFW=1");
     HotReport unknown =
         new HotReport(
-            new TopicTraffic("t", 1, List.of(new PartitionTraffic(0, 1, 1, 0, List.of()))));
+            new TopicTraffic("t", 1, List.of(new PartitionTraffic(0, 1, 1, 0, 0, List.of()))));
     assertThatThrownBy(() -> PlacementFile.lines(unknown, 2))
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining("no busy keys");

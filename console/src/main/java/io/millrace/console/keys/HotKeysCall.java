@@ -42,13 +42,14 @@ public final class HotKeysCall implements CallHandler {
       double even,
       List<Partition> partitions,
       List<Key> keys,
-      List<Cure> cures) {}
+      List<Cure> cures,
+      String accuracy) {}
 
   record Partition(int partition, double share, List<KeyShare> keys) {}
 
   record KeyShare(String key, double share) {}
 
-  record Key(String key, int partition, double ofTopic, double ofPartition) {}
+  record Key(String key, int partition, double ofTopic, double ofPartition, double ofTopicError) {}
 
   record Cure(String what, double fullest, String cost, @Nullable String command) {}
 
@@ -70,7 +71,7 @@ public final class HotKeysCall implements CallHandler {
     try {
       return HotReport.of(clients.admin(), topic).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new CallFailure(503, "The leaders of this topic do not tell what is written to them");
+      throw new CallFailure(503, "The partition leaders did not report their traffic in time");
     }
   }
 
@@ -93,7 +94,8 @@ public final class HotKeysCall implements CallHandler {
                 key.key().text(),
                 partition.partition(),
                 report.ofTopic(partition, key),
-                partition.share(key)));
+                partition.share(key),
+                report.errorOfTopic(partition)));
       }
     }
     return new Hot(
@@ -104,7 +106,8 @@ public final class HotKeysCall implements CallHandler {
             .sorted(Comparator.comparingDouble(Key::ofTopic).reversed())
             .limit(BUSIEST)
             .toList(),
-        keysAreShown ? cures(report) : List.of());
+        keysAreShown ? cures(report) : List.of(),
+        report.accuracy());
   }
 
   private static List<Cure> cures(HotReport report) {

@@ -38,9 +38,9 @@ import org.apache.kafka.metadata.PartitionRegistration;
 /// ```
 ///
 /// Whoever asks for a topic gets figures of this moment: all leaders are asked for their bytes,
-/// then those of a topic with a hot partition for the keys of all that is above the even share: a
-/// cure has to know what else is full. A question between brokers is answered from what the asked
-/// one leads, so that no question makes others.
+/// then those of a topic with a hot partition for the keys of every partition with traffic: a busy
+/// key can be in a quiet partition. A question between brokers is answered from what the asked one
+/// leads, so that no question makes others.
 ///
 /// Any thread. What takes long runs in the lane, one job after the other.
 public final class HotPartitions implements ImageListener {
@@ -175,9 +175,9 @@ public final class HotPartitions implements ImageListener {
   }
 
   private static Map<String, Long> withoutKeys(Collection<String> topics) {
-    Map<String, Long> evens = new LinkedHashMap<>();
-    topics.forEach(topic -> evens.put(topic, 0L));
-    return evens;
+    Map<String, Long> thresholds = new LinkedHashMap<>();
+    topics.forEach(topic -> thresholds.put(topic, 0L));
+    return thresholds;
   }
 
   /// Partitions of a topic that clients write to, else 0.
@@ -215,7 +215,7 @@ public final class HotPartitions implements ImageListener {
     loop.schedule(SAMPLE_NANOS, () -> lane.execute(this::sample));
   }
 
-  /// Figures of a topic. Where a partition is hot, those above the even share come with their keys.
+  /// Figures of a topic. Where a partition is hot, all partitions come with their keys.
   ///
   /// @param onEnd called once, on any thread
   public void ask(String topic, Consumer<TopicTraffic> onEnd) {
@@ -250,38 +250,37 @@ public final class HotPartitions implements ImageListener {
 
   /// What this broker leads of a topic.
   ///
-  /// @param evenBytes the even share of a partition; those that got more come with their keys. 0
-  ///   where no keys are wanted
+  /// @param minBytes partitions that got more come with their keys. 0 where no keys are wanted
   /// @param onEnd called once, in the lane
-  public void askHere(String topic, long evenBytes, Consumer<TopicTraffic> onEnd) {
-    lane.execute(() -> onEnd.accept(here(image.get(), topic, evenBytes)));
+  public void askHere(String topic, long minBytes, Consumer<TopicTraffic> onEnd) {
+    lane.execute(() -> onEnd.accept(here(image.get(), topic, minBytes)));
   }
 
-  private TopicTraffic here(MetadataImage now, String topic, long evenBytes) {
+  private TopicTraffic here(MetadataImage now, String topic, long minBytes) {
     HostedTopic here = hosted.get().topic(topic);
     return new TopicTraffic(
         topic,
         partitions(now, topic),
-        here == null ? List.of() : windows.read(here, evenBytes, world.clock().nanos()));
+        here == null ? List.of() : windows.read(here, minBytes, world.clock().nanos()));
   }
 
-  /// First how much each partition got, then the keys of those that got much.
+  /// First how much each partition got, then the keys of topics with a hot partition.
   private void ask(List<String> topics, Consumer<List<TopicTraffic>> onEnd) {
     MetadataImage now = image.get();
     gather(
         now,
         withoutKeys(topics),
         found -> {
-          Map<String, Long> evens = new LinkedHashMap<>();
+          Map<String, Long> thresholds = new LinkedHashMap<>();
           found.forEach((name, topic) -> {
             if (!topic.hot().isEmpty()) {
-              evens.put(name, topic.evenBytes());
+              thresholds.put(name, 1L);
             }
           });
           lane.execute(() ->
               gather(
                   now,
-                  evens,
+                  thresholds,
                   withKeys -> {
                     found.putAll(withKeys);
                     onEnd.accept(List.copyOf(found.values()));
@@ -291,18 +290,18 @@ public final class HotPartitions implements ImageListener {
 
   /// Asks all leaders of some topics. In the lane.
   ///
-  /// @param evens what an even share is, by topic
-  /// @param onEnd gets a map of its own, in the order of `evens`
+  /// @param thresholds the bytes above which a partition is sampled, by topic
+  /// @param onEnd gets a map of its own, in the order of `thresholds`
   private void gather(
-      MetadataImage now, Map<String, Long> evens, Consumer<Map<String, TopicTraffic>> onEnd) {
+      MetadataImage now, Map<String, Long> thresholds, Consumer<Map<String, TopicTraffic>> onEnd) {
     Map<String, TopicTraffic> all = new LinkedHashMap<>();
     Map<Integer, List<String>> questions = new TreeMap<>();
-    evens.forEach((name, even) -> {
-      all.put(name, here(now, name, even));
+    thresholds.forEach((name, minBytes) -> {
+      all.put(name, here(now, name, minBytes));
       for (int broker : otherLeaders(now, name)) {
         questions
             .computeIfAbsent(broker, _ -> new ArrayList<>())
-            .add(TrafficQuestion.here(name, even));
+            .add(TrafficQuestion.here(name, minBytes));
       }
     });
     survey.ask(

@@ -22,6 +22,7 @@ final class KeyCount {
 
   private FrequentItemsSketch<RecordKey> older = new FrequentItemsSketch<>(ENTRIES);
   private FrequentItemsSketch<RecordKey> newer = new FrequentItemsSketch<>(ENTRIES);
+  private final SamplingError samplingError = new SamplingError();
   private long olderBytes;
   private long newerBytes;
 
@@ -36,7 +37,17 @@ final class KeyCount {
     newerBytes += bytes;
   }
 
+  SamplingError samplingError() {
+    return samplingError;
+  }
+
+  /// The margin of error of each key's bytes, from sampling and from the sketch.
+  long errorBytes() {
+    return Math.min(bytes(), samplingError.marginBytes() + merged().getMaximumError());
+  }
+
   void turn() {
+    samplingError.turn();
     older = newer;
     olderBytes = newerBytes;
     newer = new FrequentItemsSketch<>(ENTRIES);
@@ -50,9 +61,7 @@ final class KeyCount {
 
   /// The busiest keys first. Those that only the sketch's error brings in are left out.
   List<KeyTraffic> busiest() {
-    FrequentItemsSketch<RecordKey> all = new FrequentItemsSketch<>(ENTRIES);
-    all.merge(older);
-    all.merge(newer);
+    FrequentItemsSketch<RecordKey> all = merged();
     List<KeyTraffic> busiest = new ArrayList<>();
     if (!all.isEmpty()) {
       for (FrequentItemsSketch.Row<RecordKey> row :
@@ -62,5 +71,12 @@ final class KeyCount {
     }
     busiest.sort(KeyTraffic.BUSIEST_FIRST);
     return List.copyOf(busiest.subList(0, Math.min(TOLD, busiest.size())));
+  }
+
+  private FrequentItemsSketch<RecordKey> merged() {
+    FrequentItemsSketch<RecordKey> all = new FrequentItemsSketch<>(ENTRIES);
+    all.merge(older);
+    all.merge(newer);
+    return all;
   }
 }

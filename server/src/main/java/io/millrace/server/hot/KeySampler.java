@@ -9,7 +9,9 @@ import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// whatever the sizes of records and batches are.
 final class KeySampler {
 
-  /// Between two marks, where there is time for as many.
-  static final long BYTES_A_BATCH = 64 << 10;
+  /// A large batch counts as one more read for each multiple of this size.
+  private static final int BYTES_PER_READ = 128 << 10;
 
   /// What comes out of a batch before the rest of it is left alone.
   static final long MOST_UNPACKED = 64 << 10;
@@ -36,12 +38,14 @@ final class KeySampler {
   /// @param marks how many batches to read at most
   /// @return how many were read
   int sample(Partition partition, long from, long end, int marks, KeyCount count) {
-    long step = Math.max(1, (end - from + marks - 1) / marks);
+
     long at = from;
     int read = 0;
     while (at < end && read < marks) {
       ByteBuffer batch = load(partition, at, end);
-      read++;
+      int cost = 1 + (batch == null ? 0 : batch.limit() / BYTES_PER_READ);
+      long step = Math.ceilDiv((end - at) * cost, marks - read);
+      read += cost;
       if (batch == null) {
         at += step;
         continue;
@@ -114,14 +118,23 @@ final class KeySampler {
     } catch (UnreadableBatchException _) {
       // What came out until then counts. A batch that was cut short ends so.
     }
+    if (sampled.isEmpty()) {
+      return;
+    }
+    long readBytes = sampled.stream().mapToLong(Sampled::bytes).sum();
+    Map<Integer, Double> shares = new HashMap<>();
     for (Sampled record : sampled) {
       long bytes = Math.max(1, record.bytes() * records / sampled.size());
       if (record.key() == null) {
         count.addOther(bytes);
       } else {
         count.add(record.key(), bytes);
+        shares.merge(record.key().hashCode(), (double) record.bytes() / readBytes, Double::sum);
       }
     }
+    count
+        .samplingError()
+        .addBatch(shares, sampled.size(), records, readBytes * records / sampled.size());
   }
 
   private static @Nullable RecordKey key(RecordStream stream) throws UnreadableBatchException {

@@ -17,7 +17,7 @@ final class PartitionWindow {
   private final RecentSum bytes = new RecentSum();
   private final RecentSum records = new RecentSum();
 
-  /// Only of a partition that was hot.
+  /// Only of a partition that was sampled.
   private @Nullable KeyCount keys;
 
   private long sampledTo;
@@ -80,10 +80,8 @@ final class PartitionWindow {
     if (from >= end || recent <= 0) {
       return 0;
     }
-    long unread = (long) ((double) bytesIn() / recent * (end - from));
-    int marks = Math.clamp(unread / KeySampler.BYTES_A_BATCH, 1, most);
     sampledTo = end;
-    return sampler.sample(partition, from, end, marks, counted);
+    return sampler.sample(partition, from, end, most, counted);
   }
 
   PartitionTraffic traffic() {
@@ -94,6 +92,7 @@ final class PartitionWindow {
         bytesIn(),
         status.bytes(),
         counted == null ? 0 : counted.bytes(),
+        counted == null ? 0 : counted.errorBytes(),
         counted == null ? List.of() : counted.busiest());
   }
 }

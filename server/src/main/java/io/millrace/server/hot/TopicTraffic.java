@@ -16,6 +16,7 @@ import java.util.TreeMap;
 /// | `flights/1/in` | bytes that came into partition 1 in the last 5 to 10 minutes |
 /// | `flights/1/size` | its bytes on disk |
 /// | `flights/1/sampled` | bytes that the keys below are parts of |
+/// | `flights/1/error` | the margin of error of each key's bytes |
 /// | `flights/1/key/DFW` | bytes of the key, which is written as [RecordKey#encoded] |
 ///
 /// @param partitions how many the topic has
@@ -77,6 +78,7 @@ public record TopicTraffic(String topic, int partitions, List<PartitionTraffic> 
       entries.put(name + "size", Long.toString(partition.size()));
       if (partition.sampled() > 0) {
         entries.put(name + "sampled", Long.toString(partition.sampled()));
+        entries.put(name + "error", Long.toString(partition.error()));
       }
       for (KeyTraffic key : partition.keys()) {
         entries.put(name + "key/" + key.key().encoded(), Long.toString(key.bytes()));
@@ -129,6 +131,10 @@ public record TopicTraffic(String topic, int partitions, List<PartitionTraffic> 
     private long bytesIn;
     private long size;
     private long sampled;
+
+    /// Older brokers do not report it.
+    private long error = Long.MAX_VALUE;
+
     private final List<KeyTraffic> keys = new ArrayList<>();
 
     void take(String figure, String key, long value) {
@@ -136,6 +142,7 @@ public record TopicTraffic(String topic, int partitions, List<PartitionTraffic> 
         case "in" -> bytesIn = value;
         case "size" -> size = value;
         case "sampled" -> sampled = value;
+        case "error" -> error = value;
         case "key" -> keys.add(new KeyTraffic(RecordKey.decode(key), value));
         default -> {
           // A figure of a later version.
@@ -145,7 +152,8 @@ public record TopicTraffic(String topic, int partitions, List<PartitionTraffic> 
 
     PartitionTraffic traffic(int partition) {
       keys.sort(KeyTraffic.BUSIEST_FIRST);
-      return new PartitionTraffic(partition, bytesIn, size, sampled, List.copyOf(keys));
+      return new PartitionTraffic(
+          partition, bytesIn, size, sampled, Math.min(error, sampled), List.copyOf(keys));
     }
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +27,12 @@ final class TrafficWindows {
   /// Batches that all partitions together are sampled by in a second.
   static final int BATCHES_A_SECOND = 20;
 
+  /// Unused reads accumulate up to this limit. A request spends at most half of those available.
+  private static final int MAX_BUDGET = 600;
+
+  /// A request samples only a topic's busiest partitions, since each needs a sketch.
+  private static final int MAX_SAMPLED_PARTITIONS = 32;
+
   private final KeySampler sampler = new KeySampler();
   private Map<TopicIdPartition, PartitionWindow> windows = new LinkedHashMap<>();
 
@@ -33,7 +40,7 @@ final class TrafficWindows {
   private long half;
 
   private long budgetAtNanos;
-  private double budget = BATCHES_A_SECOND;
+  private double budget = MAX_BUDGET;
 
   TrafficWindows(long nowNanos, long wallMs) {
     half = wallMs / HALF_MS;
@@ -90,9 +97,8 @@ final class TrafficWindows {
 
   /// What the partitions of a topic got that this broker leads.
   ///
-  /// @param evenBytes the even share of a partition; those that got more come with their keys. 0
-  ///   where no keys are wanted
-  synchronized List<PartitionTraffic> read(HostedTopic topic, long evenBytes, long nowNanos) {
+  /// @param minBytes partitions that got more come with their keys. 0 where no keys are wanted
+  synchronized List<PartitionTraffic> read(HostedTopic topic, long minBytes, long nowNanos) {
     List<PartitionWindow> led = new ArrayList<>();
     for (int i = 0; i < topic.bound(); i++) {
       Partition partition = topic.partition(i);
@@ -100,29 +106,42 @@ final class TrafficWindows {
         led.add(update(partition, windows));
       }
     }
-    if (evenBytes > 0) {
-      List<PartitionWindow> full =
-          led.stream().filter(window -> window.bytesIn() > evenBytes).toList();
-      full.forEach(window -> sample(window, BATCHES_A_SECOND / full.size(), nowNanos));
+    if (minBytes > 0) {
+      List<PartitionWindow> busiest =
+          led.stream()
+              .filter(window -> window.bytesIn() > minBytes)
+              .sorted(Comparator.comparingLong(PartitionWindow::bytesIn).reversed())
+              .limit(MAX_SAMPLED_PARTITIONS)
+              .toList();
+      refill(nowNanos);
+      double readsPerByte =
+          budget / 2 / Math.max(1, busiest.stream().mapToLong(PartitionWindow::bytesIn).sum());
+      busiest.forEach(window -> sample(window, (int) (readsPerByte * window.bytesIn())));
     }
     return led.stream().map(PartitionWindow::traffic).toList();
   }
 
   /// Goes on counting the keys of partitions that are hot.
   synchronized void sample(Set<TopicIdPartition> hot, long nowNanos) {
-    int each = BATCHES_A_SECOND / Math.max(1, hot.size());
+    refill(nowNanos);
+    // Half of the budget is reserved for requests.
+    int each =
+        Math.max(BATCHES_A_SECOND / 2, (int) budget - MAX_BUDGET / 2) / Math.max(1, hot.size());
     for (TopicIdPartition id : hot) {
       PartitionWindow window = windows.get(id);
       if (window != null) {
-        sample(window, each, nowNanos);
+        sample(window, each);
       }
     }
   }
 
-  private void sample(PartitionWindow window, int most, long nowNanos) {
+  private void refill(long nowNanos) {
     double earned = (nowNanos - budgetAtNanos) * (BATCHES_A_SECOND / 1e9);
     budgetAtNanos = nowNanos;
-    budget = Math.min(BATCHES_A_SECOND, budget + earned);
+    budget = Math.min(MAX_BUDGET, budget + earned);
+  }
+
+  private void sample(PartitionWindow window, int most) {
     int allowed = (int) Math.min(Math.max(1, most), budget);
     if (allowed > 0) {
       budget -= window.sample(sampler, allowed);

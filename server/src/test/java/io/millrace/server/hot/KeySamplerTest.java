@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeySamplerTest {
 
@@ -79,5 +83,37 @@ class KeySamplerTest {
     KeySampler.count(whole.slice(0, 1_500), 2, count);
 
     assertThat(busiest()).contains("first").doesNotContain("third");
+  }
+
+  @Test
+  void readingEveryRecordLeavesNoError() {
+    KeySampler.count(batch(Compression.NONE, record("a", 10), record("b", 10)), 2, count);
+
+    assertThat(count.errorBytes()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10, 50})
+  void theMarginCoversTheTrueShareAlsoWhenKeysComeInRuns(int runLength) {
+    var random = new Random(runLength);
+    int covered = 0;
+    for (int trial = 0; trial < 100; trial++) {
+      var sample = new KeyCount();
+      for (int batch = 0; batch < 30; batch++) {
+        var records = new SimpleRecord[50];
+        for (int i = 0; i < records.length; i += runLength) {
+          Arrays.fill(records, i, i + runLength, record(random.nextDouble() < 0.3 ? "a" : "b", 10));
+        }
+        KeySampler.count(batch(Compression.NONE, records), 5_000, sample);
+      }
+      long estimate =
+          sample.busiest().stream()
+              .filter(key -> key.key().text().equals("a"))
+              .mapToLong(KeyTraffic::bytes)
+              .sum();
+      covered += Math.abs(estimate - 0.3 * sample.bytes()) <= sample.errorBytes() ? 1 : 0;
+      assertThat(sample.errorBytes()).isLessThan(sample.bytes() / 4);
+    }
+    assertThat(covered).isGreaterThanOrEqualTo(90);
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class TopicTrafficTest {
 
   private static PartitionTraffic partition(int index, long bytesIn) {
-    return new PartitionTraffic(index, bytesIn, 2 * bytesIn, 0, List.of());
+    return new PartitionTraffic(index, bytesIn, 2 * bytesIn, 0, 0, List.of());
   }
 
   @Test
@@ -22,6 +22,7 @@ class TopicTrafficTest {
             900_000,
             1_000_000,
             800_000,
+            2,
             List.of(
                 new KeyTraffic(RecordKey.of("DFW"), 500),
                 new KeyTraffic(RecordKey.of("a/b"), 400)));

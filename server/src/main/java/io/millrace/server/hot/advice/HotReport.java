@@ -150,6 +150,28 @@ public record HotReport(TopicTraffic traffic) {
     return partition.share(key) * share(partition);
   }
 
+  /// The margin of error of [#ofTopic] for the keys of a partition.
+  public double errorOfTopic(PartitionTraffic partition) {
+    return partition.shareError() * share(partition);
+  }
+
+  /// How accurate and complete the key shares are.
+  public String accuracy() {
+    long missing =
+        traffic.partitions()
+            - traffic.known().stream()
+                .filter(partition -> partition.sampled() > 0 || partition.bytesIn() == 0)
+                .count();
+    return "Key shares are estimated from a sample; ± is the margin of error at about 95 % confidence."
+        + (missing == 0
+            ? ""
+            : " The keys of "
+                + missing
+                + " of "
+                + traffic.partitions()
+                + " partitions were not sampled.");
+  }
+
   /// What helps, the best first. None where no partition is hot.
   public List<Cure> cures() {
     List<PartitionTraffic> hot = traffic.hot();
@@ -163,7 +185,7 @@ public record HotReport(TopicTraffic traffic) {
           new Cure(
               "name no partition for records without a key",
               loads.afterSpreading(hot.getFirst(), keyless).fullest(),
-              "these records have an order no more",
+              "these records lose their order",
               ""));
     }
     List<Cure> cures = new ArrayList<>();

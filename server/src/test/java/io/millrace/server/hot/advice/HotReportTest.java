@@ -32,7 +32,7 @@ class HotReportTest {
             .reversed()
             .thenComparing(key -> key.key().text()));
     return new PartitionTraffic(
-        index, share * 10_000L, share * 10_000L, keys.isEmpty() ? 0 : share, busiest);
+        index, share * 10_000L, share * 10_000L, keys.isEmpty() ? 0 : share, 2, busiest);
   }
 
   private static String sentence(PartitionTraffic hot) {
@@ -53,7 +53,7 @@ class HotReportTest {
         .endsWith("because its busiest key, one, lands there.");
     assertThat(sentence(partition(0, 700, Map.of("a", 5, "b", 4, "c", 3, "d", 3))))
         .endsWith("because many keys land there, none of them large.");
-    assertThat(sentence(new PartitionTraffic(0, 7_000_000, 0, 100, List.of())))
+    assertThat(sentence(new PartitionTraffic(0, 7_000_000, 0, 100, 2, List.of())))
         .endsWith("because producers choose it for records without a key.");
     assertThat(sentence(partition(0, 700, Map.of()))).endsWith("and its keys are not known yet.");
   }
@@ -85,7 +85,7 @@ class HotReportTest {
 
   @Test
   void moreKeysOrPartitionsDoNotHelpRecordsWithoutAKey() {
-    PartitionTraffic chosen = new PartitionTraffic(0, 7_000_000, 0, 100, List.of());
+    PartitionTraffic chosen = new PartitionTraffic(0, 7_000_000, 0, 100, 2, List.of());
     List<PartitionTraffic> all =
         List.of(chosen, partition(1, 100, Map.of()), partition(2, 100, Map.of()));
 
