@@ -22,6 +22,7 @@ import io.millrace.console.records.RecordCalls;
 import io.millrace.console.records.RecordSettings;
 import io.millrace.console.report.Reports;
 import io.millrace.console.rights.AccessCall;
+import io.millrace.console.signin.DevAuthenticator;
 import io.millrace.console.signin.Door;
 import io.millrace.console.signin.OpenDoor;
 import io.millrace.console.signin.OpenIdDoor;
@@ -114,8 +115,13 @@ public final class WebConsole implements AutoCloseable {
       NodeView node, ConsoleSettings settings, MetricsAddress address, @Nullable Token token)
       throws IOException {
     Rights rights = new NodeRights(node);
+    SignInObserver observer =
+        node.audit().map(SignInObserver.class::cast).orElse(SignInObserver.NONE);
+    PasswordDoor passwords =
+        new PasswordDoor(() -> node.image().scram(), settings.readOnly(), rights, observer);
     if (token != null) {
-      return new TokenDoor(token.token(), token.user(), settings.readOnly(), rights);
+      var link = new TokenDoor(token.token(), token.user(), settings.readOnly(), rights);
+      return isOpen(node) ? link : new DevAuthenticator(link, passwords);
     }
     boolean local = LOOPBACK.contains(address.host());
     Optional<OpenIdSettings> openId = openId(node);
@@ -127,10 +133,7 @@ public final class WebConsole implements AutoCloseable {
           "passwords would go over the network in clear text. Give a listener for clients TLS, or"
               + " serve the console on 127.0.0.1");
     }
-    SignInObserver observer =
-        node.audit().map(SignInObserver.class::cast).orElse(SignInObserver.NONE);
-    PasswordDoor passwords =
-        new PasswordDoor(() -> node.image().scram(), settings.readOnly(), rights, observer);
+
     return openId.isPresent() ? new OpenIdDoor(openId.get(), passwords, observer) : passwords;
   }
 

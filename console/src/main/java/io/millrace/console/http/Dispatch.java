@@ -1,11 +1,13 @@
 package io.millrace.console.http;
 
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.call.CallTrace;
 import io.millrace.console.call.RefusalLog;
 import io.millrace.console.call.Visitor;
+import io.millrace.console.signin.DevAuthenticator;
 import io.millrace.console.signin.Door;
 import io.millrace.console.signin.OpenIdDoor;
 import io.millrace.network.http.Answer;
@@ -87,6 +89,9 @@ final class Dispatch {
       CallTrace.audited(Reception.call(request.head()), handler, refusals).handle(call);
       call.end();
     } else if (Reception.call(request.head()).equals(SIGN_OUT)) {
+      if (door instanceof DevAuthenticator dev) {
+        dev.endSession(request.head().header(HttpHeaderNames.AUTHORIZATION));
+      }
       flow.send(
           cookie(
               Json.answer(200, Map.of()),
@@ -123,7 +128,12 @@ final class Dispatch {
       return signInAt(openId, body.path("openid"), request);
     }
     String user = body.path("user").asText();
-    String proof = door.signIn(user, body.path("password").asText(), request.address());
+    String password = body.path("password").asText();
+    if (door instanceof DevAuthenticator dev) {
+      return Json.answer(
+          200, Map.of("user", user, "token", dev.createSession(user, password, request.address())));
+    }
+    String proof = door.signIn(user, password, request.address());
     return cookie(Json.answer(200, Map.of("user", user)), proof);
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class TokenDoor implements Door {
 
   private static final int BYTES = 24;
-  private static final String SCHEME = "Bearer ";
+  static final String SCHEME = "Bearer ";
 
   private final byte[] token;
   private final KafkaPrincipal principal;

@@ -106,4 +106,20 @@ class PasswordDoorTest {
     users.remove("alice");
     assertThat(door.visitor(null, last, HERE)).isNull();
   }
+
+  @Test
+  void devAcceptsItsLinkAndPasswordsWithoutCookies() throws CallFailure {
+    var link =
+        new TokenDoor("link", new KafkaPrincipal("User", "admin"), false, (_, _, _, _, _) -> true);
+    var dev = new DevAuthenticator(link, door);
+    String bearer = "Bearer " + dev.createSession("alice", "secret", HERE);
+
+    assertThat(dev.visitor("Bearer link", null, HERE).principal().getName()).isEqualTo("admin");
+    assertThat(dev.visitor(bearer, null, HERE).principal().getName()).isEqualTo("alice");
+    assertThat(dev.visitor(null, signIn(), HERE)).isNull();
+    assertThatThrownBy(() -> dev.createSession("alice", "wrong", HERE))
+        .isInstanceOf(CallFailure.class);
+    dev.endSession(bearer);
+    assertThat(dev.visitor(bearer, null, HERE)).isNull();
+  }
 }
