@@ -44,7 +44,7 @@ export const questions = {
     async (user) => {
       await user.click('delay-alerts');
       await user.click(user.page.locator('table.offsets a[href*="at="]').first());
-      await user.sees('by the producer’s clock');
+      await user.sees('CreateTime');
     },
   ],
 
@@ -53,7 +53,7 @@ export const questions = {
     async (user) => {
       await finds(user, 'GGG', /GGG in flights/);
       await user.click(user.page.locator('.records tbody a').first());
-      await user.sees('by the producer’s clock');
+      await user.sees('CreateTime');
       await user.presses('s');
       await user.click(/^Send 1 record in/);
       await user.page.locator('dialog [role=status]').waitFor();

@@ -68,7 +68,7 @@ const STATES = {
       await user.sees('Everything is served.');
       mock.close();
       await user.page.clock.runFor(15_000);
-      await user.sees(/^No answer for 1\d s/);
+      await user.sees(/^No response for 1\d s/);
       const again = await serve('ok', Number(new URL(mock.url).port));
       await user.page.clock.runFor(5_000);
       await user.page.locator('.note').waitFor({ state: 'detached' });

@@ -127,7 +127,7 @@ export const hotKeys = () => ({
     ['ATL', 846, 3],
     ['LAX', 777, 2],
     ['PHX', 633, 1],
-  ].map(([key, n, partition]) => ({ key, partition, ofTopic: n / 20000, ofPartition: n / ends[partition] })),
+  ].map(([key, n, partition]) => ({ key, partition, ofTopic: n / 20000, ofTopicError: 0.004, ofPartition: n / ends[partition] })),
   cures: [
     {
       what: 'Pin the 5 busiest keys to the emptiest partitions',
@@ -142,5 +142,5 @@ export const hotKeys = () => ({
       cost: 'Still 1.9 times the even share. Keys change their partition once.',
     },
   ],
-  sampled: 160,
+  accuracy: 'Key shares are estimated from a sample; ± is the margin of error at about 95 % confidence.',
 });

@@ -80,7 +80,7 @@ export function Find() {
         onKeyDown={onKeyDown}
       />
       <kbd>/</kbd>
-      <div id="hits" class="hits" role="listbox" aria-label="Found" hidden={!open}>
+      <div id="hits" class="hits" role="listbox" aria-label="Search results" hidden={!open}>
         {found.hits.map((hit, i) => (
           <div
             key={hit.where}
@@ -96,7 +96,7 @@ export function Find() {
             <span class="soft">{hit.kind}</span>
           </div>
         ))}
-        {open && found.hits.length === 0 && <div class="soft">Nothing has this name.</div>}
+        {open && found.hits.length === 0 && <div class="soft">No matches.</div>}
       </div>
     </div>
   );

@@ -7,7 +7,7 @@ import { SignIn } from './pages/sign-in';
 import { Say } from './parts/marks';
 import { Loading } from './parts/states';
 import { usePlace } from './route';
-import { answeredAt, post, signedOut } from './server/call';
+import { answeredAt, post, setToken, signedOut } from './server/call';
 import { loadSession, nodeNow, session, sessionError } from './session';
 import { useStore } from './store';
 import { switchTheme } from './theme';
@@ -35,7 +35,7 @@ export function Frame() {
   return (
     <>
       <a class="skip" href="#main">
-        To the page
+        Skip to content
       </a>
       <header class="top">
         <a class="name" href="/">
@@ -64,8 +64,7 @@ export function Frame() {
       <main id="main" tabIndex={-1} class={stale ? 'stale' : undefined}>
         {stale && !out && (
           <p class="note" role="status">
-            <Say level="warn">No answer for {duration(age)}.</Say> These figures are from {clock(nodeNow() - age)}. The page keeps
-            asking.
+            <Say level="warn">No response for {duration(age)}.</Say> Showing data from {clock(nodeNow() - age)}. Retrying…
           </p>
         )}
         {out ? <SignIn /> : who ? <Page /> : failure ? <Unreached message={failure} /> : <Loading />}
@@ -103,9 +102,9 @@ function Unreached({ message }: { message: string }) {
   }, []);
   return (
     <>
-      <h1>This node gives no answer.</h1>
+      <h1>This node is not responding.</h1>
       <p>
-        <Say level="bad">{message}</Say> The page keeps asking.
+        <Say level="bad">{message}</Say> Retrying…
       </p>
     </>
   );
@@ -115,7 +114,7 @@ function Clock() {
   const answered = useStore(answeredAt);
   const local = useStore(localTime);
   return (
-    <button class="text clock" onClick={switchZone} title={local ? 'Show times in UTC' : 'Show times of this computer’s zone'}>
+    <button class="text clock" onClick={switchZone} title={local ? 'Show times in UTC' : 'Show local times'}>
       {clock(answered + nodeNow() - Date.now())} {zone()}
     </button>
   );
@@ -125,6 +124,7 @@ function Foot() {
   const who = useStore(session);
   const leave = async () => {
     await post('session/end', {});
+    setToken('');
     session.set(undefined);
     await loadSession();
   };
@@ -132,20 +132,20 @@ function Foot() {
     <footer>
       {who && (
         <span>
-          Millrace {who.version}, answered by node {who.node}
+          Millrace {who.version}, served by node {who.node}
         </span>
       )}
       {who?.user && <span>Signed in as {plain(who.user)}</span>}
-      {(who?.signIn === 'password' || who?.signIn === 'openid') && (
+      {who && who.signIn !== 'none' && who.signIn !== 'token' && (
         <button class="text" onClick={leave}>
           Sign out
         </button>
       )}
       <button class="text" onClick={switchTheme}>
-        Light or dark
+        Switch theme
       </button>
       <button class="text" onClick={() => helpOpen.set(true)}>
-        Keys <kbd>?</kbd>
+        Shortcuts <kbd>?</kbd>
       </button>
     </footer>
   );
@@ -159,7 +159,7 @@ const KEYS = [
   ['g b', 'brokers'],
   ['j k', 'next and previous row'],
   ['Enter', 'open'],
-  ['s', 'send the open record again'],
+  ['s', 'resend the open record'],
   ['Esc', 'close'],
 ];
 
@@ -170,9 +170,9 @@ function Help() {
     if (open) dialog.current!.showModal();
   }, [open]);
   return (
-    <dialog ref={dialog} class="help" aria-label="Keys" onClose={() => helpOpen.set(false)}>
+    <dialog ref={dialog} class="help" aria-label="Keyboard shortcuts" onClose={() => helpOpen.set(false)}>
       <form method="dialog">
-        <h2>Keys</h2>
+        <h2>Keyboard shortcuts</h2>
         <dl>
           {KEYS.map(([key, does]) => (
             <div key={key}>

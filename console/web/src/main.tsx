@@ -13,6 +13,11 @@ import { applyTheme } from './theme';
 
 applyTheme();
 takeToken();
+// Opening the printed link from the sign-in page changes only the fragment.
+addEventListener('hashchange', () => {
+  takeToken();
+  void loadSession();
+});
 followLinks();
 listenToKeys();
 void returnFromProvider().then(loadSession);

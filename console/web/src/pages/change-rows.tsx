@@ -7,16 +7,16 @@ import { minutes, moment, today } from '../words/time';
 /** Who changed what, newest first. @param short one line each */
 export function ChangeRows({ changes, short }: { changes: Change[]; short?: boolean }) {
   if (!changes.length)
-    return <Empty>{short ? 'Nothing yet.' : 'No change is known. The audit log of each node keeps them.'}</Empty>;
+    return <Empty>{short ? 'No changes today.' : 'No changes found in the audit log.'}</Empty>;
   return (
     <div class="scroll">
       <table class="changes">
         <thead class={short ? 'hidden' : undefined}>
           <tr>
-            <th>When</th>
-            <th>Who</th>
-            {!short && <th class="wide-only">From</th>}
-            <th>What</th>
+            <th>Time</th>
+            <th>User</th>
+            {!short && <th class="wide-only">Client address</th>}
+            <th>Change</th>
           </tr>
         </thead>
         <tbody>
@@ -30,7 +30,7 @@ export function ChangeRows({ changes, short }: { changes: Change[]; short?: bool
                 {(change.before !== undefined || change.after !== undefined) && (
                   <span class="soft mono">
                     {' '}
-                    {plain(change.before ?? 'nothing')} → {plain(change.after ?? 'nothing')}
+                    {plain(change.before ?? 'unset')} → {plain(change.after ?? 'unset')}
                   </span>
                 )}
                 {!short && change.undo && (

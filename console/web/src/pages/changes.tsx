@@ -24,7 +24,7 @@ export function Changes() {
           spellcheck={false}
           onInput={(event) => go(withQuery({ q: event.currentTarget.value, before: null }), true)}
         />
-        {before && <a href={withQuery({ before: null })}>To the newest</a>}
+        {before && <a href={withQuery({ before: null })}>Show newest</a>}
       </div>
       <Answer of={answer}>
         {({ rows }) => (
@@ -32,7 +32,7 @@ export function Changes() {
             <ChangeRows changes={rows} />
             {rows.length >= PAGE && (
               <p>
-                <a href={withQuery({ before: String(rows[rows.length - 1]!.at) })}>Older ones</a>
+                <a href={withQuery({ before: String(rows[rows.length - 1]!.at) })}>Show older</a>
               </p>
             )}
           </>

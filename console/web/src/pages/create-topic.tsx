@@ -2,11 +2,11 @@ import { useState } from 'preact/hooks';
 import { ChangeDialog } from '../parts/plan';
 
 const KEPT = [
-  ['', 'as long as the cluster’s default says'],
-  ['86400000', 'one day'],
+  ['', 'cluster default'],
+  ['86400000', '1 day'],
   ['604800000', '7 days'],
   ['2592000000', '30 days'],
-  ['-1', 'for ever'],
+  ['-1', 'unlimited'],
 ] as const;
 
 export function CreateTopic({ close }: { close: () => void }) {
@@ -37,7 +37,7 @@ export function CreateTopic({ close }: { close: () => void }) {
           <input type="number" min="1" max="10000" value={partitions} onInput={(e) => setPartitions(e.currentTarget.value)} />
         </label>
         <label>
-          Replicas
+          Replication factor
           <input
             type="number"
             min="1"
@@ -48,7 +48,7 @@ export function CreateTopic({ close }: { close: () => void }) {
           />
         </label>
         <label>
-          Records are kept
+          Retention
           <select value={kept} onChange={(e) => setKept(e.currentTarget.value)}>
             {KEPT.map(([ms, words]) => (
               <option key={ms} value={ms}>
@@ -58,8 +58,8 @@ export function CreateTopic({ close }: { close: () => void }) {
           </select>
         </label>
         <label class="check">
-          <input type="checkbox" checked={compacted} onChange={(e) => setCompacted(e.currentTarget.checked)} /> Keep only the
-          newest record of each key
+          <input type="checkbox" checked={compacted} onChange={(e) => setCompacted(e.currentTarget.checked)} /> Compact (keep the
+          latest record of each key)
         </label>
       </div>
     </ChangeDialog>

@@ -21,14 +21,14 @@ export function Groups() {
           type="search"
           class="filter"
           value={q ?? ''}
-          placeholder="Part of a name"
+          placeholder="Filter by name"
           aria-label="Filter groups"
           spellcheck={false}
           onInput={(event) => go(withQuery({ q: event.currentTarget.value }), true)}
         />
         {[
           ['', 'All'],
-          ['behind', 'Behind'],
+          ['behind', 'Lagging'],
         ].map(([value, title]) => (
           <a
             key={value}
@@ -49,8 +49,8 @@ export function Groups() {
               {q
                 ? `No group has “${plain(q)}” in its name.`
                 : only
-                  ? 'None. All groups keep up.'
-                  : 'No group reads yet. A consumer with a group.id appears here.'}
+                  ? 'No group is lagging.'
+                  : 'No consumer groups yet. A consumer with a group.id appears here.'}
             </Empty>
           )
         }
@@ -61,7 +61,7 @@ export function Groups() {
 
 function headline({ total, behind }: Found): string {
   if (!total) return 'No groups yet';
-  return `${many(total, 'group')}. ${behind === 0 ? (total === 1 ? 'It keeps up.' : 'All keep up.') : `${behind === 1 ? 'One is' : `${count(behind)} are`} behind.`}`;
+  return `${many(total, 'group')}, ${behind ? count(behind) : 'none'} lagging`;
 }
 
 const ROW_PX = 31;

@@ -24,18 +24,18 @@ export function Overview() {
               ))}
             </ul>
           )}
-          {now.flow && <Flow flow={now.flow} above="Written" below="Read" />}
+          {now.flow && <Flow flow={now.flow} above="Produced" below="Consumed" />}
           <div class="two">
             <section>
               <h2>Brokers</h2>
               <BrokerTable brokers={now.brokers} short />
             </section>
             <section>
-              <h2>Groups that are behind</h2>
-              {now.groups ? <BehindTable groups={now.groups} /> : <p class="soft">Their coordinators are being asked…</p>}
+              <h2>Consumer lag</h2>
+              {now.groups ? <BehindTable groups={now.groups} /> : <p class="soft">Loading consumer groups…</p>}
             </section>
           </div>
-          <h2>Changed today</h2>
+          <h2>Changes today</h2>
           <ChangeRows changes={now.changes} short />
         </>
       )}
@@ -47,7 +47,7 @@ function TroubleLine({ trouble }: { trouble: Trouble }) {
   const link = ownLink(trouble.link);
   return (
     <li>
-      <Mark level={trouble.level} word={trouble.level === 'bad' ? 'Down' : 'Look here'} />
+      <Mark level={trouble.level} word={trouble.level === 'bad' ? 'Down' : 'Warning'} />
       <span class="soft">
         {trouble.since ? `since ${today(trouble.since) ? minutes(trouble.since) : day(trouble.since)}` : 'now'}
       </span>

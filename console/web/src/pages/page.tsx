@@ -32,9 +32,9 @@ export function Page() {
     default:
       return (
         <>
-          <h1>There is no such page.</h1>
+          <h1>Page not found</h1>
           <p>
-            <a href="/">To the overview</a>
+            <a href="/">Go to the overview</a>
           </p>
         </>
       );

@@ -18,7 +18,7 @@ function WithProvider({ onPassword }: { onPassword: () => void }) {
   return (
     <div class="sign-in">
       <h1>Sign in</h1>
-      <p>Your identity provider says who you are. Then you come back to this page.</p>
+      <p>You will be redirected to your identity provider, then back to this page.</p>
       {error && (
         <p role="alert">
           <Say level="bad">{error}</Say>
@@ -46,7 +46,7 @@ function WithToken() {
         void loadSession();
       }}
     >
-      <h1>Open the link of this node</h1>
+      <h1>Sign in with a token</h1>
       <p>
         <code>millrace dev</code> prints a link to this console when it starts. Open it, or paste it here.
       </p>
@@ -71,7 +71,8 @@ function WithPassword() {
     event.preventDefault();
     setState({ busy: true, error: '' });
     try {
-      await post('session', { user, password });
+      const { token } = (await (await post('session', { user, password })).json()) as { token?: string };
+      if (token) setToken(token);
       await loadSession();
     } catch (failure) {
       setPassword('');
@@ -81,7 +82,12 @@ function WithPassword() {
   return (
     <form class="sign-in" onSubmit={enter}>
       <h1>Sign in</h1>
-      <p>With the name and password that your Kafka clients use (SCRAM).</p>
+      <p>Use the SCRAM user name and password of your Kafka clients.</p>
+      {signIn.get() === 'token-or-password' && (
+        <p class="soft">
+          Or open the link that <code>millrace dev</code> printed.
+        </p>
+      )}
       <label>
         User
         <input

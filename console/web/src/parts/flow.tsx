@@ -7,8 +7,9 @@ import { bytes, count } from '../words/numbers';
 import { localTime, minutes } from '../words/time';
 import { useStore } from '../store';
 
+const CHARACTER_PX = 6.5;
 const HALF_LABEL = 18;
-const HEIGHT = 104;
+const HEIGHT = 132;
 
 export interface FlowProps {
   flow: Hour;
@@ -21,7 +22,7 @@ export interface FlowProps {
 /** A node that has just started knows no hour yet. */
 export function Flow(props: FlowProps) {
   const known = props.flow.in.filter((value) => value !== null).length;
-  return known > 1 ? <Plot {...props} /> : <p class="soft">The flow of the last hour shows here in two minutes.</p>;
+  return known > 1 ? <Plot {...props} /> : <p class="soft">The chart appears after two minutes of data.</p>;
 }
 
 function Plot({ flow, above, below, state = false }: FlowProps) {
@@ -29,9 +30,14 @@ function Plot({ flow, above, below, state = false }: FlowProps) {
   const plot = useRef<uPlot | undefined>(undefined);
   const [at, setAt] = useState<number | null>(null);
   useStore(localTime);
+  // The plot is created once, and reads the current labels on every redraw.
+  const labels = useRef<string[]>([]);
+  const [top, bottom] = limits(flow, state);
+  labels.current = [said(bottom, flow.unit, !state), '0', said(top, flow.unit, true)];
 
   useEffect(() => {
     const element = box.current!;
+    const text = { stroke: () => getComputedStyle(element).color, font: `11px ${getComputedStyle(element).fontFamily}` };
     const swatch = (name: string) => () => getComputedStyle(element.parentElement!.querySelector(name)!).backgroundColor;
     const area = (name: string): uPlot.Series => ({
       scale: 'y',
@@ -45,22 +51,28 @@ function Plot({ flow, above, below, state = false }: FlowProps) {
       {
         width: element.clientWidth,
         height: HEIGHT,
-        padding: [2, 0, 0, 0],
+        padding: [8, 0, 0, 0],
         legend: { show: false },
         cursor: { y: false, points: { show: false }, drag: { x: false, y: false, setScale: false } },
-        scales: { x: { time: true }, y: { range: (_, low, high) => [Math.min(low, -0.001), Math.max(high, 0.001)] } },
+        scales: { x: { time: true }, y: { range: [-1, 1] } },
         axes: [
           {
-            stroke: () => getComputedStyle(element).color,
-            font: `11px ${getComputedStyle(element).fontFamily}`,
+            ...text,
             size: 20,
-            gap: 2,
+            gap: 6,
             space: 96,
             grid: { show: false },
             ticks: { show: false },
             values: (u, splits) => splits.map((second) => (isCutOff(u, second) ? '' : minutes(second * 1000))),
           },
-          { show: false },
+          {
+            ...text,
+            size: () => 12 + CHARACTER_PX * Math.max(...labels.current.map((label) => label.length)),
+            splits: [-1, 0, 1],
+            values: () => labels.current,
+            grid: { stroke: '#8884', width: 1 },
+            ticks: { show: false },
+          },
         ],
         series: [{}, area('.swatch.in'), area('.swatch.out')],
         hooks: { setCursor: [(u) => setAt(u.cursor.left! >= 0 ? (u.cursor.idx ?? null) : null)] },
@@ -115,8 +127,8 @@ function isCutOff(plot: uPlot, second: number): boolean {
 }
 
 function said(value: number | null | undefined, unit: Hour['unit'], rate: boolean): string {
-  if (value === null || value === undefined) return 'not known';
-  return (unit === 'bytes' ? bytes(value).join(' ') : `${count(value)} records`) + (rate ? '/s' : '');
+  if (value === null || value === undefined) return 'unknown';
+  return (unit === 'bytes' ? bytes(value).join(' ') : `${count(value)} ${value === 1 ? 'record' : 'records'}`) + (rate ? '/s' : '');
 }
 
 function lastKnown(flow: Hour): number {
@@ -124,15 +136,25 @@ function lastKnown(flow: Hour): number {
   return 0;
 }
 
-/** Rates share one measure; a state beside a rate has its own half. */
+/** The next 1, 2 or 5 times a power of ten. */
+function roundUp(values: (number | null)[]): number {
+  const max = Math.max(1, ...values.map((value) => value ?? 0));
+  const power = 10 ** Math.floor(Math.log10(max));
+  return power * ([1, 2, 5].find((step) => step * power >= max) ?? 10);
+}
+
+/** The values at the top and bottom of the axis. Two rates share one scale. */
+function limits(flow: Hour, state: boolean): [number, number] {
+  const shared = roundUp([...flow.in, ...flow.out]);
+  return state ? [roundUp(flow.in), roundUp(flow.out)] : [shared, shared];
+}
+
 function scaled(flow: Hour, state: boolean): uPlot.AlignedData {
-  const top = Math.max(0, ...flow.in.map((v) => v ?? 0));
-  const bottom = Math.max(0, ...flow.out.map((v) => v ?? 0));
-  const whole = state ? 0 : top + bottom || 1;
+  const [top, bottom] = limits(flow, state);
   const part = (values: (number | null)[], by: number) => values.map((v) => (v === null ? null : v / by));
   return [
     flow.in.map((_, i) => (flow.from + i * flow.stepMs) / 1000),
-    part(flow.in, whole || top || 1),
-    part(flow.out, -(whole || bottom || 1)),
+    part(flow.in, top),
+    part(flow.out, -bottom),
   ];
 }

@@ -11,7 +11,7 @@ export function Answer<T>({ of, children }: { of: Polled<T>; children: (data: T)
       <>
         {of.error && of.error.status > 0 && (
           <p class="note" role="status">
-            <Say level="warn">These figures are old.</Say> {plain(of.error.message)}
+            <Say level="warn">This data is out of date.</Say> {plain(of.error.message)}
           </p>
         )}
         {children(of.data)}

@@ -7,7 +7,7 @@ export interface Session {
   node: number | string;
   version: string;
   user?: string;
-  signIn: 'none' | 'token' | 'password' | 'openid';
+  signIn: 'none' | 'token' | 'token-or-password' | 'password' | 'openid';
   readOnly: boolean;
   now: number;
 }
@@ -149,9 +149,9 @@ export interface HotKeys {
   sentence?: string;
   even: number;
   partitions: { partition: number; share: number; keys: { key: string; share: number }[] }[];
-  keys: { key: string; partition: number; ofTopic: number; ofPartition: number }[];
+  keys: { key: string; partition: number; ofTopic: number; ofPartition: number; ofTopicError: number }[];
   cures: { what: string; fullest: number; cost: string; command?: string }[];
-  sampled?: number;
+  accuracy: string;
 }
 
 export interface Groups {

@@ -42,7 +42,7 @@ export async function call(path: string, options: RequestInit = {}): Promise<Res
     response = await fetch(`/api/${path}`, { ...options, headers, cache: 'no-store' });
   } catch (failure) {
     if (options.signal?.aborted) throw failure;
-    throw new CallError(0, 'The node does not answer.');
+    throw new CallError(0, 'The node is not responding.');
   }
   answeredAt.set(Date.now());
   if (response.status === 401 && path !== 'session') signedOut.set(true);
@@ -57,7 +57,7 @@ async function refusal(response: Response): Promise<CallError> {
   } catch {
     // No JSON: something else answers under this address.
   }
-  const message = typeof answer.error === 'string' ? answer.error : `The node answered with status ${response.status}.`;
+  const message = typeof answer.error === 'string' ? answer.error : `The node responded with status ${response.status}.`;
   return new CallError(response.status, message, answer);
 }
 

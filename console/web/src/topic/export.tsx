@@ -4,12 +4,12 @@ import { download } from '../server/call';
 import { plain } from '../words/plain';
 
 /** Saves what a search finds as a file. */
-export function Export({ topic, q }: { topic: string; q: string | null }) {
+export function Export({ topic, q, from }: { topic: string; q: string | null; from: number | null }) {
   const [state, setState] = useState('');
   const save = async (form: 'jsonl' | 'csv') => {
-    setState('Export…');
+    setState('Exporting…');
     try {
-      await download(to('messages/export', { topic, q, form }), `${topic}.${form}`);
+      await download(to('messages/export', { topic, q, from, form }), `${topic}.${form}`);
       setState('');
     } catch (failure) {
       setState(failure instanceof Error ? failure.message : String(failure));
@@ -19,7 +19,7 @@ export function Export({ topic, q }: { topic: string; q: string | null }) {
     <>
       <select
         class="button"
-        aria-label="Export what is found"
+        aria-label="Export matching records"
         value=""
         onChange={(event) => {
           const form = event.currentTarget.value as 'jsonl' | 'csv';

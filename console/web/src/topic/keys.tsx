@@ -17,7 +17,7 @@ export function Keys({ topic }: { topic: Topic }) {
   const hot = usePolled<HotKeys>(to('topic/keys', { name: topic.name }), 10_000).data;
   return (
     <>
-      {topic.flow && <Flow flow={topic.flow} above="Written" below="Read" />}
+      {topic.flow && <Flow flow={topic.flow} above="Produced" below="Consumed" />}
       {hot?.sentence && <p class="lead">{plain(hot.sentence)}</p>}
       <div class={hot?.keys.length ? 'two uneven' : undefined}>
         <section>
@@ -28,7 +28,7 @@ export function Keys({ topic }: { topic: Topic }) {
           <section>
             <h2>Busiest keys</h2>
             <KeyTable topic={topic.name} keys={hot.keys} />
-            <p class="soft">From a sample of what was written lately.</p>
+            <p class="soft">{hot.accuracy}</p>
           </section>
         )}
       </div>
@@ -65,13 +65,13 @@ function Partitions({ topic, hot }: { topic: Topic; hot: HotKeys | undefined }) 
             Share <span class="wide-only">(dashed: even)</span>
           </th>
           <th class="n wide-only">Leader</th>
-          <th class="n wide-only">In sync</th>
-          <th class="n">End</th>
+          <th class="n wide-only">ISR</th>
+          <th class="n">End offset</th>
           <th class="n">
             Size
             <span class="unit" />
           </th>
-          {hot && <th class="wide-only">Its busiest keys</th>}
+          {hot && <th class="wide-only">Busiest keys</th>}
         </tr>
       </thead>
       <LongBody
@@ -117,8 +117,8 @@ function KeyTable({ topic, keys }: { topic: string; keys: HotKeys['keys'] }) {
       <thead>
         <tr>
           <th>Key</th>
-          <th class="n">Of the topic</th>
-          <th class="n wide-only">Of its partition</th>
+          <th class="n">Share of topic</th>
+          <th class="n wide-only">Of partition</th>
           <th class="n">Partition</th>
         </tr>
       </thead>
@@ -128,7 +128,9 @@ function KeyTable({ topic, keys }: { topic: string; keys: HotKeys['keys'] }) {
             <td class="mono name-cell">
               <a href={toTopic(topic, 'messages', { q: `key:${key.key}` })}>{plain(key.key)}</a>
             </td>
-            <td class="n">{percent(key.ofTopic)}</td>
+            <td class="n">
+              {percent(key.ofTopic)} <span class="soft">± {(100 * key.ofTopicError).toFixed(1)}</span>
+            </td>
             <td class="n wide-only">{percent(key.ofPartition)}</td>
             <td class="n">{key.partition}</td>
           </Row>
@@ -141,13 +143,13 @@ function KeyTable({ topic, keys }: { topic: string; keys: HotKeys['keys'] }) {
 function Cures({ cures }: { cures: HotKeys['cures'] }) {
   return (
     <>
-      <h2>What would help</h2>
+      <h2>Remedies</h2>
       <table class="cures">
         <thead>
           <tr>
             <th>Change</th>
-            <th class="n">Fullest</th>
-            <th class="grow">What it costs</th>
+            <th class="n">Busiest partition</th>
+            <th class="grow">Trade-off</th>
           </tr>
         </thead>
         <tbody>

@@ -74,7 +74,7 @@ export function Messages({ topic }: { topic: string }) {
         >
           Follow live
         </button>
-        <Export topic={topic} q={question.q} />
+        <Export topic={topic} q={question.q} from={question.from} />
         <a class="button" href={withQuery({ do: 'send', at: null })}>
           Send…
         </a>

@@ -43,8 +43,8 @@ export function RecordPanel({ topic, at }: { topic: string; at: string }) {
             <Whole topic={topic} record={record} />
             {[record.key, record.value, ...record.headers.map((header) => header.value)].some((value) => value.masked) && (
               <p>
-                <button onClick={() => setUnmask(true)}>Show what is masked</button>{' '}
-                <span class="soft">This is noted in the audit log.</span>
+                <button onClick={() => setUnmask(true)}>Unmask</button>{' '}
+                <span class="soft">This is recorded in the audit log.</span>
               </p>
             )}
           </>
@@ -61,16 +61,16 @@ function Whole({ topic, record }: { topic: string; record: RecordRow }) {
     <>
       <div class="line">
         <a class="button" href={withQuery({ do: 'send' })}>
-          Send again… <kbd>s</kbd>
+          Resend… <kbd>s</kbd>
         </a>
         {key.text && key.form !== 'hex' && !/\s/.test(key.text) && (
-          <a href={toTopic(topic, 'messages', { q: `key:${key.text}` })}>More of this key</a>
+          <a href={toTopic(topic, 'messages', { q: `key:${key.text}` })}>Records with this key</a>
         )}
       </div>
       {record.transaction && (
         <p>
-          <Say level="warn">Its transaction {record.transaction === 'open' ? 'is still open.' : 'was aborted.'}</Say> Consumers of
-          committed records {record.transaction === 'open' ? 'wait for its end.' : 'skip it.'}
+          <Say level="warn">Its transaction {record.transaction === 'open' ? 'is still open.' : 'was aborted.'}</Say> Consumers with
+          read_committed {record.transaction === 'open' ? 'wait for its end.' : 'skip it.'}
         </p>
       )}
       <h3>Key</h3>
@@ -98,10 +98,10 @@ function Whole({ topic, record }: { topic: string; record: RecordRow }) {
           </dl>
         </>
       )}
-      <h3>Written</h3>
+      <h3>Timestamp</h3>
       <p>
         {day(time)}, {millis(time)} {zone()}{' '}
-        <span class="soft">by the {timeOf === 'broker' ? 'broker’s' : 'producer’s'} clock</span>
+        <span class="soft">{timeOf === 'broker' ? 'LogAppendTime' : 'CreateTime'}</span>
       </p>
     </>
   );

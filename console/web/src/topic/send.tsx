@@ -20,7 +20,7 @@ export function SendDialog({ topic, at, close }: Close & { topic: string; at: st
   const fields = draft && (at || draft.value.edited) && requestOf(draft);
   return (
     <ChangeDialog
-      title={at ? `Send again: partition ${at.replace('.', ', offset ')}` : 'Send a record'}
+      title={at ? `Resend: partition ${at.replace('.', ', offset ')}` : 'Send a record'}
       verb="Send 1 record"
       ask={target && fields ? { kind: 'send', topic: target, ...(at && { from: { topic, at } }), ...fields } : null}
       close={close}
@@ -49,10 +49,10 @@ export function SendBack({ from, q, close }: Close & { from: string; q: string |
     >
       <div class="fields">
         <label>
-          To
+          Target topic
           <input
             value={target}
-            placeholder="the topic they came from"
+            placeholder="the original topic"
             onInput={(e) => setTarget(e.currentTarget.value)}
             spellcheck={false}
           />

@@ -49,7 +49,7 @@ export function SinceField({
       {exact && (
         <input
           type="datetime-local"
-          aria-label="From this time on"
+          aria-label="Start time"
           value={fieldValue(Number(since))}
           onChange={(event) => choose(String(fieldTime(event.currentTarget.value) ?? now))}
         />

@@ -54,7 +54,7 @@ function Tab({ name, tab, figures }: { name: string; tab: string; figures: Polle
     case 'groups':
       return (
         <Answer of={figures}>
-          {(topic) => (topic.groups.length ? <GroupTable groups={topic.groups} /> : <Empty>No group has read this topic.</Empty>)}
+          {(topic) => (topic.groups.length ? <GroupTable groups={topic.groups} /> : <Empty>No consumer groups.</Empty>)}
         </Answer>
       );
     case 'settings':
@@ -77,8 +77,8 @@ function Sentence({ of }: { of: Figures | undefined }) {
       {behind === 0 && leaderless === 0 && ', all in sync'}
       {'. '}
       {leaderless > 0 && <Say level="bad">{many(leaderless, 'partition')} without a leader. </Say>}
-      {behind > 0 && <Say level="warn">{many(behind, 'partition')} not in sync. </Say>}
-      {of.rate ? `${count(of.rate)} records/s. ` : of.rate === 0 ? 'Nothing is written now. ' : ''}
+      {behind > 0 && <Say level="warn">{many(behind, 'partition')} under-replicated. </Say>}
+      {of.rate ? `${count(of.rate)} records/s. ` : of.rate === 0 ? '0 records/s. ' : ''}
       {of.remoteBytes !== undefined && `${size(of.remoteBytes)} in remote storage. `}
       {of.bytes !== undefined && size(of.bytes) + (of.remoteBytes === undefined ? '' : ' on disk')}
       {of.bytesPerDay ? `, grows by ${size(of.bytesPerDay)} a day.` : of.bytes !== undefined && '.'}

@@ -22,6 +22,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -43,6 +44,7 @@ class ConsoleTest {
       Broker.judged()
           .with("console.listener", "127.0.0.1:" + PORT)
           .with("console.cluster.name", "test")
+          .with("console.masks", "retries:header.authorization=hide")
           .with("audit.log.file", AUDIT.resolve("audit.log").toString());
 
   @BeforeAll
@@ -53,6 +55,7 @@ class ConsoleTest {
             .createTopics(
                 List.of(
                     new NewTopic("flights", 6, (short) 1),
+                    new NewTopic("retries", 1, (short) 1),
                     new NewTopic("orders", 1, (short) 1),
                     new NewTopic("orders.dlq", 1, (short) 1)))
             .all());
@@ -68,6 +71,15 @@ class ConsoleTest {
           new ProducerRecord<>("orders.dlq", "42", "{\"order\":42}");
       dead.headers().add("kafka_dlt-original-topic", "orders".getBytes(StandardCharsets.UTF_8));
       producer.send(dead);
+      var retry = new ProducerRecord<>("retries", "42", "{ \"order\":42 }\r\n");
+      retry
+          .headers()
+          .add("attempt", new byte[] {'1'})
+          .add("binary", new byte[] {0, -1})
+          .add("trace", new byte[] {'a', '\r', '\n', 'b'})
+          .add("Authorization", new byte[] {'s'})
+          .add("null", null);
+      producer.send(retry);
       producer.flush();
     }
     commitHalf(admin, GROUP);
@@ -101,7 +113,16 @@ class ConsoleTest {
     assertThat(tests).hasSizeGreaterThan(10);
     tests.add(dynamicTest("a record sent again is there twice", ConsoleTest::isThereTwice));
     tests.add(dynamicTest("a group moved to the start is there", ConsoleTest::isAtTheStart));
+    tests.add(dynamicTest("an edit keeps all other bytes", ConsoleTest::keepsUntouchedBytes));
     return tests;
+  }
+
+  private static void keepsUntouchedBytes() {
+    var records = broker.clients().readAll("retries");
+    var expected = records.getFirst().headers().toArray();
+    expected[0] = new RecordHeader("attempt", "edited".getBytes(StandardCharsets.UTF_8));
+    assertThat(records.getLast().headers()).containsExactly(expected);
+    assertThat(records.getLast().value()).isEqualTo(records.getFirst().value());
   }
 
   private static void isThereTwice() {

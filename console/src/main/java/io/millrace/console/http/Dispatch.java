@@ -1,6 +1,5 @@
 package io.millrace.console.http;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.CallHandler;

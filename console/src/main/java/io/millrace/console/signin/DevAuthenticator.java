@@ -23,6 +23,12 @@ public record DevAuthenticator(TokenDoor link, PasswordDoor passwords) implement
     return owner != null ? owner : passwords.visitor(null, asCookie(authorization), address);
   }
 
+  @Override
+  public @Nullable Visitor authenticate(String user, String password, InetAddress address)
+      throws CallFailure {
+    return passwords.authenticate(user, password, address);
+  }
+
   /// @return the bearer token of the new session
   public String createSession(String user, String password, InetAddress address)
       throws CallFailure {
