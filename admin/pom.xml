@@ -16,5 +16,6 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-metadata</artifactId></dependency>
+    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
   </dependencies>
 </project>

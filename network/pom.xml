@@ -17,7 +17,6 @@
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-admin</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-security</artifactId></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
   </dependencies>
 </project>

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -24,5 +25,17 @@ class PackageCirclesTest {
   @Test
   void packagesKnowEachOtherInOneDirectionOnly() {
     slices().matching("io.millrace.(**)").should().beFreeOfCycles().check(CLASSES);
+  }
+
+  @Test
+  void onlyTheNodeCommandsUseTheConsole() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("io.millrace.console..", "io.millrace.cli.node")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.millrace.console..")
+        .because("shared management code belongs in the admin module")
+        .check(CLASSES);
   }
 }

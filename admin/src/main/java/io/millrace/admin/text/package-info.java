@@ -1,4 +1,4 @@
-/// Formats counts, durations and shell commands for the command line and the console.
+/// Formats counts, durations and shell commands, and bounds the cost of regular expressions.
 @NullMarked
 package io.millrace.admin.text;
 

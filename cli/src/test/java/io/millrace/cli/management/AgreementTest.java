@@ -72,6 +72,8 @@ class AgreementTest {
             protocol,
             "group.protocol",
             protocol,
+            "fetch.max.wait.ms",
+            50,
             "enable.auto.commit",
             false,
             "auto.offset.reset",

@@ -129,6 +129,28 @@ class ButtonCommandTest {
   }
 
   @Test
+  void records() throws Exception {
+    node.createTopic("-target", 3);
+    node.createTopic("dead", 1);
+    Runnable prepare =
+        () -> {
+          run("millrace topic trim -o -1 --execute -- -target");
+          run("printf %s '{\"key\":\"k\",\"value\":\"a b\"}' | millrace produce dead -i dump");
+        };
+    Callable<Object> state =
+        () ->
+            run("millrace consume --from-beginning -e --json -X fetch.max.wait.ms=10 -- -target")
+                .replaceAll("\"(offset|timestamp)\":\\d+", "");
+    assertSameEffect("`kind`:`send-back`,`from`:`dead`,`to`:`-target`", prepare, state);
+    assertSameEffect(
+        "`kind`:`send`,`topic`:`-target`,`partition`:1,`key`:`k`,`value`:`it's é`,`headers`:[{`name`:`h`,`value`:null}]",
+        prepare,
+        state);
+    assertSameEffect(
+        "`kind`:`send`,`topic`:`-target`,`from`:{`topic`:`dead`,`at`:`0.0`}", prepare, state);
+  }
+
+  @Test
   void brokerSettings() throws Exception {
     try (var _ = node.addBroker()) {
       for (String broker : List.of("1", "2", "default")) {

@@ -94,6 +94,7 @@ final class ManagedNode implements AutoCloseable {
     settings.put("log.dirs", dir.resolve("node-" + id).toString());
     settings.put("controller.listener.names", "CONTROLLER");
     settings.put("offsets.topic.num.partitions", "1");
+    settings.put("transaction.state.log.num.partitions", "1");
     settings.put("group.initial.rebalance.delay.ms", "0");
     settings.put("group.streams.initial.rebalance.delay.ms", "0");
     settings.put("group.streams.session.timeout.ms", "600000");
@@ -136,18 +137,19 @@ final class ManagedNode implements AutoCloseable {
             .all());
   }
 
-  /// Runs a command as a shell splits it, with `secret` on standard input.
+  /// Runs a command as a shell splits it, with `secret` or the output of `printf` as its input.
   CommandRun run(String command) {
     List<String> words =
         WORD.matcher(command)
             .results()
-            .skip(1)
             .map(word -> word.group().replaceAll("'([^']*)'|\\\\(')", "$1$2"))
             .collect(Collectors.toCollection(ArrayList::new));
+    String input = words.getFirst().equals("printf") ? words.get(2) : "secret";
+    words.subList(0, words.indexOf("millrace") + 1).clear();
     words.addAll(
         words.contains("--") ? words.indexOf("--") : words.size(),
         List.of("-b", "127.0.0.1:" + port));
-    return CommandRun.withInput("secret\n", words.toArray(String[]::new));
+    return CommandRun.withInput(input + "\n", words.toArray(String[]::new));
   }
 
   JsonNode json(String command) throws IOException {
@@ -171,11 +173,11 @@ final class ManagedNode implements AutoCloseable {
   }
 
   private JsonNode post(String call, String body) throws Exception {
-    return JSON.readTree(
-        send(
-            request("/api/" + call)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body))));
+    var request =
+        request("/api/" + call)
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(body));
+    return JSON.readTree(send(request).lines().toList().getLast());
   }
 
   /// The samples of a metric that have this label value.

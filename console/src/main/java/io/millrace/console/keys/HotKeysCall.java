@@ -2,9 +2,9 @@ package io.millrace.console.keys;
 
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.records.mask.Masks;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
-import io.millrace.console.records.mask.Masks;
 import io.millrace.server.hot.KeyTraffic;
 import io.millrace.server.hot.PartitionTraffic;
 import io.millrace.server.hot.advice.HotReport;

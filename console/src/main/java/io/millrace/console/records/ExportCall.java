@@ -1,18 +1,18 @@
 package io.millrace.console.records;
 
 import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.records.read.Reach;
+import io.millrace.admin.records.read.TopicReader;
+import io.millrace.admin.records.search.Places;
+import io.millrace.admin.records.search.Query;
+import io.millrace.admin.records.search.QueryParser;
+import io.millrace.admin.records.search.SearchSlots;
+import io.millrace.admin.records.view.TopicView;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.records.export.CsvTable;
 import io.millrace.console.records.export.JsonLines;
 import io.millrace.console.records.export.RecordFile;
-import io.millrace.console.records.read.Reach;
-import io.millrace.console.records.read.TopicReader;
-import io.millrace.console.records.search.Places;
-import io.millrace.console.records.search.Query;
-import io.millrace.console.records.search.QueryParser;
-import io.millrace.console.records.search.SearchSlots;
-import io.millrace.console.records.view.TopicView;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

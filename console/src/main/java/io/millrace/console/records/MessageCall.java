@@ -1,12 +1,12 @@
 package io.millrace.console.records;
 
 import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.records.read.Reach;
+import io.millrace.admin.records.read.TopicReader;
+import io.millrace.admin.records.view.RecordDraft;
+import io.millrace.admin.records.view.TopicView;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
-import io.millrace.console.records.read.Reach;
-import io.millrace.console.records.read.TopicReader;
-import io.millrace.console.records.view.RecordDraft;
-import io.millrace.console.records.view.TopicView;
 import java.io.IOException;
 import java.util.Map;
 

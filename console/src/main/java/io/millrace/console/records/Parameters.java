@@ -1,11 +1,11 @@
 package io.millrace.console.records;
 
 import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.records.read.Reach;
+import io.millrace.admin.records.read.TopicReader;
+import io.millrace.admin.records.search.Order;
+import io.millrace.admin.records.search.Places;
 import io.millrace.console.call.Call;
-import io.millrace.console.records.read.Reach;
-import io.millrace.console.records.read.TopicReader;
-import io.millrace.console.records.search.Order;
-import io.millrace.console.records.search.Places;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.millrace.console.records;
 
 import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.records.read.ReadPace;
+import io.millrace.admin.records.value.Values;
 import io.millrace.console.call.Routes;
-import io.millrace.console.records.read.ReadPace;
 import io.millrace.console.records.schema.SchemaDecoder;
-import io.millrace.console.records.value.Values;
 
 /// All calls about records.
 public final class RecordCalls {

@@ -1,10 +1,10 @@
 package io.millrace.console.records;
 
 import io.millrace.admin.client.CallFailure;
-import io.millrace.console.records.read.Chunk;
-import io.millrace.console.records.read.Reach;
-import io.millrace.console.records.read.StoredRecord;
-import io.millrace.console.records.read.TopicReader;
+import io.millrace.admin.records.read.Chunk;
+import io.millrace.admin.records.read.Reach;
+import io.millrace.admin.records.read.StoredRecord;
+import io.millrace.admin.records.read.TopicReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

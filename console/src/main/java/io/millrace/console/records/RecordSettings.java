@@ -2,7 +2,7 @@ package io.millrace.console.records;
 
 import static io.millrace.server.config.ConsoleSettings.text;
 
-import io.millrace.console.records.mask.Masks;
+import io.millrace.admin.records.mask.Masks;
 import io.millrace.console.records.schema.RegistrySettings;
 import io.millrace.server.config.ConsoleSettings;
 import java.util.Map;

@@ -4,14 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
-import io.millrace.admin.text.ShellWords;
+import io.millrace.admin.records.read.TopicLayout;
+import io.millrace.admin.records.read.TopicReader;
+import io.millrace.admin.records.sendback.DeadLetters;
+import io.millrace.admin.records.sendback.SendBack;
+import io.millrace.admin.records.sendback.Survey;
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.console.call.Planner;
 import io.millrace.console.call.Visitor;
-import io.millrace.console.records.change.DeadLetters;
-import io.millrace.console.records.change.SendBack;
-import io.millrace.console.records.change.Survey;
-import io.millrace.console.records.read.TopicLayout;
-import io.millrace.console.records.read.TopicReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -143,11 +143,14 @@ final class SendBackPlanner implements Planner {
   }
 
   private static String command(Question question) {
-    return "millrace topic send-back "
-        + ShellWords.word(question.from)
-        + (question.to == null ? "" : " --to " + ShellWords.word(question.to))
-        + (question.filter.isEmpty() ? "" : " --query " + ShellWords.word(question.filter))
-        + " --execute";
+    var command = new ShellCommand("topic send-back", question.from);
+    if (question.to != null) {
+      command.option("--to", question.to);
+    }
+    if (!question.filter.isEmpty()) {
+      command.option("--query", question.filter);
+    }
+    return command.flag("--execute").toString();
   }
 
   private Plan.Done run(Visitor visitor, DeadLetters letters, Survey survey, Plan.Progress progress)

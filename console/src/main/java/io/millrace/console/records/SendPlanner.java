@@ -4,16 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
+import io.millrace.admin.records.read.Reach;
+import io.millrace.admin.records.read.StoredRecord;
+import io.millrace.admin.records.read.TopicLayout;
+import io.millrace.admin.records.read.TopicReader;
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.admin.text.ShellWords;
 import io.millrace.console.call.Planner;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.records.change.EditFilter;
 import io.millrace.console.records.change.RecordEdit;
 import io.millrace.console.records.change.Shell;
-import io.millrace.console.records.read.Reach;
-import io.millrace.console.records.read.StoredRecord;
-import io.millrace.console.records.read.TopicLayout;
-import io.millrace.console.records.read.TopicReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -136,19 +137,14 @@ final class SendPlanner implements Planner {
       return null;
     }
     Place at = at(wish);
-    return "millrace consume "
-        + ShellWords.word(from)
-        + " -p "
-        + at.partition()
-        + " -o "
-        + at.offset()
-        + ":"
-        + (at.offset() + 1)
-        + " --json | jq -c "
+    return new ShellCommand("consume", from)
+            .option("-p", at.partition())
+            .option("-o", at.offset() + ":" + (at.offset() + 1))
+            .flag("--json")
+        + " | jq -c "
         + ShellWords.word(filter)
-        + " | millrace produce "
-        + ShellWords.word(topic)
-        + " -i dump";
+        + " | "
+        + Shell.produce(topic);
   }
 
   private Plan.Done send(Visitor visitor, ProducerRecord<byte[], byte[]> record)

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.admin.records.mask.Masks;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.keys.HotKeysCall;
-import io.millrace.console.records.mask.Masks;
 import io.millrace.server.config.ConsoleSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,15 +2,15 @@ package io.millrace.console.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.console.records.mask.TopicMasks;
-import io.millrace.console.records.read.StoredBytes;
-import io.millrace.console.records.read.StoredRecord;
+import io.millrace.admin.records.mask.TopicMasks;
+import io.millrace.admin.records.read.StoredBytes;
+import io.millrace.admin.records.read.StoredRecord;
+import io.millrace.admin.records.search.QueryParser;
+import io.millrace.admin.records.value.Form;
+import io.millrace.admin.records.value.Values;
+import io.millrace.admin.records.view.TopicView;
 import io.millrace.console.records.schema.RegistrySettings;
 import io.millrace.console.records.schema.SchemaDecoder;
-import io.millrace.console.records.search.QueryParser;
-import io.millrace.console.records.value.Form;
-import io.millrace.console.records.value.Values;
-import io.millrace.console.records.view.TopicView;
 import io.millrace.server.config.ConsoleSettings;
 import java.io.IOException;
 import java.util.HexFormat;

@@ -1,5 +1,4 @@
-/// Records that are written by hand: sent again, or from a dead-letter topic back to where they
-/// came from.
+/// Edits a record before it is sent, and builds the equivalent command.
 @NullMarked
 package io.millrace.console.records.change;
 

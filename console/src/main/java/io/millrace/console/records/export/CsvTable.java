@@ -1,8 +1,8 @@
 package io.millrace.console.records.export;
 
-import io.millrace.console.records.read.StoredRecord;
-import io.millrace.console.records.value.Content;
-import io.millrace.console.records.view.TopicView;
+import io.millrace.admin.records.read.StoredRecord;
+import io.millrace.admin.records.value.Content;
+import io.millrace.admin.records.view.TopicView;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -3,15 +3,16 @@ package io.millrace.console.records.export;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
-import io.millrace.console.records.read.StoredRecord;
-import io.millrace.console.records.value.Content;
-import io.millrace.console.records.value.Form;
-import io.millrace.console.records.view.TopicView;
+import io.millrace.admin.records.RecordDump;
+import io.millrace.admin.records.read.StoredRecord;
+import io.millrace.admin.records.value.Content;
+import io.millrace.admin.records.value.Form;
+import io.millrace.admin.records.view.TopicView;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.jspecify.annotations.Nullable;
 
 /// One JSON object a line, as `millrace consume --json` prints them, so that `millrace produce
 /// --input dump` takes them back.
@@ -35,48 +36,35 @@ public final class JsonLines implements RecordFile {
 
   @Override
   public void accept(StoredRecord record) throws IOException {
-    json.writeStartObject();
-    json.writeStringField("topic", view.topic());
-    json.writeNumberField("partition", record.partition());
-    json.writeNumberField("offset", record.offset());
-    json.writeNumberField("timestamp", record.timestamp());
-    boolean masked = write("key", view.key(record));
-    masked |= write("value", view.value(record));
-    if (!record.headers().isEmpty()) {
-      json.writeArrayFieldStart("headers");
-      for (StoredRecord.Header header : record.headers()) {
-        json.writeStartObject();
-        json.writeStringField("name", header.name());
-
-        masked |= write("value", view.header(header));
-        json.writeEndObject();
-      }
-      json.writeEndArray();
+    Content key = view.key(record);
+    Content value = view.value(record);
+    boolean masked = key.masked() || value.masked();
+    var headers = new RecordHeaders();
+    for (StoredRecord.Header header : record.headers()) {
+      Content content = view.header(header);
+      masked |= content.masked();
+      headers.add(header.name(), exported(content));
     }
-    if (masked) {
-      json.writeBooleanField("masked", true);
-    }
-    json.writeEndObject();
+    new RecordDump(
+            view.topic(),
+            record.partition(),
+            record.offset(),
+            record.timestamp(),
+            exported(key),
+            exported(value),
+            headers,
+            masked)
+        .writeTo(json);
   }
 
-  /// @return whether something of it is hidden
-  private boolean write(String name, Content content) throws IOException {
-    byte[] bytes = content.bytes();
-    if (bytes == null) {
-      json.writeNullField(name);
-      return content.masked();
+  private static byte @Nullable [] exported(Content content) {
+    boolean decoded =
+        content.masked() || content.form() == Form.AVRO || content.form() == Form.PROTOBUF;
+    if (!decoded || content.bytes() == null) {
+      return content.bytes();
     }
-    if (content.masked() || content.form() == Form.AVRO || content.form() == Form.PROTOBUF) {
-      json.writeStringField(name, content.text());
-      return content.masked();
-    }
-    try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      json.writeStringField(name, text);
-    } catch (CharacterCodingException _) {
-      json.writeBinaryField(name + "_base64", bytes);
-    }
-    return false;
+    String text = content.text();
+    return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.millrace.console.records.export;
 
-import io.millrace.console.records.read.RecordSink;
+import io.millrace.admin.records.read.RecordSink;
 import java.io.IOException;
 
 /// A file that records are written to, one after the other.

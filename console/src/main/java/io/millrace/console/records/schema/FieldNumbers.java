@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
-import io.millrace.console.records.value.Text;
+import io.millrace.admin.records.value.Text;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Map;

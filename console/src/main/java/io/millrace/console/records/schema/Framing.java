@@ -2,8 +2,8 @@ package io.millrace.console.records.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.console.records.read.StoredRecord;
-import io.millrace.console.records.value.Decoder;
+import io.millrace.admin.records.read.StoredRecord;
+import io.millrace.admin.records.value.Decoder;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;

@@ -4,7 +4,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import io.millrace.console.records.value.Decoder;
+import io.millrace.admin.records.value.Decoder;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.HashMap;

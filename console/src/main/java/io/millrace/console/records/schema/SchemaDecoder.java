@@ -1,7 +1,7 @@
 package io.millrace.console.records.schema;
 
-import io.millrace.console.records.value.Decoder;
-import io.millrace.console.records.value.Form;
+import io.millrace.admin.records.value.Decoder;
+import io.millrace.admin.records.value.Form;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.millrace.server.api.group;
 
-import io.millrace.network.limits.ClientPatterns;
+import io.millrace.admin.text.ClientPatterns;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;

@@ -1,7 +1,7 @@
 package io.millrace.server.api.transaction;
 
+import io.millrace.admin.text.PatternSearch;
 import io.millrace.coordination.transaction.TransactionView;
-import io.millrace.network.limits.PatternSearch;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.network.request.Request;

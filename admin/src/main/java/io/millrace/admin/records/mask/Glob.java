@@ -1,0 +1,37 @@
+package io.millrace.admin.records.mask;
+
+/// A text in which `*` stands for any characters.
+record Glob(String pattern) {
+
+  boolean matches(String text) {
+    int at = 0;
+    int in = 0;
+    int star = -1;
+    int retry = 0;
+    while (in < text.length()) {
+      if (at < pattern.length() && pattern.charAt(at) == '*') {
+        star = at++;
+        retry = in;
+      } else if (at < pattern.length() && pattern.charAt(at) == text.charAt(in)) {
+        at++;
+        in++;
+      } else if (star >= 0) {
+        at = star + 1;
+        in = ++retry;
+      } else {
+        return false;
+      }
+    }
+    while (at < pattern.length() && pattern.charAt(at) == '*') {
+      at++;
+    }
+    return at == pattern.length();
+  }
+
+  /// Whether some text that starts with `prefix` matches.
+  boolean matchesPrefix(String prefix) {
+    int star = pattern.indexOf('*');
+    return pattern.startsWith(prefix)
+        || (star >= 0 && prefix.startsWith(pattern.substring(0, star)));
+  }
+}

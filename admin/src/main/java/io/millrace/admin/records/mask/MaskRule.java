@@ -1,0 +1,45 @@
+package io.millrace.admin.records.mask;
+
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// One rule: in these topics, that is hidden so.
+///
+/// @param name a field's path, or the name of a header, in lower case; empty for all of it
+record MaskRule(Glob topic, Part part, Glob name, MaskKind kind) {
+
+  enum Part {
+    KEY,
+    VALUE,
+    HEADER
+  }
+
+  private static final Pattern RULE =
+      Pattern.compile("([^:\\s]+):(key|value|header)(?:\\.([^=]+))?=(\\S+)");
+
+  /// @throws IllegalArgumentException saying what a rule looks like
+  static MaskRule of(String text) {
+    Matcher rule = RULE.matcher(text);
+    MaskKind kind = rule.matches() ? MaskKind.of(rule.group(4)) : null;
+    if (kind == null) {
+      throw new IllegalArgumentException(
+          "\""
+              + text
+              + "\" is no rule such as payments*:value.card.number=last4;"
+              + " the kinds are hide, last4 and hash");
+    }
+    String name = rule.group(3) == null ? "" : rule.group(3).strip().toLowerCase(Locale.ROOT);
+    Part part =
+        switch (rule.group(2)) {
+          case "key" -> Part.KEY;
+          case "value" -> Part.VALUE;
+          default -> Part.HEADER;
+        };
+    return new MaskRule(new Glob(rule.group(1)), part, new Glob(name), kind);
+  }
+
+  boolean isForAll() {
+    return name.pattern().isEmpty();
+  }
+}

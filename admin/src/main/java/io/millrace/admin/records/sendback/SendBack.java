@@ -1,0 +1,188 @@
+package io.millrace.admin.records.sendback;
+
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.plan.Plan;
+import io.millrace.admin.records.read.Reach;
+import io.millrace.admin.records.read.StoredRecord;
+import io.millrace.admin.records.read.TopicLayout;
+import io.millrace.admin.records.read.TopicReader;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
+
+/// Writes dead letters back, each once.
+///
+/// Every few hundred records are a transaction, together with the offset up to which they are read.
+/// Who begins again after a stop goes on there. Who begins while another one is at it takes over:
+/// the first one's transaction fails.
+public final class SendBack {
+
+  private static final int RECORDS = 500;
+
+  /// Asked before the first record goes to a topic.
+  @FunctionalInterface
+  public interface Right {
+    /// @throws CallFailure where nobody may write there for the visitor
+    void require(String topic) throws CallFailure;
+  }
+
+  private final ClusterClients clients;
+  private final DeadLetters letters;
+  private final Right right;
+  private final Map<String, Integer> partitions = new HashMap<>();
+  private long sent;
+
+  public SendBack(ClusterClients clients, DeadLetters letters, Right right) {
+    this.clients = clients;
+    this.letters = letters;
+    this.right = right;
+  }
+
+  /// @param ranges that were planned
+  /// @return how many records went back now
+  public long run(
+      TopicReader reader, Map<Integer, TopicReader.Range> ranges, Plan.Progress progress)
+      throws CallFailure, IOException, InterruptedException {
+    Map<String, Object> settings =
+        Map.of(
+            "transactional.id",
+            letters.group(),
+            "max.request.size",
+            1 << 30,
+            "buffer.memory",
+            64L << 20,
+            "linger.ms",
+            5,
+            "compression.type",
+            "lz4");
+    try (Producer<byte[], byte[]> producer = clients.producer(settings)) {
+      ConsumerGroupMetadata group = group();
+      producer.initTransactions();
+      // Only now is the last transaction of whoever was at it before over.
+      Map<Integer, Long> before = letters.sent(clients.admin());
+      long total = ranges.values().stream().mapToLong(range -> range.until() - range.from()).sum();
+      long done = 0;
+      for (TopicReader.Range range : ranges.values()) {
+        long next = Math.max(range.from(), before.getOrDefault(range.partition(), 0L));
+        done += next - range.from();
+        while (next < range.until()) {
+          progress.tell(done, total);
+          long until = Math.min(range.until(), next + RECORDS);
+          transaction(
+              producer, group, reader, new TopicReader.Range(range.partition(), next, until));
+          done += until - next;
+          next = until;
+        }
+      }
+      progress.tell(total, total);
+      return sent;
+    } catch (ProducerFencedException | InvalidProducerEpochException e) {
+      throw new CallFailure(
+          409, "Another run has begun to send these records back, and goes on with it");
+    } catch (KafkaException e) {
+      throw new CallFailure(
+          503, "Stopped after " + sent + " records: " + e.getMessage() + ". Begin again to go on");
+    }
+  }
+
+  /// The group has offsets and no members.
+  private ConsumerGroupMetadata group() {
+    try (Consumer<byte[], byte[]> consumer =
+        clients.consumer(Map.of("group.id", letters.group()))) {
+      return consumer.groupMetadata();
+    }
+  }
+
+  private void transaction(
+      Producer<byte[], byte[]> producer,
+      ConsumerGroupMetadata group,
+      TopicReader reader,
+      TopicReader.Range step)
+      throws CallFailure, IOException, InterruptedException {
+    producer.beginTransaction();
+    boolean committed = false;
+    long[] count = {0};
+    try {
+      reader.readWhole(
+          step,
+          Reach.WHOLE,
+          record -> {
+            Origin to = letters.destination(record);
+            if (to != null && letters.include(record)) {
+              producer.send(copy(record, to));
+              count[0]++;
+            }
+          });
+      producer.sendOffsetsToTransaction(
+          Map.of(
+              new TopicPartition(letters.from(), step.partition()),
+              new OffsetAndMetadata(step.until())),
+          group);
+      producer.commitTransaction();
+      committed = true;
+      sent += count[0];
+    } finally {
+      if (!committed) {
+        abort(producer);
+      }
+    }
+  }
+
+  private static void abort(Producer<byte[], byte[]> producer) {
+    try {
+      producer.abortTransaction();
+    } catch (KafkaException _) {
+      // The broker ends it when its time is over, or another producer does.
+    }
+  }
+
+  private ProducerRecord<byte[], byte[]> copy(StoredRecord record, Origin to) throws CallFailure {
+    if (!record.whole()) {
+      throw new CallFailure(
+          409,
+          "The record at partition "
+              + record.partition()
+              + ", offset "
+              + record.offset()
+              + " is too large to be sent from here");
+    }
+    int count = partitions(to.topic());
+    // Where it was before, so that the order of its key holds whoever chose the partition.
+    Integer partition = to.partition() >= 0 && to.partition() < count ? to.partition() : null;
+    // It gets a time of its own: the old one could let it expire at once.
+    var copy =
+        new ProducerRecord<>(
+            to.topic(), partition, null, record.key().bytes(), record.value().bytes());
+    for (StoredRecord.Header header : record.headers()) {
+      if (!Origin.isOfFramework(header.name())) {
+        copy.headers().add(header.name(), header.value().bytes());
+      }
+    }
+    return copy;
+  }
+
+  private int partitions(String topic) throws CallFailure {
+    Integer known = partitions.get(topic);
+    if (known == null) {
+      right.require(topic);
+      try {
+        known = TopicLayout.of(clients.admin(), topic).partitions();
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw new CallFailure(503, "Stopped");
+      }
+      partitions.put(topic, known);
+    }
+    return known;
+  }
+}

@@ -1,0 +1,62 @@
+package io.millrace.admin.records.sendback;
+
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.records.read.TopicReader;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+
+/// What is going to go back, counted before anything does.
+///
+/// @param ranges that were looked at; newer records are not part of it
+/// @param counts by destination
+/// @param homeless records that do not say where they came from
+/// @param complete false where there are more than could be counted in a moment
+public record Survey(
+    Map<Integer, TopicReader.Range> ranges,
+    Map<String, Long> counts,
+    long homeless,
+    boolean complete) {
+
+  private static final long PATIENCE_NANOS = 3_000_000_000L;
+  private static final long STEP = 10_000;
+
+  /// A header names each, and anybody may have written it.
+  private static final int MOST_TOPICS = 1_000;
+
+  public static Survey of(DeadLetters letters, Admin admin, TopicReader reader)
+      throws CallFailure, IOException, InterruptedException {
+    Map<Integer, TopicReader.Range> open = letters.open(admin, reader);
+    Map<String, Long> counts = new TreeMap<>();
+    long[] homeless = {0};
+    long untilNanos = System.nanoTime() + PATIENCE_NANOS;
+    for (TopicReader.Range range : open.values()) {
+      for (long from = range.from(); from < range.until(); from += STEP) {
+        if (System.nanoTime() > untilNanos || counts.size() > MOST_TOPICS) {
+          return new Survey(open, counts, homeless[0], false);
+        }
+        long until = Math.min(range.until(), from + STEP);
+        var step = new TopicReader.Range(range.partition(), from, until);
+        reader.readWhole(
+            step,
+            letters.reach(),
+            record -> {
+              if (letters.include(record)) {
+                Origin to = letters.destination(record);
+                if (to == null) {
+                  homeless[0]++;
+                } else {
+                  counts.merge(to.topic(), 1L, Long::sum);
+                }
+              }
+            });
+      }
+    }
+    return new Survey(open, counts, homeless[0], true);
+  }
+
+  public long total() {
+    return counts.values().stream().mapToLong(Long::longValue).sum();
+  }
+}

@@ -1,5 +1,0 @@
-/// Records as the pages show them: each part in its form, without what is masked.
-@NullMarked
-package io.millrace.console.records.view;
-
-import org.jspecify.annotations.NullMarked;
