@@ -1,33 +1,27 @@
 package io.millrace.metadata.balance;
 
-import io.millrace.metadata.peer.BrokerAddress;
-import io.millrace.metadata.peer.PeerConnection;
+import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerObserver;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.metadata.BrokerRegistration;
 
 /// Asks all brokers what their log directories hold (DescribeLogDirs), one connection each, which
 /// ends with the answer.
 ///
 /// Its connections belong to one connection loop; [#ask] may be called on any thread.
 final class DirectorySurvey {
-
-  private static final int GREETING_TIMEOUT_MS = 2_000;
 
   /// A broker with many partitions adds up the sizes of many logs.
   private static final int TIMEOUT_MS = 10_000;
@@ -57,20 +51,21 @@ final class DirectorySurvey {
   ///
   /// @param onEnd called once, on the connection loop
   void ask(MetadataImage image, Consumer<Outcome> onEnd) {
-    Map<Integer, BrokerRegistration> brokers = new TreeMap<>(image.cluster().brokers());
-    loop.execute(() -> new Round(brokers, onEnd).begin());
+    loop.execute(() -> new Round(image, onEnd).begin());
   }
 
   /// One survey.
   private final class Round {
-    private final Map<Integer, BrokerRegistration> brokers;
+    private final Set<Integer> brokers;
     private final Consumer<Outcome> onEnd;
     private final Map<Integer, DescribeLogDirsResponseData> answers = new TreeMap<>();
-    private final List<PeerConnection> connections = new ArrayList<>();
+    private final BrokerConnections connections;
     private boolean ended;
 
-    Round(Map<Integer, BrokerRegistration> brokers, Consumer<Outcome> onEnd) {
-      this.brokers = brokers;
+    Round(MetadataImage image, Consumer<Outcome> onEnd) {
+      this.brokers = new TreeSet<>(image.cluster().brokers().keySet());
+      this.connections =
+          new BrokerConnections(peers, loop, "balancer", () -> image).withListenerFallback();
       this.onEnd = onEnd;
     }
 
@@ -78,28 +73,16 @@ final class DirectorySurvey {
       if (brokers.isEmpty()) {
         end(new Outcome.Told(answers));
       }
-      for (BrokerRegistration broker : brokers.values()) {
-        Endpoint endpoint = BrokerAddress.of(broker, peers.listener());
-        if (endpoint == null) {
-          end(new Outcome.Silent(broker.id(), "it has no listener"));
-        } else if (!ended) {
-          ask(broker.id(), endpoint);
+      for (int broker : brokers) {
+        if (!ended) {
+          ask(broker);
         }
       }
     }
 
-    private void ask(int id, Endpoint endpoint) {
-      PeerConnection connection =
-          peers.connection(
-              endpoint.host(),
-              endpoint.port(),
-              loop,
-              "balancer",
-              GREETING_TIMEOUT_MS,
-              1,
-              PeerObserver.NONE);
-      connections.add(connection);
-      connection.send(
+    private void ask(int id) {
+      connections.send(
+          id,
           PeerRequest.of(new DescribeLogDirsRequestData().setTopics(null)),
           TIMEOUT_MS,
           ResponseHandler.parsed(
@@ -128,7 +111,7 @@ final class DirectorySurvey {
       if (!ended) {
         ended = true;
         // Those who still wait are told that it is closed, and have nothing to say any more.
-        loop.execute(() -> connections.forEach(PeerConnection::close));
+        loop.execute(connections::close);
         onEnd.accept(outcome);
       }
     }

@@ -9,7 +9,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
-/// One connection to each other broker, made when there is something to ask. Belongs to its loop.
+/// One connection to each broker, opened by the first request. Confined to its loop.
 public final class BrokerConnections {
 
   private static final int GREETING_TIMEOUT_MS = 2_000;
@@ -20,6 +20,7 @@ public final class BrokerConnections {
   private final String clientId;
   private final Supplier<MetadataImage> image;
   private final Map<Integer, PeerConnection> connections = new TreeMap<>();
+  private boolean listenerFallback;
   private boolean closed;
 
   /// @param clientId told to the others
@@ -29,6 +30,13 @@ public final class BrokerConnections {
     this.loop = loop;
     this.clientId = clientId;
     this.image = image;
+  }
+
+  /// Uses a broker's first listener if it lacks the inter-broker listener. A controller needs this,
+  /// because its own configuration need not name that listener.
+  public BrokerConnections withListenerFallback() {
+    listenerFallback = true;
+    return this;
   }
 
   /// The handler is told exactly once, possibly before this returns.
@@ -44,8 +52,7 @@ public final class BrokerConnections {
 
   private @Nullable PeerConnection connectionTo(int broker) {
     BrokerRegistration registration = image.get().cluster().broker(broker);
-    Endpoint endpoint =
-        registration == null ? null : registration.listeners().get(peers.listener());
+    Endpoint endpoint = registration == null ? null : endpointOf(registration);
     if (endpoint == null) {
       return null;
     }
@@ -67,6 +74,12 @@ public final class BrokerConnections {
       known.close();
     }
     return made;
+  }
+
+  private @Nullable Endpoint endpointOf(BrokerRegistration broker) {
+    return listenerFallback
+        ? BrokerAddress.of(broker, peers.listener())
+        : broker.listeners().get(peers.listener());
   }
 
   public void close() {

@@ -1,7 +1,6 @@
 package io.millrace.server.audit;
 
-import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerObserver;
+import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -26,9 +24,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +44,7 @@ public final class AuditTopic {
   private static final int MOST_AT_ONCE = 256 << 10;
 
   private static final int TIMEOUT_MS = 10_000;
-  private static final int GREETING_MS = 2_000;
+
   private static final long RETRY_NANOS = 1_000_000_000L;
 
   /// The last version that names topics.
@@ -56,7 +52,7 @@ public final class AuditTopic {
 
   private final World world;
   private final EventLoop loop;
-  private final Peers peers;
+  private final BrokerConnections brokers;
   private final Supplier<MetadataImage> image;
   private final String name;
   private final int nodeId;
@@ -64,7 +60,6 @@ public final class AuditTopic {
   private final AtomicLong lost = new AtomicLong();
 
   private final ArrayDeque<SimpleRecord> lines = new ArrayDeque<>();
-  private @Nullable PeerConnection connection;
   private boolean busy;
   private boolean complained;
   private boolean closed;
@@ -75,7 +70,7 @@ public final class AuditTopic {
       World world, Peers peers, Supplier<MetadataImage> image, String name, int nodeId) {
     this.world = world;
     this.loop = world.loops().getLast();
-    this.peers = peers;
+    this.brokers = new BrokerConnections(peers, loop, "audit-" + nodeId, image);
     this.image = image;
     this.name = name;
     this.nodeId = nodeId;
@@ -115,8 +110,7 @@ public final class AuditTopic {
     }
     int partition = nodeId % topic.partitions().size();
     PartitionRegistration state = topic.partitions().get(partition);
-    PeerConnection to = state == null ? null : connectionTo(state.leader);
-    if (to == null) {
+    if (state == null || !state.hasLeader()) {
       retry("nobody leads its partition " + partition);
       return;
     }
@@ -129,7 +123,8 @@ public final class AuditTopic {
       }
       sent.add(line);
     }
-    to.send(
+    brokers.send(
+        state.leader,
         request(partition, sent),
         TIMEOUT_MS,
         ResponseHandler.parsed(
@@ -193,32 +188,10 @@ public final class AuditTopic {
     }
   }
 
-  private @Nullable PeerConnection connectionTo(int broker) {
-    BrokerRegistration registration = image.get().cluster().broker(broker);
-    Endpoint at = registration == null ? null : registration.listeners().get(peers.listener());
-    if (at == null) {
-      return null;
-    }
-    PeerConnection known = connection;
-    if (known != null && known.leadsTo(at.host(), at.port())) {
-      return known;
-    }
-    if (known != null) {
-      known.close();
-    }
-    PeerConnection made =
-        peers.connection(
-            at.host(), at.port(), loop, "audit-" + nodeId, GREETING_MS, 1, PeerObserver.NONE);
-    connection = made;
-    return made;
-  }
-
   void close() {
     loop.execute(() -> {
       closed = true;
-      if (connection != null) {
-        connection.close();
-      }
+      brokers.close();
     });
   }
 }

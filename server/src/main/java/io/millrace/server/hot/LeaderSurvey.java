@@ -1,8 +1,6 @@
 package io.millrace.server.hot;
 
-import io.millrace.metadata.peer.BrokerAddress;
-import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerObserver;
+import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
@@ -12,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
@@ -20,7 +17,6 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.metadata.BrokerRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +28,6 @@ final class LeaderSurvey {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderSurvey.class);
 
-  private static final int GREETING_TIMEOUT_MS = 2_000;
   private static final int TIMEOUT_MS = 5_000;
 
   private final Peers peers;
@@ -56,7 +51,7 @@ final class LeaderSurvey {
     if (questions.isEmpty()) {
       onEnd.accept(List.of());
     } else {
-      loop.execute(() -> new Round(questions.size(), onEnd).begin(image, questions));
+      loop.execute(() -> questions.forEach(new Round(image, questions.size(), onEnd)::ask));
     }
   }
 
@@ -64,38 +59,19 @@ final class LeaderSurvey {
   private final class Round {
     private final Consumer<List<Map<String, TopicTraffic>>> onEnd;
     private final List<Map<String, TopicTraffic>> answers = new ArrayList<>();
-    private final List<PeerConnection> connections = new ArrayList<>();
+    private final BrokerConnections connections;
     private int open;
 
-    Round(int questions, Consumer<List<Map<String, TopicTraffic>>> onEnd) {
+    Round(MetadataImage image, int questions, Consumer<List<Map<String, TopicTraffic>>> onEnd) {
+      this.connections =
+          new BrokerConnections(peers, loop, "hot-partitions", () -> image).withListenerFallback();
       this.open = questions;
       this.onEnd = onEnd;
     }
 
-    void begin(MetadataImage image, Map<Integer, List<String>> questions) {
-      questions.forEach((id, resources) -> {
-        BrokerRegistration broker = image.cluster().brokers().get(id);
-        Endpoint endpoint = broker == null ? null : BrokerAddress.of(broker, peers.listener());
-        if (endpoint == null) {
-          onFailure(id, "it is not registered");
-        } else {
-          ask(id, endpoint, resources);
-        }
-      });
-    }
-
-    private void ask(int id, Endpoint endpoint, List<String> resources) {
-      PeerConnection connection =
-          peers.connection(
-              endpoint.host(),
-              endpoint.port(),
-              loop,
-              "hot-partitions",
-              GREETING_TIMEOUT_MS,
-              1,
-              PeerObserver.NONE);
-      connections.add(connection);
-      connection.send(
+    void ask(int id, List<String> resources) {
+      connections.send(
+          id,
           PeerRequest.of(
               new DescribeConfigsRequestData()
                   .setResources(resources.stream().map(Round::resource).toList())),
@@ -136,7 +112,7 @@ final class LeaderSurvey {
 
     private void countResponse() {
       if (--open == 0) {
-        loop.execute(() -> connections.forEach(PeerConnection::close));
+        loop.execute(connections::close);
         onEnd.accept(answers);
       }
     }
