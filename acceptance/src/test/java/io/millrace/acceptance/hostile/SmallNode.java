@@ -99,6 +99,10 @@ final class SmallNode implements AutoCloseable {
     return ports.getFirst();
   }
 
+  URI metrics() {
+    return URI.create("http://127.0.0.1:" + ports.getLast() + "/metrics");
+  }
+
   Clients clients() {
     return clients;
   }
@@ -139,8 +143,7 @@ final class SmallNode implements AutoCloseable {
 
   private long faults() {
     String name = "millrace_handler_faults_total ";
-    try (InputStream in =
-        URI.create("http://127.0.0.1:" + ports.getLast() + "/metrics").toURL().openStream()) {
+    try (InputStream in = metrics().toURL().openStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .filter(line -> line.startsWith(name))
