@@ -3,10 +3,10 @@ package io.millrace.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import io.millrace.server.Addition;
 import io.millrace.server.FormatOptions;
 import io.millrace.server.Node;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.feature.FeatureInstance;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,7 +22,7 @@ public final class TestNodes {
   private TestNodes() {}
 
   /// Returns when the node serves.
-  public static Node start(Path dir, Map<String, String> settings, List<Addition> additions)
+  public static Node start(Path dir, Map<String, String> settings, List<FeatureInstance> extensions)
       throws Exception {
     Map<String, String> all =
         new HashMap<>(
@@ -36,7 +36,7 @@ public final class TestNodes {
     all.putAll(settings);
     FormatOptions format =
         new FormatOptions(new Uuid(17, 1).toString(), null, false, Map.of(), null);
-    Node node = Node.start(NodeConfig.parse(all), format, additions);
+    Node node = Node.start(NodeConfig.parse(all), format, extensions);
     boolean serves =
         assertTimeoutPreemptively(PATIENCE, () -> node.awaitReady(), "the node does not start");
     assertThat(serves).isTrue();

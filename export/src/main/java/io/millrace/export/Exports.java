@@ -8,9 +8,9 @@ import io.millrace.export.telemetry.ClientTelemetry;
 import io.millrace.export.telemetry.TelemetryForwarding;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.metrics.MetricSource;
-import io.millrace.server.Addition;
 import io.millrace.server.NodeView;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.feature.FeatureInstance;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Exports a node's logs and metrics to the configured destinations, and collects client telemetry.
 ///
 /// Runs on its own threads, outside the deterministic core.
-public final class Exports implements Addition {
+public final class Exports implements FeatureInstance {
 
   /// The queue capacity of each destination.
   private static final long MOST_BYTES = Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 32);
@@ -75,8 +75,8 @@ public final class Exports implements Addition {
     return !destinations.isEmpty();
   }
 
-  /// Begins to send log lines. Metrics follow when the node begins.
-  public void start() {
+  /// Call before the node starts, so that its startup log is exported.
+  public void startSenders() {
     destinations.forEach(Destination::start);
   }
 
@@ -99,9 +99,9 @@ public final class Exports implements Addition {
   }
 
   @Override
-  public void addTo(ApiTable.Builder apis) {
+  public void registerHandlers(ApiTable.Builder apis) {
     if (clients != null) {
-      clients.addTo(apis);
+      clients.registerHandlers(apis);
     }
   }
 
@@ -112,8 +112,8 @@ public final class Exports implements Addition {
     }
   }
 
-  @Override
-  public void begin(NodeView node) {
+  /// Call after the node has started.
+  public void startMetrics(NodeView node) {
     for (Destination destination : destinations) {
       PeriodicExport export =
           new PeriodicExport(destination, node::metrics, node::image, intervalMs);
@@ -123,10 +123,10 @@ public final class Exports implements Addition {
 
   /// Flushes each queue for at most a second.
   @Override
-  public void end() {
+  public void close() {
     threads.forEach(Thread::interrupt);
     if (clients != null) {
-      clients.end();
+      clients.close();
     }
     destinations.forEach(Destination::close);
   }

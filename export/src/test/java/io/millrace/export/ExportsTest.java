@@ -24,7 +24,7 @@ class ExportsTest {
       properties.put(pairs[i], pairs[i + 1]);
     }
     Exports exports = Exports.of(NodeConfig.parse(properties));
-    exports.start();
+    exports.startSenders();
     return exports;
   }
 
@@ -64,7 +64,7 @@ class ExportsTest {
       assertThat(new String(store.next().body(), StandardCharsets.UTF_8))
           .contains("second")
           .doesNotContain("first", "third");
-      exports.end();
+      exports.close();
       assertThat(figures(exports))
           .contains(
               "millrace_export_sent_total{to=\"elastic\"} 2",
@@ -86,7 +86,7 @@ class ExportsTest {
               "deployment.environment.name=test");
       exports.line(line("hello"));
       Got got = collector.next();
-      exports.end();
+      exports.close();
 
       assertThat(got.path()).isEqualTo("/v1/logs");
       assertThat(got.authorization()).isEqualTo("Bearer t=1+,%");

@@ -19,9 +19,12 @@ import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleSettings;
+import io.millrace.server.feature.BrokerContext;
+import io.millrace.server.feature.FeatureInstance;
+import io.millrace.server.feature.builtin.Features;
 import io.millrace.server.hot.HotPartitions;
-import io.millrace.tiering.Tiering;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.ConfigResource;
@@ -29,7 +32,6 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
 import org.apache.kafka.server.config.ServerLogConfigs;
-import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 import org.jspecify.annotations.Nullable;
 
 /// The broker in a node: its partitions, its share of the coordinators, and when it may be seen by
@@ -54,7 +56,7 @@ final class BrokerAssembly {
   private final Partitions partitions;
   private final Coordinators coordinators;
   private final HotPartitions hot;
-  private final @Nullable Tiering tiering;
+  private final List<FeatureInstance> features = new ArrayList<>();
 
   // On the duty loop.
   private boolean loaded;
@@ -64,6 +66,7 @@ final class BrokerAssembly {
   /// All logs are open, and the broker asks to be unfenced.
   private volatile boolean opened;
 
+  /// @param extensions run after the built-in features
   /// @param onServing runs on the `metadata` loop with the image that shows this broker unfenced
   BrokerAssembly(
       World world,
@@ -73,6 +76,7 @@ final class BrokerAssembly {
       ClusterPeers peers,
       ClientClusterView clients,
       Authorization authorization,
+      List<FeatureInstance> extensions,
       EventLoop dutyLoop,
       BiConsumer<String, Throwable> onFault,
       Runnable onServing) {
@@ -117,7 +121,11 @@ final class BrokerAssembly {
             dutyLoop,
             failure -> dutyLoop.execute(() -> onLoaded(failure)),
             ImageRoute.behindPartitions(
-                coordinator, new TierFollower(), clients, new ServingGate(nodeId, onServing), hot));
+                coordinator,
+                this::publishToFeatures,
+                clients,
+                new ServingGate(nodeId, onServing),
+                hot));
     coordinators =
         Coordinators.of(
             world,
@@ -128,19 +136,29 @@ final class BrokerAssembly {
             quorum.producerIds()::next,
             authorization);
     coordinator.follow(coordinators);
-    tiering =
-        configs
-                .node()
-                .values()
-                .getBoolean(RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP)
-            ? new TierAssembly(configs, quorum, dutyLoop).open(world, peers.brokers(), partitions)
-            : null;
+    BrokerContext context =
+        new BrokerContext(
+            world,
+            nodeId,
+            configs.node().properties(),
+            () -> featureSettings(configs.current()),
+            listener -> configs.addListener((_, now) -> listener.accept(featureSettings(now))),
+            quorum,
+            peers.brokers(),
+            partitions,
+            dutyLoop);
+    Features.ALL.forEach(feature -> features.add(feature.create(context)));
+    features.addAll(extensions);
     directories.cordon(cordoned(configs.current()));
     configs.addListener((_, now) -> {
       List<LogDirectory> cordoned = cordoned(now);
       directories.cordon(cordoned);
       quorum.lifecycle().cordon(cordoned.stream().map(LogDirectory::id).toList());
     });
+  }
+
+  private static BrokerContext.Settings featureSettings(EffectiveConfig config) {
+    return new BrokerContext.Settings(config.values(), ModuleSettings.compactor(config.values()));
   }
 
   /// The directories that `cordoned.log.dirs` names.
@@ -153,8 +171,8 @@ final class BrokerAssembly {
   }
 
   /// The APIs that clients may ask this broker for.
-  ApiTable apis(NodeApis apis, List<Addition> additions) {
-    return apis.broker(partitions, coordinators, additions);
+  ApiTable apis(NodeApis apis) {
+    return apis.broker(partitions, coordinators, features);
   }
 
   /// What this broker hosts. Any thread.
@@ -171,9 +189,8 @@ final class BrokerAssembly {
     return hot;
   }
 
-  /// Null where the broker has no store.
-  @Nullable Tiering tiering() {
-    return tiering;
+  List<FeatureInstance> features() {
+    return features;
   }
 
   Coordinators coordinators() {
@@ -184,9 +201,7 @@ final class BrokerAssembly {
   void begin() {
     quorum.lifecycle().whenCaughtUp(() -> dutyLoop.execute(this::onCaughtUp));
     hot.start();
-    if (tiering != null) {
-      tiering.start();
-    }
+    features.forEach(FeatureInstance::start);
     quorum.lifecycle().onRegistration(() -> world.workers().execute(this::noteRegistration));
   }
 
@@ -214,13 +229,9 @@ final class BrokerAssembly {
     }
   }
 
-  private final class TierFollower implements ImageListener {
-    @Override
-    public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
-      if (tiering != null) {
-        tiering.onImage(delta, image);
-      }
-    }
+  private void publishToFeatures(
+      MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+    features.forEach(feature -> feature.onImage(delta, image, manifest));
   }
 
   /// Opens the broker's listeners with the first image that shows this incarnation unfenced:
@@ -310,9 +321,7 @@ final class BrokerAssembly {
   /// Serves nothing any more. On the duty loop.
   void close() {
     hot.close();
-    if (tiering != null) {
-      tiering.close();
-    }
+    features.reversed().forEach(FeatureInstance::stop);
     coordinators.close();
     partitions.stopServing();
   }

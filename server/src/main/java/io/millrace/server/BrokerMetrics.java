@@ -19,7 +19,6 @@ import io.millrace.server.metrics.source.Fetchers;
 import io.millrace.server.metrics.source.HotPartitionFigures;
 import io.millrace.server.metrics.source.JournalMetrics;
 import io.millrace.server.metrics.source.PartitionFigures;
-import io.millrace.server.metrics.source.TierFigures;
 import io.millrace.server.metrics.source.TransactionFigures;
 import java.util.List;
 
@@ -54,7 +53,6 @@ final class BrokerMetrics {
             sessions,
             new Fetchers(broker.partitions(), world.clock())),
         new PartitionFigures(broker.partitions()),
-        TierFigures.of(broker.tiering()),
         new HotPartitionFigures(broker.hotPartitions()),
         new CorruptionFigures(logs.scrubber().figures(), broker.partitions().repairs()),
         new JournalMetrics(logs),

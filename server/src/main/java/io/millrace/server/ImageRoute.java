@@ -37,7 +37,6 @@ final class ImageRoute {
       ImageListener rights,
       EnvelopeRoute envelopes,
       ChangeLines changes,
-      List<? extends ImageListener> additions,
       @Nullable BrokerAssembly broker,
       ClientClusterView clients,
       Runnable onReady) {
@@ -57,8 +56,7 @@ final class ImageRoute {
     quorum.addListener(rights);
     // Hears of the active controller only, to which clients' requests are forwarded.
     quorum.addListener(envelopes);
-    // Read what they do from it; nobody waits for them.
-    additions.forEach(quorum::addListener);
+
     if (broker != null) {
       // No producer gets an id of a lost cluster once a restored topic serves.
       quorum.addListener((_, image, _) ->
@@ -89,15 +87,15 @@ final class ImageRoute {
   /// @param serving opens the listeners for clients
   static List<ImageListener> behindPartitions(
       ImageListener coordinators,
-      ImageListener tiering,
+      ImageListener features,
       ClientClusterView clients,
       ImageListener serving,
       ImageListener hot) {
     return List.of(
         // Coordinators load from the partitions that this image gives to the broker.
         coordinators,
-        // Tiered storage looks at the roles that the partitions have now. Nobody waits for it.
-        tiering,
+        // Features see the partitions' new roles, in the order of Features.ALL.
+        features,
         // Clients are sent only to partitions and coordinators that serve.
         clients,
         // The first clients find this broker in the metadata that they are shown.

@@ -21,6 +21,7 @@ import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
 import io.millrace.server.config.AuditSettings;
 import io.millrace.server.config.ConfigView;
+import io.millrace.server.feature.builtin.Features;
 import io.millrace.server.hot.HotPartitions;
 import io.millrace.server.management.AccessCheck;
 import io.millrace.server.management.AuditReports;
@@ -34,7 +35,6 @@ import io.millrace.server.management.LocalApis;
 import io.millrace.server.management.PartitionReports;
 import io.millrace.server.management.QuorumProbe;
 import io.millrace.server.management.ReplicationFactorChange;
-import io.millrace.server.management.TierReports;
 import io.millrace.server.management.TrafficReports;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +120,7 @@ final class ManagementAssembly {
     registry.remote(BrokerReports.PARTITIONS);
     registry.remote(BrokerReports.FETCH_POSITIONS);
     registry.remote(BrokerReports.GROUPS);
-    registry.remote(BrokerReports.TIERED);
+    Features.ALL.forEach(feature -> feature.registerRemoteOperations(registry));
     registry.remote(BrokerReports.CORRUPT);
     registry.remote(BrokerReports.MISSING_LOGS);
     registry.remote(BrokerReports.AUDIT_CHANGES);
@@ -138,7 +138,7 @@ final class ManagementAssembly {
     access.register(registry);
     new PartitionReports(partitions, sessions, image).register(registry);
     new GroupReports(partitions, broker.coordinators().groups()::groups, loop).register(registry);
-    new TierReports(broker.tiering()).register(registry);
+    broker.features().forEach(feature -> feature.registerOperations(registry));
     new AuditReports(world, nodeId, AuditSettings.of(configs.node().values().originals()).file())
         .register(registry);
     new HotKeyOperations(broker.hotPartitions(), fanOut(HOT_TOPICS_TIMEOUT_MS), image)

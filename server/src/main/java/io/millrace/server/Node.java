@@ -11,6 +11,7 @@ import io.millrace.runtime.real.RealWorld;
 import io.millrace.server.config.MetricsAddress;
 import io.millrace.server.config.MetricsSecurity;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.feature.FeatureInstance;
 import io.millrace.server.http.NodeRoutes;
 import io.millrace.server.http.NodeState;
 import io.millrace.server.metrics.NodeMetrics;
@@ -43,7 +44,7 @@ public final class Node implements AutoCloseable {
   private final CountDownLatch ended = new CountDownLatch(1);
   private @Nullable HttpServer metrics;
   private @Nullable NodeRoutes routes;
-  private final List<Addition> additions;
+  private final List<FeatureInstance> extensions;
   private volatile boolean ready;
   private volatile boolean stopping;
 
@@ -52,9 +53,9 @@ public final class Node implements AutoCloseable {
 
   private volatile @Nullable Throwable fault;
 
-  private Node(NodeConfig config, FormatOptions format, List<Addition> additions) {
+  private Node(NodeConfig config, FormatOptions format, List<FeatureInstance> extensions) {
     this.config = config;
-    this.additions = List.copyOf(additions);
+    this.extensions = List.copyOf(extensions);
     world = RealWorld.builder().faultHandler(this::onStepFault).build();
     assembly = new NodeAssembly(world, config, format, hostName(config), this::onFault);
   }
@@ -66,23 +67,23 @@ public final class Node implements AutoCloseable {
     return start(config, format, List.of());
   }
 
-  /// The same for a node that does more than its own.
-  public static Node start(NodeConfig config, FormatOptions format, List<Addition> additions)
+  /// The same with additional features that run outside the deterministic core.
+  public static Node start(
+      NodeConfig config, FormatOptions format, List<FeatureInstance> extensions)
       throws NodeStartException {
     for (String warning : config.warnings()) {
       LOG.warn(warning);
     }
-    Node node = new Node(config, format, additions);
+    Node node = new Node(config, format, extensions);
     try {
-      additions.forEach(node.assembly::add);
+      extensions.forEach(node.assembly::add);
       node.assembly.open(node::onReady);
       node.serveMetrics(config);
       node.assembly.begin();
-      NodeView view = node.view();
-      additions.forEach(addition -> addition.begin(view));
+
       return node;
     } catch (NodeStartException | RuntimeException e) {
-      additions.forEach(Addition::end);
+      extensions.forEach(FeatureInstance::close);
       node.closeMetrics();
       node.world.close();
       throw e;
@@ -252,7 +253,7 @@ public final class Node implements AutoCloseable {
       world.close();
     }
     closeMetrics();
-    additions.forEach(Addition::end);
+    extensions.forEach(FeatureInstance::close);
   }
 
   /// Ends as a killed process does: no leadership is handed over, and the next start recovers the
@@ -266,7 +267,7 @@ public final class Node implements AutoCloseable {
       world.close();
       assembly.abandon();
     }
-    additions.forEach(Addition::end);
+    extensions.forEach(FeatureInstance::close);
   }
 
   private static void onStopped(@Nullable IOException failure, CountDownLatch stopped) {

@@ -42,6 +42,7 @@ import io.millrace.server.api.transaction.Transactions;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.ModuleSettings;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.feature.FeatureInstance;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -150,7 +151,8 @@ final class NodeApis {
   }
 
   /// The APIs of broker listeners.
-  ApiTable broker(Partitions partitions, Coordinators coordinators, List<Addition> additions) {
+  ApiTable broker(
+      Partitions partitions, Coordinators coordinators, List<FeatureInstance> features) {
 
     Forwarder forwarder =
         new ReplicaAdmission(
@@ -186,11 +188,9 @@ final class NodeApis {
         forwarder,
         coordinators.transactions()::shardOf,
         world.clock());
-    additions.forEach(addition -> addition.addTo(apis));
+    features.forEach(feature -> feature.registerHandlers(apis));
     ApiTable built = apis.build();
-    for (Addition addition : additions) {
-      built = addition.around(built);
-    }
+
     table.set(built);
     return built;
   }

@@ -32,6 +32,7 @@ import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleSettings;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.feature.FeatureInstance;
 import io.millrace.server.http.NodeState;
 import io.millrace.server.metrics.BorrowedMetrics;
 import io.millrace.server.metrics.source.ClusterFigures;
@@ -99,7 +100,7 @@ public final class NodeAssembly {
   private volatile @Nullable ApiTable controllerApis;
 
   private final List<MetricSource> metrics = new ArrayList<>();
-  private final List<Addition> additions = new ArrayList<>();
+  private final List<FeatureInstance> extensions = new ArrayList<>();
 
   // On the duty loop.
   private boolean stopping;
@@ -130,9 +131,9 @@ public final class NodeAssembly {
     return ModuleSettings.connectionGate(world.clock(), config.values());
   }
 
-  /// Has the node do something more. Before [#open].
-  public void add(Addition addition) {
-    additions.add(addition);
+  /// Adds a feature that only a real process runs, such as the exporters. Before [#open].
+  public void add(FeatureInstance extension) {
+    extensions.add(extension);
   }
 
   /// Opens everything. Blocks for the disk. The node takes part in nothing before [#begin].
@@ -198,6 +199,9 @@ public final class NodeAssembly {
 
   /// Joins the cluster, after [#open].
   public void begin() {
+    if (broker != null) {
+      broker.begin();
+    }
     Invariant.present(quorum, "quorum").start(() -> path.serve(ListenerRole.CONTROLLER));
   }
 
@@ -321,11 +325,12 @@ public final class NodeAssembly {
               peers,
               clients,
               rights.authorization(),
+              extensions,
               dutyLoop,
               onFault,
               () -> serveClients(rights, onReady));
       broker = assembled;
-      brokerApis = assembled.apis(nodeApis, additions);
+      brokerApis = assembled.apis(nodeApis);
       metrics.addAll(
           BrokerMetrics.of(
               world,
@@ -336,9 +341,9 @@ public final class NodeAssembly {
               logs,
               assembled,
               peers.brokers()));
-      assembled.begin();
     }
-    additions.forEach(addition -> metrics.addAll(addition.metrics()));
+    (broker == null ? extensions : broker.features())
+        .forEach(feature -> metrics.addAll(feature.metrics()));
     ImageRoute.lay(
         quorumNode,
         figures,
@@ -349,7 +354,6 @@ public final class NodeAssembly {
         rights.follower(),
         nodeApis.envelopes(),
         new ChangeLines(config.nodeId(), broker == null ? Lags.NONE : Lags.of(broker.partitions())),
-        additions,
         broker,
         clients,
         onReady);
@@ -388,7 +392,9 @@ public final class NodeAssembly {
       BrokerRegistration self = quorumNode.image().cluster().broker(config.nodeId());
       return self == null || self.fenced() ? NodeState.FENCED : NodeState.READY;
     }
-    boolean hasLeader = quorumNode.raft().client().leaderAndEpoch().leaderId().isPresent();
+    boolean hasLeader =
+        quorumNode.raft().client().leaderAndEpoch().leaderId().isPresent()
+            && !quorumNode.raft().hasLostLeader();
     return hasLeader ? NodeState.READY : NodeState.NO_QUORUM_LEADER;
   }
 

@@ -2,7 +2,6 @@ package io.millrace.server;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
@@ -10,6 +9,9 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.millrace.server.feature.Feature;
+import io.millrace.server.feature.builtin.Features;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Holds the two rules that everything else stands on: arrows between rooms point down only, and
@@ -20,6 +22,20 @@ class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.millrace");
+
+  /// A module may use only those before it.
+  private static final List<String> MODULES =
+      List.of(
+          "runtime",
+          "log",
+          "metadata",
+          "admin",
+          "security",
+          "network",
+          "replication",
+          "coordination",
+          "tiering",
+          "server");
 
   /// Shells: they run the core in a process and may touch the world.
   private static final DescribedPredicate<JavaClass> CORE =
@@ -52,34 +68,46 @@ class ArchitectureTest {
 
   @Test
   void arrowsPointDownOnly() {
-    layeredArchitecture()
-        .consideringOnlyDependenciesInLayers()
-        .layer("runtime")
-        .definedBy("io.millrace.runtime..")
-        .layer("log")
-        .definedBy("io.millrace.log..")
-        .layer("metadata")
-        .definedBy("io.millrace.metadata..")
-        .layer("replication")
-        .definedBy("io.millrace.replication..")
-        .layer("coordination")
-        .definedBy("io.millrace.coordination..")
-        .layer("tiering")
-        .definedBy("io.millrace.tiering..")
-        .layer("server")
-        .definedBy("io.millrace.server..")
-        .whereLayer("server")
-        .mayNotBeAccessedByAnyLayer()
-        .whereLayer("tiering")
-        .mayOnlyBeAccessedByLayers("server")
-        .whereLayer("coordination")
-        .mayOnlyBeAccessedByLayers("tiering", "server")
-        .whereLayer("replication")
-        .mayOnlyBeAccessedByLayers("coordination", "tiering", "server")
-        .whereLayer("metadata")
-        .mayOnlyBeAccessedByLayers("replication", "coordination", "tiering", "server")
-        .whereLayer("log")
-        .mayOnlyBeAccessedByLayers("metadata", "replication", "coordination", "tiering", "server")
+    for (int i = 0; i < MODULES.size() - 1; i++) {
+      String[] later =
+          MODULES.stream().skip(i + 1).map(ArchitectureTest::tree).toArray(String[]::new);
+      noClasses()
+          .that()
+          .resideInAPackage(tree(MODULES.get(i)))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(later)
+          .check(CLASSES);
+    }
+  }
+
+  private static String tree(String name) {
+    return "io.millrace." + name + "..";
+  }
+
+  @Test
+  void serverReachesAFeatureOnlyThroughTheFeatureList() {
+    for (Feature feature : Features.ALL) {
+      String adapter = feature.getClass().getPackageName();
+      String module = tree(adapter.substring(adapter.lastIndexOf('.') + 1));
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(module, adapter, Features.class.getPackageName())
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(module, adapter)
+          .check(CLASSES);
+    }
+  }
+
+  @Test
+  void adminUsesNeitherNettyNorPicocli() {
+    noClasses()
+        .that()
+        .resideInAPackage(tree("admin"))
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.netty..", "picocli..")
         .check(CLASSES);
   }
 

@@ -109,9 +109,11 @@ final class NodeProcess {
       Exports exports = exports(config);
       if (exports.wanted()) {
         ProcessLoggers.ofThisProcess().copyTo(exports::line);
-        exports.start();
+        exports.startSenders();
       }
-      return Node.start(config, format.options(), List.of(exports));
+      Node node = Node.start(config, format.options(), List.of(exports));
+      exports.startMetrics(node.view());
+      return node;
     } catch (InvalidConfiguration e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), "", e);
     } catch (NodeStartException e) {

@@ -5,7 +5,7 @@ import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.metrics.MetricSource;
-import io.millrace.server.Addition;
+import io.millrace.server.feature.FeatureInstance;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Kafka's manager is made for the first client that asks: most brokers have subscriptions seldom,
 /// and all of them start.
-public final class ClientTelemetry implements Addition {
+public final class ClientTelemetry implements FeatureInstance {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientTelemetry.class);
   private static final int MOST_WAITING = 64;
@@ -79,7 +79,7 @@ public final class ClientTelemetry implements Addition {
   }
 
   @Override
-  public void addTo(ApiTable.Builder apis) {
+  public void registerHandlers(ApiTable.Builder apis) {
     ApiHandler<GetTelemetrySubscriptionsRequestData> subscriptions = this::subscriptions;
     ApiHandler<PushTelemetryRequestData> push = this::push;
     apis.serve(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, subscriptions)
@@ -208,7 +208,7 @@ public final class ClientTelemetry implements Addition {
   }
 
   @Override
-  public void end() {
+  public void close() {
     working.shutdownNow();
     ClientMetricsManager known;
     synchronized (this) {

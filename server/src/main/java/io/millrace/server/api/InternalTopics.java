@@ -1,8 +1,7 @@
 package io.millrace.server.api;
 
 import io.millrace.server.config.EffectiveConfig;
-import io.millrace.tiering.catalog.Catalog;
-import io.millrace.tiering.catalog.CatalogTopic;
+import io.millrace.server.feature.builtin.Features;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.TopicConfig;
@@ -42,8 +41,10 @@ public final class InternalTopics {
                           text(config, "offsets.topic.segment.bytes"))));
       case Topic.TRANSACTION_STATE_TOPIC_NAME -> transactionState(config, image);
       case Topic.SHARE_GROUP_STATE_TOPIC_NAME -> shareGroupState(config, image);
-      case Catalog.TOPIC -> remoteLogMetadata(config, image);
-      default -> ordinary(name, config);
+      default ->
+          Features.internalTopic(name)
+              .map(topic -> topic.creatable(config.values(), image.cluster().brokers().size()))
+              .orElseGet(() -> ordinary(name, config));
     };
   }
 
@@ -83,16 +84,6 @@ public final class InternalTopics {
                 minInSync("share.coordinator.state.topic.min.isr", topic, config),
                 TopicConfig.RETENTION_MS_CONFIG,
                 "-1")));
-  }
-
-  private static CreatableTopic remoteLogMetadata(EffectiveConfig config, MetadataImage image) {
-    CatalogTopic wanted = CatalogTopic.of(config.values());
-    short replicas = wanted.replicasAmong(image.cluster().brokers().size());
-    return new CreatableTopic()
-        .setName(Catalog.TOPIC)
-        .setNumPartitions(wanted.partitions())
-        .setReplicationFactor(replicas)
-        .setConfigs(configs(wanted.settings(replicas)));
   }
 
   /// Leaves to the controller what is not set here.

@@ -1,6 +1,6 @@
 package io.millrace.server.config;
 
-import io.millrace.tiering.store.StoreSettings;
+import io.millrace.server.feature.builtin.Features;
 import java.net.URI;
 import java.net.URISyntaxException;
 import org.apache.kafka.common.config.ConfigDef;
@@ -14,7 +14,7 @@ import org.apache.kafka.common.config.SslConfigs;
 import org.jspecify.annotations.Nullable;
 
 /// Properties that Kafka does not have, and that other modules read: how the process logs, where
-/// logs and metrics are sent, and where remote segments lie.
+/// logs and metrics are sent, and the settings of features.
 ///
 /// They are here so that a slip in them is found before the start, with all others.
 public final class ModuleKeys {
@@ -40,7 +40,7 @@ public final class ModuleKeys {
   private ModuleKeys() {}
 
   private static ConfigDef definitions() {
-    ConfigDef all = new ConfigDef(StoreSettings.DEFINITIONS);
+    ConfigDef all = Features.settings();
     MetricsSecurity.define(all);
     text(all, LOG_FORMAT, "text", ValidString.in("text", "ecs", "kafka"));
     text(all, LOG_FILE, "", null);

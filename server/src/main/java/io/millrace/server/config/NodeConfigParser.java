@@ -1,6 +1,6 @@
 package io.millrace.server.config;
 
-import io.millrace.tiering.store.StoreSettings;
+import io.millrace.server.feature.builtin.Features;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -58,7 +58,8 @@ final class NodeConfigParser {
         new Roles(
             values.getList(ROLES).contains("broker"), values.getList(ROLES).contains("controller"));
     CrossChecks.run(values, roles, problems, warnings);
-    TierChecks.run(properties, values, roles, problems);
+    Features.ALL.forEach(
+        feature -> feature.validate(properties, values, roles.broker(), problems::require));
     @Nullable Listeners listeners = new ListenerParser(values, roles, problems).parse();
     if (listeners != null) {
       MetricsSecurity.check(properties, listeners, problems);
@@ -129,9 +130,7 @@ final class NodeConfigParser {
       needControllerListener();
       NodeConfig.DEFAULTS.forEach(this::fillIn);
     }
-    if (!properties.getOrDefault(StoreSettings.STORE, "").isBlank()) {
-      fillIn(TierChecks.ENABLE, "true");
-    }
+    Features.ALL.forEach(feature -> feature.impliedSettings(properties).forEach(this::fillIn));
     boolean alone = isAlone();
     if (NodeConfig.SILENCE.keySet().stream().noneMatch(properties::containsKey)) {
       (alone ? NodeConfig.SILENCE_ALONE : NodeConfig.SILENCE).forEach(this::fillIn);

@@ -23,7 +23,7 @@ class TierChecksTest {
                 "rlmm.config.remote.log.metadata.topic.num.partitions",
                 "1"));
 
-    assertThat(config.properties()).containsEntry(TierChecks.ENABLE, "true");
+    assertThat(config.properties()).containsEntry("remote.log.storage.system.enable", "true");
     assertThat(config.warnings()).isEmpty();
   }
 

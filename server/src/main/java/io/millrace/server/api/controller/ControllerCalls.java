@@ -57,7 +57,6 @@ import org.apache.kafka.controller.EligibleLeaders;
 import org.apache.kafka.metadata.BrokerHeartbeatReply;
 import org.apache.kafka.metadata.BrokerRegistrationReply;
 import org.apache.kafka.server.config.ServerConfigs;
-import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 
 /// All that a controller does for others, by API. Immutable; any thread.
 public final class ControllerCalls {
@@ -116,11 +115,10 @@ public final class ControllerCalls {
   private void topics() {
     boolean deletion = config.values().getBoolean(ServerConfigs.DELETE_TOPIC_ENABLE_CONFIG);
     put(ApiKeys.CREATE_TOPICS, new CreateTopicsCall(controller, contexts, authorization));
-    boolean tiered =
-        config.values().getBoolean(RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP);
+
     put(
         ApiKeys.DELETE_TOPICS,
-        new DeleteTopicsCall(controller, contexts, authorization, deletion, tiered));
+        new DeleteTopicsCall(controller, contexts, authorization, deletion, config.values()));
     put(
         ApiKeys.CREATE_PARTITIONS,
         new CreatePartitionsCall(reassignments, contexts, authorization));

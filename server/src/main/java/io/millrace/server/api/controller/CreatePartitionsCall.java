@@ -3,10 +3,12 @@ package io.millrace.server.api.controller;
 import io.millrace.metadata.controller.Reassignments;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authorization;
-import io.millrace.tiering.catalog.Catalog;
+import io.millrace.server.feature.InternalTopic;
+import io.millrace.server.feature.builtin.Features;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AclOperation;
@@ -65,12 +67,10 @@ final class CreatePartitionsCall implements ControllerCall<CreatePartitionsReque
     for (CreatePartitionsTopic topic : body.topics()) {
       if (allowed.contains(topic.name())) {
         partitions += Math.max(0, topic.count());
-        if (topic.name().equals(Catalog.TOPIC)) {
-          refused.add(
-              refusal(
-                  topic.name(),
-                  Errors.INVALID_PARTITIONS,
-                  "Brokers would no longer find the remote segments that this topic lists."));
+        Optional<String> error =
+            Features.internalTopic(topic.name()).flatMap(InternalTopic::expansionError);
+        if (error.isPresent()) {
+          refused.add(refusal(topic.name(), Errors.INVALID_PARTITIONS, error.get()));
         } else if (partitions > MOST_PARTITIONS) {
           refused.add(refusal(topic.name(), Errors.INVALID_PARTITIONS, TOO_MANY));
         } else {

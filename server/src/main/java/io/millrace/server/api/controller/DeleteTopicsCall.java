@@ -3,17 +3,19 @@ package io.millrace.server.api.controller;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authorization;
 import io.millrace.security.Authorization.Refusal;
-import io.millrace.tiering.catalog.Catalog;
+import io.millrace.server.feature.builtin.Features;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.TopicDeletionDisabledException;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -42,17 +44,17 @@ final class DeleteTopicsCall implements ControllerCall<DeleteTopicsRequestData> 
   private final ControllerContexts contexts;
   private final Authorization authorization;
   private final boolean enabled;
-  private final boolean tiered;
+  private final AbstractConfig config;
 
   /// @param enabled `delete.topic.enable`
-  /// @param tiered whether the cluster has remote storage
+  /// @param config decides which internal topics are in use
   DeleteTopicsCall(
       Controller controller,
       ControllerContexts contexts,
       Authorization authorization,
       boolean enabled,
-      boolean tiered) {
-    this.tiered = tiered;
+      AbstractConfig config) {
+    this.config = config;
     this.controller = controller;
     this.contexts = contexts;
     this.authorization = authorization;
@@ -124,7 +126,7 @@ final class DeleteTopicsCall implements ControllerCall<DeleteTopicsRequestData> 
           })
           .thenCompose(idsByName -> {
             acceptNames(idsByName);
-            keepCatalog();
+            keepInternalTopics();
             return controller.deleteTopics(context, toDelete.keySet());
           })
           .thenApply(errors -> {
@@ -133,20 +135,20 @@ final class DeleteTopicsCall implements ControllerCall<DeleteTopicsRequestData> 
           });
     }
 
-    private void keepCatalog() {
+    private void keepInternalTopics() {
       toDelete
           .entrySet()
           .removeIf(topic -> {
-            boolean needed = tiered && topic.getValue().equals(Catalog.TOPIC);
-            if (needed) {
+            Optional<String> error =
+                Features.internalTopic(topic.getValue())
+                    .flatMap(internal -> internal.deletionError(config));
+            if (error.isPresent()) {
               answer(
                   topic.getValue(),
                   topic.getKey(),
-                  new ApiError(
-                      Errors.POLICY_VIOLATION,
-                      "This topic lists all remote segments. Switch tiered storage off first."));
+                  new ApiError(Errors.POLICY_VIOLATION, error.get()));
             }
-            return needed;
+            return error.isPresent();
           });
     }
 

@@ -1,4 +1,4 @@
-package io.millrace.server.metrics.source;
+package io.millrace.server.feature.tiering;
 
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSource;
@@ -12,20 +12,20 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Tiered storage, by Kafka's names (KIP-963): the sum of the broker, then each topic.
-public final class TierFigures implements MetricSource {
+public final class TierMetrics implements MetricSource {
 
   private static final String PREFIX = "kafka_server_brokertopicmetrics_";
 
   private final Tiering tiering;
   private volatile List<TierStatus> led = List.of();
 
-  private TierFigures(Tiering tiering) {
+  private TierMetrics(Tiering tiering) {
     this.tiering = tiering;
   }
 
   /// @param tiering null where the broker has no store: then only alerts find their metric
   public static MetricSource of(@Nullable Tiering tiering) {
-    return tiering == null ? out -> failing(out, List.of()) : new TierFigures(tiering);
+    return tiering == null ? out -> failing(out, List.of()) : new TierMetrics(tiering);
   }
 
   @Override

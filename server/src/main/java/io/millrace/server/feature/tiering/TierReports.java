@@ -1,4 +1,4 @@
-package io.millrace.server.management;
+package io.millrace.server.feature.tiering;
 
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.TieredPartition;

@@ -1,10 +1,12 @@
-package io.millrace.server.config;
+package io.millrace.server.feature.tiering;
 
+import io.millrace.server.feature.SettingChecks;
 import io.millrace.tiering.store.StoreAddress;
 import io.millrace.tiering.store.StoreSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 
 /// What the settings of tiered storage must agree on.
@@ -16,7 +18,10 @@ final class TierChecks {
   private TierChecks() {}
 
   static void run(
-      Map<String, String> properties, KafkaValues values, Roles roles, Problems problems) {
+      Map<String, String> properties,
+      AbstractConfig values,
+      boolean broker,
+      SettingChecks problems) {
     Predicate<String> set = key -> !properties.getOrDefault(key, "").isBlank();
     boolean enabled = values.getBoolean(ENABLE);
     if (set.test(StoreSettings.STORE)) {
@@ -28,7 +33,7 @@ final class TierChecks {
           properties.get(PLUGIN),
           "tier.store names a store too, and neither reads the other's objects",
           "Keep the one that has written your segments");
-    } else if (enabled && roles.broker()) {
+    } else if (enabled && broker) {
       problems.require(
           set.test(PLUGIN),
           ENABLE,

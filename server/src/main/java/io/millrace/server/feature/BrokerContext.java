@@ -1,0 +1,33 @@
+package io.millrace.server.feature;
+
+import io.millrace.log.compact.CompactorSettings;
+import io.millrace.metadata.QuorumNode;
+import io.millrace.metadata.peer.Peers;
+import io.millrace.replication.Partitions;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.World;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.config.AbstractConfig;
+
+/// The parts of a broker that features may use.
+///
+/// @param properties the node's static configuration
+/// @param settings the current settings, including dynamic changes
+/// @param onSettingsChange registers a listener, which runs on the `metadata` loop
+/// @param brokers opens connections to brokers, usually for a `BrokerConnections`
+public record BrokerContext(
+    World world,
+    int nodeId,
+    Map<String, String> properties,
+    Supplier<Settings> settings,
+    Consumer<Consumer<Settings>> onSettingsChange,
+    QuorumNode quorum,
+    Peers brokers,
+    Partitions partitions,
+    EventLoop dutyLoop) {
+
+  /// A broker's effective settings at one moment.
+  public record Settings(AbstractConfig values, CompactorSettings compactor) {}
+}
