@@ -3,6 +3,7 @@ package io.millrace.simulation.audit.tier;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 
 /// The tiered topics of a run. Each has one partition.
@@ -41,7 +42,8 @@ public enum TieredTopic {
     return new TopicPartition(topic(), 0);
   }
 
-  public Map<String, String> settings(int segmentMs) {
+  /// @param replicasMayLag whether the run has faults other than those of the store
+  public Map<String, String> settings(int segmentMs, boolean replicasMayLag) {
     Map<String, String> all = new TreeMap<>();
     all.put("remote.storage.enable", Boolean.toString(this != LATE));
     all.put("segment.ms", Integer.toString(segmentMs));
@@ -55,6 +57,10 @@ public enum TieredTopic {
     } else if (isCompacted()) {
       all.put("cleanup.policy", "compact");
       all.put("delete.retention.ms", Long.toString(tombstoneMs()));
+    }
+    if (this == LATE && replicasMayLag) {
+      // As in Kafka, a follower that lags by more than this misses tombstones and markers.
+      all.put("delete.retention.ms", Long.toString(TimeUnit.DAYS.toMillis(365)));
     }
     if (this == LATE) {
       all.put("min.cleanable.dirty.ratio", "0.01");

@@ -105,7 +105,7 @@ public final class TierOperator extends RestlessClient {
     CreateTopicsRequestData request = AdminRequests.create(topic.topic(), 1, scenario.replicas());
     var configs = request.topics().iterator().next().configs();
     topic
-        .settings(segmentMs)
+        .settings(segmentMs, !scenario.possibleFaults().isEmpty())
         .forEach((name, value) ->
             configs.add(
                 new CreateTopicsRequestData.CreatableTopicConfig().setName(name).setValue(value)));
