@@ -103,6 +103,7 @@ public final class QuorumNode {
 
   private final World world;
   private final int nodeId;
+  private final String clusterId;
   private final EventLoop metadataLoop;
   private final EventLoop controlLoop;
   private final RaftHost raft;
@@ -124,6 +125,7 @@ public final class QuorumNode {
       throws IOException {
     this.world = world;
     this.nodeId = identity.nodeId();
+    this.clusterId = identity.clusterId();
     AbstractConfig config = settings.config();
     metadataLoop = world.dedicatedLoop("metadata");
     controlLoop = world.loops().getFirst();
@@ -281,6 +283,10 @@ public final class QuorumNode {
   /// The loop that images are published on.
   public EventLoop metadataLoop() {
     return metadataLoop;
+  }
+
+  public String clusterId() {
+    return clusterId;
   }
 
   /// Adds a listener; only before [#start].

@@ -43,6 +43,29 @@ public interface ObjectStore {
   /// Lists all objects below `folder`, which ends with a slash, in the order of their keys.
   void list(String folder, Answer<List<Entry>> then);
 
+  /// Lists the folders directly below `folder`, each as a key prefix that ends with a slash.
+  default void folders(String folder, Answer<List<String>> then) {
+    list(
+        folder,
+        new Answer<>() {
+          @Override
+          public void onDone(List<Entry> found) {
+            then.onDone(
+                found.stream()
+                    .map(entry ->
+                        entry.key().substring(0, entry.key().indexOf('/', folder.length()) + 1))
+                    .filter(prefix -> !prefix.isEmpty())
+                    .distinct()
+                    .toList());
+          }
+
+          @Override
+          public void onFailed(IOException failure) {
+            then.onFailed(failure);
+          }
+        });
+  }
+
   /// Removes an object if there is one, and answers with its key.
   void delete(String key, Answer<String> then);
 

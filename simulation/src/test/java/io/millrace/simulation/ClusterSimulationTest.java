@@ -132,6 +132,11 @@ class ClusterSimulationTest {
     check(2, "nodes=3 seconds=20 workloads=tiered,delete-records");
   }
 
+  @Test
+  void aLostCatalogIsRebuiltFromTheStore() throws Exception {
+    check(1, "nodes=3 seconds=20 workloads=tiered,delete-records faults=lost-catalog,kill,restart");
+  }
+
   /// 2065 woke a remote compaction that had failed at a segment. It dropped its file twice.
   @Test
   void aRemoteCompactionEndsOnce() throws Exception {

@@ -57,28 +57,37 @@ record Prefixes(TierHost host, Catalog catalog, TopicIdPartition partition) {
   ///
   /// @param onNothing runs instead where remote storage has no segment
   void toLead(int leaderEpoch, Runnable onNothing, Completion<LogPrefix> then) {
-    catalog.confirm(
-        partition,
-        host.control()
-            .then(
-                _ -> {
-                  RemoteSegment last =
-                      live()
-                          .filter(segment -> segment.lastEpoch() < leaderEpoch)
-                          .max(
-                              Comparator.comparingInt(RemoteSegment::lastEpoch)
-                                  .thenComparingLong(RemoteSegment::endOffset))
-                          .orElse(null);
-                  if (catalog.segmentsOf(partition) == null) {
-                    then.onFailed(new IOException(Catalog.TOPIC + " is read anew"));
-                  } else if (last == null) {
-                    onNothing.run();
-                  } else {
-                    long first = live().mapToLong(RemoteSegment::startOffset).min().orElseThrow();
-                    fetch(last, first, _ -> last, then);
-                  }
-                },
-                then::onFailed));
+    new EmptyLogCheck(
+            host,
+            catalog,
+            partition,
+            leaderEpoch,
+            host.control()
+                .then(
+                    deletedBelow -> {
+                      RemoteSegment last =
+                          live()
+                              .filter(segment -> segment.lastEpoch() < leaderEpoch)
+                              .max(
+                                  Comparator.comparingInt(RemoteSegment::lastEpoch)
+                                      .thenComparingLong(RemoteSegment::endOffset))
+                              .orElse(null);
+                      if (catalog.segmentsOf(partition) == null) {
+                        then.onFailed(new IOException(Catalog.TOPIC + " is read anew"));
+                      } else if (last == null) {
+                        onNothing.run();
+                      } else {
+                        long first =
+                            live().mapToLong(RemoteSegment::startOffset).min().orElseThrow();
+                        fetch(
+                            last,
+                            Math.clamp(deletedBelow, first, last.endOffset() - 1),
+                            _ -> last,
+                            then);
+                      }
+                    },
+                    then::onFailed))
+        .begin();
   }
 
   private Stream<RemoteSegment> live() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param deleteLagSegments discarded ones whose objects are still there
 /// @param dutyFailure why the last attempt to copy, delete or compact has failed; null where none
 ///   has
-/// @param readFailure why a recent download has failed; null where none has
+/// @param readFailure why some remote records cannot be read; null if no reason is known
 public record TierStatus(
     TopicPartition partition,
     long remoteSegments,

@@ -100,7 +100,12 @@ final class TieredReplica implements RemoteLog {
     TierView view = partition.isLeader() ? keeper.refresh() : null;
     return view == null || leadership == null
         ? null
-        : TierStatus.of(view, leadership.failure(), cache.failure(partition.id()));
+        : TierStatus.of(
+            view,
+            leadership.failure(),
+            leadership.unreadable(view) instanceof String reason
+                ? reason
+                : cache.failure(partition.id()));
   }
 
   /// A topic that is no longer tiered begins with its local segments.

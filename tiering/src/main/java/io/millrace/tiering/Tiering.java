@@ -203,7 +203,7 @@ public final class Tiering {
       replicas.remove(partition);
     }
     if (deleted.remove(replica)) {
-      sweeper.forget(partition.id());
+      sweeper.forget(partition.id(), Math.max(0, partition.leaderEpoch()));
     }
   }
 

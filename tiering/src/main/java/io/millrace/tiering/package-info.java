@@ -20,13 +20,16 @@
 /// 2. A live segment is discarded only where others serve its offsets, or they lie below the log
 ///    start of every replica that may be elected.
 /// 3. The catalog names a segment from before its upload until after its objects are deleted.
-/// 4. A catalog that is not read yet says nothing. Only
-///    [io.millrace.tiering.catalog.Catalog#confirm] shows that a segment is missing.
+/// 4. A catalog that is not read yet says nothing, and one that is read may have lost records. Only
+///    [io.millrace.tiering.catalog.CatalogRecovery] shows that a segment is missing.
 /// 5. Locally compacted segments are never read after the segments of another replica
 ///    ([io.millrace.log.tier.CompactedPrefix]).
 /// 6. A record is missing from the live segments only if they hold its replacement, including that
 ///    record's commit marker. The store alone therefore holds a past state of the partition.
 /// 7. Expiry removes only segments beyond `retention.ms` or `retention.bytes`.
+/// 8. A manifest is written only from a catalog that was compared with the previous manifest.
+/// 9. The objects of a segment stay as long as the manifest lists it.
+/// 10. Only the cluster that owns a partition changes its objects.
 @NullMarked
 package io.millrace.tiering;
 

@@ -4,21 +4,31 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.input.TextInput;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.Owner;
+import io.millrace.tiering.store.PartitionManifest;
+import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.objects.Inventory;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import io.millrace.tiering.store.open.SegmentStores;
 import io.millrace.tiering.store.transfer.Call;
 import java.nio.file.FileSystemException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.ConfigException;
 
-/// A store while a command reads it.
+/// A store while a command uses it.
 final class OpenStore implements AutoCloseable {
   private final String url;
   private final RealWorld world = RealWorld.builder().loops(1).build();
@@ -36,10 +46,33 @@ final class OpenStore implements AutoCloseable {
 
   /// @throws CommandFailure with what the store says
   <T> T ask(Function<Inventory, Call<T>> question) {
+    return await(question.apply(store.inventory()));
+  }
+
+  Optional<Owner> owner(TopicIdPartition partition) {
+    return await(store.owners().find(partition));
+  }
+
+  void verifyOwner(TopicIdPartition partition) {
+    await(store.owners().verify(partition));
+  }
+
+  /// Fences the former owner.
+  ///
+  /// @return the manifest as the former owner has left it; a new, empty one if it is lost
+  PartitionManifest takeOver(TopicIdPartition partition, Owner owner) {
+    await(store.owners().takeOver(partition, owner));
+    return ask(it -> it.intactManifest(partition))
+        .orElseGet(() -> {
+          PartitionManifest empty = PartitionManifest.empty(partition, owner.leaderEpoch() - 1);
+          OpenStore.<Done>await(then -> store.writeManifest(empty, then));
+          return empty;
+        });
+  }
+
+  static <T> T await(Call<T> call) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    question
-        .apply(store.inventory())
-        .start(Completion.of(answer::complete, answer::completeExceptionally));
+    call.start(Completion.of(answer::complete, answer::completeExceptionally));
     try {
       return answer.join();
     } catch (CompletionException e) {
@@ -52,9 +85,17 @@ final class OpenStore implements AutoCloseable {
     }
   }
 
-  /// The partitions of topics by their names or ids; all where none is named.
-  List<TopicIdPartition> partitions(List<String> topics) {
-    List<TopicIdPartition> all = ask(Inventory::partitions);
+  /// The partitions that have any object, grouped by topic id.
+  ///
+  /// @param topics names or ids; empty for all
+  Collection<List<TopicIdPartition>> topics(List<String> topics) {
+    Set<TopicIdPartition> all = new LinkedHashSet<>(ask(Inventory::partitions));
+    all.addAll(ask(Inventory::ownedPartitions));
+    for (TopicIdPartition each : ask(Inventory::segmentFolders)) {
+      if (!all.contains(each) && !ask(it -> it.sizes(each)).isEmpty()) {
+        all.add(each);
+      }
+    }
     if (all.isEmpty()) {
       throw CommandFailure.failed(
           url + " holds no topic",
@@ -68,7 +109,13 @@ final class OpenStore implements AutoCloseable {
     }
     return all.stream()
         .filter(each -> topics.isEmpty() || topics.stream().anyMatch(topic -> isOf(topic, each)))
-        .toList();
+        .sorted(
+            Comparator.comparing(TopicIdPartition::topic)
+                .thenComparing(TopicIdPartition::partition))
+        .collect(
+            Collectors.groupingBy(
+                TopicIdPartition::topicId, LinkedHashMap::new, Collectors.toList()))
+        .values();
   }
 
   private static boolean isOf(String topic, TopicIdPartition partition) {

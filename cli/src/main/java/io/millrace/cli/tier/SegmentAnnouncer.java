@@ -4,6 +4,7 @@ import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.client.Failures;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.CatalogTopic;
+import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.store.StoreSettings;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,10 +23,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.server.log.remote.metadata.storage.RemoteLogMetadataTopicPartitioner;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
-import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 
 /// Tells a cluster of segments that are in its store already, by Kafka's records in
 /// `__remote_log_metadata`.
@@ -55,14 +53,14 @@ final class SegmentAnnouncer implements AutoCloseable {
         new RemoteLogMetadataTopicPartitioner(producer.partitionsFor(Catalog.TOPIC).size());
     AtomicReference<Exception> failure = new AtomicReference<>();
     for (RemoteLogSegmentMetadata segment : segments) {
-      for (RemoteLogMetadata record : List.of(started(segment), finished(segment))) {
+      for (Change change : Change.announcing(segment)) {
         var _ =
             producer.send(
                 new ProducerRecord<>(
                     Catalog.TOPIC,
                     partitioner.metadataPartition(segment.topicIdPartition()),
                     null,
-                    serde.serialize(record)),
+                    serde.serialize(change.record())),
                 (_, failed) -> failure.compareAndSet(null, failed));
       }
     }
@@ -86,28 +84,6 @@ final class SegmentAnnouncer implements AutoCloseable {
     if (!Failures.failedWith(TopicExistsException.class, created, Catalog.TOPIC)) {
       Failures.await("topic " + Catalog.TOPIC, created, Catalog.TOPIC);
     }
-  }
-
-  private static RemoteLogMetadata started(RemoteLogSegmentMetadata it) {
-    return new RemoteLogSegmentMetadata(
-        it.remoteLogSegmentId(),
-        it.startOffset(),
-        it.endOffset(),
-        it.maxTimestampMs(),
-        it.brokerId(),
-        it.eventTimestampMs(),
-        it.segmentSizeInBytes(),
-        it.segmentLeaderEpochs(),
-        it.isTxnIdxEmpty());
-  }
-
-  private static RemoteLogMetadata finished(RemoteLogSegmentMetadata it) {
-    return new RemoteLogSegmentMetadataUpdate(
-        it.remoteLogSegmentId(),
-        it.eventTimestampMs(),
-        it.customMetadata(),
-        RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
-        it.brokerId());
   }
 
   @Override

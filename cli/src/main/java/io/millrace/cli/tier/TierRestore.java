@@ -5,31 +5,20 @@ import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Logging;
-import io.millrace.log.producer.ProducerSnapshot;
-import io.millrace.metadata.controller.TopicOrigin;
+import io.millrace.tiering.store.Owner;
 import io.millrace.tiering.store.PartitionManifest;
-import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
+import io.millrace.tiering.store.objects.Inventory;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
-import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,23 +26,18 @@ import picocli.CommandLine.Option;
 
 /// `millrace tier restore`. A run that was cut short can be repeated.
 ///
-/// 1. The segments are announced, so that no leader ever finds the topic without them.
-/// 2. The controller creates the topic under its old id. Each leader begins behind its last
+/// 1. The former owner is fenced, unless this is a drill.
+/// 2. The segments are announced, so that no leader ever finds the topic without them.
+/// 3. The controller creates the topic under its old id. Each leader begins behind its last
 ///    segment.
-/// 3. The log starts are raised to where they were.
+/// 4. The log starts are raised to where they were.
 @Command(
     name = "restore",
     description = {
       "Bring the topics of a lost cluster back from its store, with settings and offsets.",
-      "The new cluster runs with the same tier.store. The old one must never run again."
+      "The new cluster runs with the same tier.store. It takes the topics over and fences their former owner, unless --drill is given."
     })
 final class TierRestore extends AdminCommand {
-  /// Elections that the lost cluster may have held after its last manifest. Clients ignore a leader
-  /// whose epoch is below one that they have seen.
-  private static final int UNSEEN_EPOCHS = 1_000;
-
-  private static final Duration LEADER_PATIENCE = Duration.ofMinutes(1);
-  private static final Duration PAUSE = Duration.ofMillis(100);
 
   @Mixin StoreOptions source = new StoreOptions();
 
@@ -71,8 +55,19 @@ final class TierRestore extends AdminCommand {
 
   @Option(
       names = "--allow-missing",
-      description = "Restore a topic although some of its objects are missing.")
+      description = "Restore a topic although some of its objects are missing or damaged.")
   boolean allowMissing;
+
+  @Option(
+      names = "--drill",
+      description =
+          "Restore a copy that leaves the store and its owner unchanged. The brokers need tier.read.only=true.")
+  boolean drill;
+
+  @Option(
+      names = "--quick",
+      description = "Check only the names and sizes of objects, not their checksums.")
+  boolean quick;
 
   @Option(names = "--execute", description = "Restore them; otherwise the plan is only shown.")
   boolean execute;
@@ -93,158 +88,123 @@ final class TierRestore extends AdminCommand {
 
   @Override
   protected int run(Admin admin) {
+    RestoreTarget target = RestoreTarget.of(admin);
+    target.checkBrokers(drill);
     try (OpenStore store = new OpenStore(source.settings())) {
       Map<String, TopicListing> existing =
           Failures.await("topics", admin.listTopics().namesToListings());
-      var topics =
-          store.partitions(source.topics).stream()
-              .collect(
-                  Collectors.groupingBy(
-                      TopicIdPartition::topic, TreeMap::new, Collectors.toList()));
+      Collection<List<TopicIdPartition>> topics = store.topics(source.topics);
+      List<TopicIdPartition> restorable = new ArrayList<>(store.ask(Inventory::partitions));
+      restorable.retainAll(topics.stream().flatMap(List::stream).collect(Collectors.toSet()));
       int status =
           each(
-              topics.entrySet(),
-              topic -> restore(admin, store, topic.getValue(), existing.get(topic.getKey())));
+              topics,
+              found -> {
+                TopicIdPartition id = found.getFirst();
+                checkName(id, restorable, existing.get(id.topic()));
+                StoredTopic topic = read(store, found);
+                if (existing.containsKey(id.topic())) {
+                  resume(target, id.topic(), topic);
+                } else {
+                  restore(target, store, id.topic(), topic);
+                }
+              });
       if (!execute && !json.wanted()) {
         console.note(
-            "Nothing was restored: --execute does it. The old cluster must never run again.");
+            "Nothing was restored: --execute does it."
+                + (drill ? "" : " Use --drill to test a restore beside a running cluster."));
       }
       return status;
     }
   }
 
-  private void restore(
-      Admin admin,
-      OpenStore store,
-      List<TopicIdPartition> partitions,
-      @Nullable TopicListing existing) {
-    String name = partitions.getFirst().topic();
-    progress = "topic " + name;
-    List<Uuid> ids = partitions.stream().map(TopicIdPartition::topicId).distinct().toList();
+  private static void checkName(
+      TopicIdPartition id, List<TopicIdPartition> restorable, @Nullable TopicListing existing) {
+    List<Uuid> ids =
+        restorable.stream()
+            .filter(each -> each.topic().equals(id.topic()))
+            .map(TopicIdPartition::topicId)
+            .distinct()
+            .toList();
     if (ids.size() > 1) {
       throw CommandFailure.failed(
-          "the store has several topics named " + name + ": " + ids,
+          "the store has several topics named " + id.topic() + ": " + ids,
           "name one by its id; `millrace tier verify --quick --json` shows them");
     }
-    if (existing != null && !existing.topicId().equals(ids.getFirst())) {
+    if (existing != null && !existing.topicId().equals(id.topicId())) {
       throw CommandFailure.failed(
-          "the cluster has another topic named " + name,
+          "the cluster has another topic named " + id.topic(),
           "stop its clients and delete it, or restore into another cluster");
     }
-    List<PartitionManifest> manifests =
-        partitions.stream().map(each -> manifest(store, each)).toList();
-    if (existing == null) {
-      create(admin, newTopic(store, manifests), manifests);
-    }
-    for (PartitionManifest manifest : manifests) {
-      StoredPartition stored = StoredPartition.of(manifest);
-      if (execute && stored.segments() > 0) {
-        finish(admin, stored);
-      }
-      print(stored, existing != null);
-      if (existing == null && stored.segments() == 0 && stored.start() > 0) {
-        console.note(
-            stored.id().topicPartition()
-                + " has no remote segment left: it begins at 0, not at "
-                + stored.start()
-                + ".");
-      }
-    }
   }
 
-  private PartitionManifest manifest(OpenStore store, TopicIdPartition partition) {
-    Verification found = Verification.of(store, partition, false);
-    if (!found.problems().isEmpty() && !allowMissing) {
+  private StoredTopic read(OpenStore store, List<TopicIdPartition> found) {
+    String name = found.getFirst().topic();
+    progress = "topic " + name;
+    StoredTopic topic = StoredTopic.read(store, found, !quick);
+    topic.problems().forEach(console::note);
+    if (topic.newest().isEmpty()) {
       throw CommandFailure.failed(
-          partition.topicPartition() + ": " + found.problems().getFirst(),
-          "`millrace tier verify` lists all damage; --allow-missing restores the topic as it is");
+          "topic " + name + " has no intact manifest", "put one back from a backup of the store");
     }
-    return found.manifest();
+    if (!topic.problems().isEmpty() && !allowMissing) {
+      throw CommandFailure.failed(
+          "topic " + name + " has missing or damaged objects",
+          "put them back, or restore the topic as it is with --allow-missing");
+    }
+    return topic;
   }
 
-  private NewTopic newTopic(OpenStore store, List<PartitionManifest> manifests) {
-    PartitionManifest newest =
-        Collections.max(manifests, Comparator.comparingLong(TierRestore::lastCopyMs));
-    var origin =
-        new TopicOrigin(
-            newest.partition().topicId(),
-            manifests.stream().mapToInt(PartitionManifest::leaderEpoch).max().orElseThrow()
-                + UNSEEN_EPOCHS,
-            manifests.stream()
-                .mapToLong(each -> highestProducerId(store, each))
-                .max()
-                .orElseThrow());
-    Map<String, String> settings = new TreeMap<>(newest.settings());
-    settings.putAll(overrides);
-    settings.put(TopicOrigin.KEY, origin.text());
-    return new NewTopic(
-            newest.partition().topic(),
-            manifests.stream().mapToInt(PartitionManifest::partitions).max().orElseThrow(),
-            replicas == null ? (short) newest.replicas() : replicas)
-        .configs(settings);
+  /// Completes a run that was cut short after it created the topic.
+  private void resume(RestoreTarget target, String name, StoredTopic topic) {
+    String owner = topic.owner().map(Owner::clusterId).orElse(target.clusterId());
+    if (!drill && !owner.equals(target.clusterId())) {
+      throw CommandFailure.failed(
+          "this cluster has topic " + name + ", but cluster " + owner + " owns its objects",
+          "to take them over, delete the topic here, which leaves the store unchanged, and restore it");
+    }
+    for (PartitionManifest manifest : topic.manifests()) {
+      // The owner may have stored more since the drill began.
+      if (execute && !drill) {
+        target.finish(StoredPartition.of(manifest));
+      }
+      print(manifest, "present", Map.of());
+    }
   }
 
-  private static long lastCopyMs(PartitionManifest manifest) {
-    return manifest.segments().stream()
-        .mapToLong(RemoteLogSegmentMetadata::eventTimestampMs)
-        .max()
-        .orElse(0);
-  }
-
-  private static long highestProducerId(OpenStore store, PartitionManifest manifest) {
-    return manifest.segments().isEmpty()
-        ? 0
-        : ProducerSnapshot.highestId(
-            store.ask(it -> it.index(manifest.segments().getLast(), IndexType.PRODUCER_SNAPSHOT)));
-  }
-
-  private void create(Admin admin, NewTopic topic, List<PartitionManifest> manifests) {
-    String what = "topic " + topic.name();
-    Failures.await(
-        what,
-        admin.createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(true)).all());
+  private void restore(RestoreTarget target, OpenStore store, String name, StoredTopic topic) {
+    RestorePlan plan =
+        RestorePlan.of(
+            topic, topic.origin(store), replicas, overrides, target.topicDefaults(name), drill);
+    target.validate(plan.newTopic());
+    long nowMs = System.currentTimeMillis();
+    if (!json.wanted()) {
+      plan.lines(nowMs).forEach(console::line);
+      console.flush();
+    }
+    List<PartitionManifest> manifests = topic.manifests();
     if (execute) {
-      try (var announcer = new SegmentAnnouncer(admin, client, source.settings())) {
+      if (!drill) {
+        Owner owner = new Owner(target.clusterId(), plan.origin().leaderEpoch());
+        manifests =
+            manifests.stream().map(each -> store.takeOver(each.partition(), owner)).toList();
+      }
+      try (var announcer = new SegmentAnnouncer(target.admin(), client, source.settings())) {
         announcer.announce(manifests.stream().flatMap(each -> each.segments().stream()).toList());
       }
-      Failures.await(what, admin.createTopics(List.of(topic)).all());
+      target.create(plan.newTopic());
+      manifests.forEach(each -> target.finish(StoredPartition.of(each)));
     }
+    manifests.forEach(
+        each -> print(each, execute ? "restored" : "planned", plan.toJson(each, nowMs)));
   }
 
-  private static void finish(Admin admin, StoredPartition stored) {
-    TopicPartition partition = stored.id().topicPartition();
-    long deadline = System.nanoTime() + LEADER_PATIENCE.toNanos();
-    while (offset(admin, partition, OffsetSpec.latest()) < stored.end()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw CommandFailure.failed(
-            "the leader of " + partition + " does not take up its remote segments",
-            "check that the brokers' tier.store names this store, and run this command again");
-      }
-      LockSupport.parkNanos(PAUSE.toNanos());
-    }
-    if (offset(admin, partition, OffsetSpec.earliest()) < stored.start()) {
-      Failures.await(
-          "partition " + partition,
-          admin
-              .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(stored.start())))
-              .all());
-    }
-  }
-
-  /// -1 while the partition has no leader that serves.
-  private static long offset(Admin admin, TopicPartition partition, OffsetSpec which) {
-    var answer =
-        Map.of(partition, admin.listOffsets(Map.of(partition, which)).partitionResult(partition));
-    return Failures.failedWith(RetriableException.class, answer, partition)
-        ? -1
-        : Failures.await("partition " + partition, answer, partition).offset();
-  }
-
-  private void print(StoredPartition stored, boolean existed) {
-    String state = existed ? "present" : execute ? "restored" : "planned";
+  private void print(PartitionManifest manifest, String state, Map<String, Object> plan) {
+    StoredPartition stored = StoredPartition.of(manifest);
     if (json.wanted()) {
       Map<String, Object> line = stored.toJson();
       line.put("state", state);
+      line.putAll(plan);
       console.json(line);
     } else {
       console.line(stored + "  " + state);

@@ -6,6 +6,8 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
 import io.millrace.cli.command.Progress;
+import io.millrace.tiering.store.Owner;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.TopicIdPartition;
@@ -25,6 +27,8 @@ final class TierVerify implements Callable<Integer> {
   private final Console console;
   private volatile String progress = "listing the store";
 
+  private boolean sound = true;
+
   @Mixin StoreOptions source = new StoreOptions();
   @Mixin JsonOption json = new JsonOption();
 
@@ -38,15 +42,13 @@ final class TierVerify implements Callable<Integer> {
   @Override
   public Integer call() {
     Logging.forCommand(console.err());
-    boolean sound = true;
+
     try (OpenStore store = new OpenStore(source.settings());
         var _ = Progress.show(console, () -> progress)) {
-      for (TopicIdPartition partition : store.partitions(source.topics)) {
-        progress = "reading " + partition.topicPartition();
+      for (List<TopicIdPartition> topic : store.topics(source.topics)) {
+        progress = "reading " + topic.getFirst().topic();
         try {
-          Verification found = Verification.of(store, partition, !quick);
-          print(found);
-          sound &= found.problems().isEmpty();
+          Verification.ofTopic(store, topic, !quick, this::report);
         } catch (CommandFailure failure) {
           console.failure(failure);
           sound = false;
@@ -56,12 +58,14 @@ final class TierVerify implements Callable<Integer> {
     return sound ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private void print(Verification found) {
+  private void report(Verification found) {
+    sound &= found.problems().isEmpty();
     StoredPartition stored = StoredPartition.of(found.manifest());
     if (json.wanted()) {
       Map<String, Object> line = stored.toJson();
       line.put("unlisted_objects", found.unlisted());
       line.put("problems", found.problems());
+      line.put("owner", found.owner().map(Owner::clusterId).orElse(""));
       console.json(line);
     } else {
       console.line(

@@ -114,6 +114,11 @@ public final class EffectiveConfig {
     return logDefaults;
   }
 
+  /// The defaults of all topic settings, by their names in `TopicConfig`.
+  public Map<String, String> topicDefaults() {
+    return topicDefaultsAsText(values);
+  }
+
   /// The settings of a topic's logs.
   ///
   /// @param topicProperties what is set for the topic, as stored

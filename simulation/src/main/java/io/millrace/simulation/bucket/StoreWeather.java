@@ -2,7 +2,9 @@ package io.millrace.simulation.bucket;
 
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Timeline;
+import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Which fault the store has at the moment. Spells of one fault and calm ones take turns.
@@ -12,12 +14,19 @@ public final class StoreWeather {
   private final VirtualWorld world;
   private final RandomGenerator random;
   private final Timeline timeline;
+  private final List<StoreFault> faults;
   private long spoiled;
   private @Nullable StoreFault fault;
   private int oneIn = 1;
   private boolean settled;
 
-  public StoreWeather(VirtualWorld world, RandomGenerator random, Timeline timeline) {
+  /// @param currentListings excludes [StoreFault#OLD_LISTING], as a rebuild of the catalog requires
+  public StoreWeather(
+      VirtualWorld world, RandomGenerator random, Timeline timeline, boolean currentListings) {
+    this.faults =
+        Stream.of(StoreFault.values())
+            .filter(kind -> !currentListings || kind != StoreFault.OLD_LISTING)
+            .toList();
     this.world = world;
     this.random = random;
     this.timeline = timeline;
@@ -26,8 +35,10 @@ public final class StoreWeather {
   /// Begins the next spell.
   public void change() {
     if (!settled) {
-      StoreFault[] all = StoreFault.values();
-      set(fault == null ? all[random.nextInt(all.length)] : null, random.nextBoolean() ? 1 : 8);
+
+      set(
+          fault == null ? faults.get(random.nextInt(faults.size())) : null,
+          random.nextBoolean() ? 1 : 8);
       world.at(world.nanos() + random.nextLong(LONGEST_SPELL_NANOS), this::change);
     }
   }

@@ -205,6 +205,7 @@ public final class FaultInjector {
         // A step that was put off before the end still waits for its slice.
         disturbances.last(node.name(), fault.lastsNanos() + STARVED_NANOS);
       }
+      case LOST_CATALOG -> CatalogLoss.inject(cluster, clients, fault);
       case CLOCK_JUMP -> node.machine().jumpClock(fault.detail() % 120_000 - 60_000);
       case CLOCK_DRIFT -> {
         node.machine().driftClock(fault.detail() % 200_000 - 100_000);
@@ -277,7 +278,7 @@ public final class FaultInjector {
       case INDEX_FLIP -> othersAreWhole() ? null : "another replica may be the only one";
       case UPGRADE -> upgrade == null || upgrade.isOver() ? null : "one is under way";
       case BLACKOUT, CUT_PAIR, LOSS, CLOCK_JUMP, CLOCK_DRIFT, SLOW_DISK -> null;
-      case SLOW_LINK, SILENT_CLIENTS -> null;
+      case SLOW_LINK, SILENT_CLIENTS, LOST_CATALOG -> null;
       case CLEANUP -> node.isReady() && disks.isQuiet() ? null : "it is down, or a disk is failing";
       case CORRUPT_JOURNAL -> othersHaveAll() ? null : "another replica may be the only one";
       case CUT, CUT_ONE_WAY, DELAY, BANDWIDTH, RESET ->

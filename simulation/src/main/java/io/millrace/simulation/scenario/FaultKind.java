@@ -75,12 +75,14 @@ public enum FaultKind {
   /// A node starts once without one of its log directories.
   ABSENT_DIRECTORY,
   /// All clients stop sending and reading, and keep their connections open.
-  SILENT_CLIENTS;
+  SILENT_CLIENTS,
+  /// `__remote_log_metadata` loses its older records, or all of them.
+  LOST_CATALOG;
 
   /// Caused from outside the node's process. Drawn from a separate stream, and not among the usual.
   public boolean isExternal() {
     return switch (this) {
-      case CLEANUP, CORRUPT_JOURNAL, ABSENT_DIRECTORY, SILENT_CLIENTS -> true;
+      case CLEANUP, CORRUPT_JOURNAL, ABSENT_DIRECTORY, SILENT_CLIENTS, LOST_CATALOG -> true;
       default -> false;
     };
   }

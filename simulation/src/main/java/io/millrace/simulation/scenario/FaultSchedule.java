@@ -130,7 +130,7 @@ public final class FaultSchedule {
           case LOSS, DELAY, BANDWIDTH, SLOW_DISK -> 5 * SECOND;
           case DISK_ERROR, DISK_FULL, READ_ERROR -> 2 * SECOND;
           case SLOW_LINK, SLOW_PROCESS -> 300 * SECOND;
-          case RESET, CLOCK_JUMP, UPGRADE, BIT_FLIP, INDEX_FLIP -> SECOND / 5;
+          case RESET, CLOCK_JUMP, UPGRADE, BIT_FLIP, INDEX_FLIP, LOST_CATALOG -> SECOND / 5;
         };
     double skew = random.nextDouble();
     return shortest + (long) (skew * skew * (longest - shortest));

@@ -117,6 +117,9 @@ public record Scenario(
         possible.remove(FaultKind.REMOUNT);
       }
     }
+    if (!isTiered()) {
+      possible.remove(FaultKind.LOST_CATALOG);
+    }
     return Collections.unmodifiableSet(possible);
   }
 

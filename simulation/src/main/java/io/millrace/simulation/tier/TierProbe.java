@@ -49,6 +49,7 @@ final class TierProbe {
 
   final Bucket bucket = new Bucket(this::onLoss);
   private final SimulatedCluster cluster;
+  private final boolean losesCatalog;
   private final CatalogModel catalog = new CatalogModel();
   private final Map<TopicIdPartition, History> histories = new LinkedHashMap<>();
   private final Map<Integer, Hosted> hosted = new HashMap<>();
@@ -63,6 +64,7 @@ final class TierProbe {
     final History history;
     final boolean tiered;
     @Nullable Path firstFile;
+    long startOffset;
 
     Watched(Partition partition, History history) {
       this.partition = partition;
@@ -71,7 +73,8 @@ final class TierProbe {
     }
   }
 
-  TierProbe(SimulatedCluster cluster) {
+  TierProbe(SimulatedCluster cluster, boolean losesCatalog) {
+    this.losesCatalog = losesCatalog;
     this.cluster = cluster;
   }
 
@@ -112,6 +115,10 @@ final class TierProbe {
       readCommitted(node, replica);
     }
     if (!replica.tiered) {
+      if (losesCatalog && partition.logStartOffset() > replica.startOffset) {
+        replica.startOffset = partition.logStartOffset();
+        catalog.onLost(history.id().partition(), replica.startOffset);
+      }
       return;
     }
     if (partition.logStartOffset() > history.startOffset() && exists(history.id())) {
@@ -169,7 +176,7 @@ final class TierProbe {
         if (batch.nextOffset() <= leader.partition.highWatermark()) {
           history.add(batch);
           if (!leader.tiered) {
-            catalog.replay(batch).forEach(this::onChanged);
+            catalog.replay(history.id().partition(), batch).forEach(this::onChanged);
           }
         }
       }

@@ -24,6 +24,7 @@ import io.millrace.simulation.client.tier.ColdReader;
 import io.millrace.simulation.client.tier.TierWriter;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.WallClocks;
+import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,8 +76,10 @@ public final class TieredWork implements TierFacts {
     this.world = world;
     this.cluster = cluster;
     this.run = run;
-    this.probe = new TierProbe(cluster);
-    this.weather = new StoreWeather(world, machine.entropy().stream("store weather"), timeline);
+    boolean losesCatalog = scenario.faults().contains(FaultKind.LOST_CATALOG);
+    this.probe = new TierProbe(cluster, losesCatalog);
+    this.weather =
+        new StoreWeather(world, machine.entropy().stream("store weather"), timeline, losesCatalog);
     world.objectStores(process -> new VirtualObjectStore(world, process, probe.bucket, weather));
     List<String> bootstrap = cluster.bootstrap();
     // Each new segment costs some ten syncs.

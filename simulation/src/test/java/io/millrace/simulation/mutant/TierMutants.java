@@ -13,6 +13,13 @@ final class TierMutants {
 
   private static final String MOVES = "nodes=3 workloads=tiered faults=none";
 
+  private static final String LOSSES = "nodes=1 seconds=20 workloads=tiered faults=lost-catalog";
+
+  private static final Edit IGNORES_MANIFEST =
+      in("tiering.catalog.RecoveryPlan", "isLost").returns(false);
+  private static final Edit IGNORES_OBJECTS =
+      in("tiering.lead.Gaps", "onCompared").takes("firstUnknownOffset", Long.MAX_VALUE);
+
   private TierMutants() {}
 
   private static Mutant of(String name, String scenario, long seed, String by, Edit... edits) {
@@ -52,7 +59,9 @@ final class TierMutants {
             1,
             "StartMovesByRight",
             in("tiering.catalog.Catalog", "shardOf").takes("isLoaded", true),
-            in("tiering.lead.Gaps", "look").asksItself("onConfirmed", "confirm")),
+            in("tiering.lead.Leadership", "checkOwner").takes("isReadOnly", true),
+            in("tiering.lead.Gaps", "isReconciled").returns(true),
+            in("tiering.lead.Gaps", "decide").calls("giveUp", "recover")),
         of(
             "forgets a download that outlasts its fetch",
             CALM,
@@ -84,7 +93,16 @@ final class TierMutants {
             3,
             "StartMovesByRight",
             in("tiering.catalog.Shard", "firstNeededOffset").takes("isEmpty", true),
-            in("tiering.Tiering", "maybeTrim").isOff("logStartOffset", -10_000)),
+            in("tiering.Tiering", "maybeTrim").isOff("logStartOffset", -10_000),
+            IGNORES_MANIFEST,
+            IGNORES_OBJECTS),
+        of(
+            "trusts a catalog that has lost records",
+            LOSSES,
+            1,
+            "StartMovesByRight",
+            IGNORES_MANIFEST,
+            IGNORES_OBJECTS),
         of(
             "drops segments that are not copied",
             CALM,

@@ -73,6 +73,10 @@ public final class Catalog {
 
   /// Ends waits that take too long, and forgets deleted topics of which nothing is left.
   public void onTick() {
+    // A first record lets isOriginal distinguish an unused shard from a lost one.
+    ledHere()
+        .filter(shard -> shard.position() == 0)
+        .forEach(shard -> confirm(shard, Completion.of(_ -> {}, _ -> {})));
     for (Shard shard : reader.shards()) {
       shard.endWaits(host.nanos());
       shard.partitions().forEach(segments -> segments.onImage(image));
@@ -87,6 +91,17 @@ public final class Catalog {
   public @Nullable PartitionSegments segmentsOf(TopicIdPartition partition) {
     Shard shard = shardOf(partition);
     return shard == null ? null : shard.of(partition);
+  }
+
+  /// Changes whenever the partition's shard is read again, and so may have lost records. Positive,
+  /// or 0 while the shard is not read.
+  public int generation(TopicIdPartition partition) {
+    return shardOf(partition) instanceof Shard shard ? shard.generation : 0;
+  }
+
+  /// Whether the partition's shard was never replaced by an empty log, nor trimmed.
+  public boolean isOriginal(TopicIdPartition partition) {
+    return shardOf(partition) instanceof Shard shard && shard.isOriginal();
   }
 
   /// The partitions in the shards that this broker leads.
@@ -146,6 +161,10 @@ public final class Catalog {
       then.onFailed(notRead());
       return;
     }
+    confirm(shard, then);
+  }
+
+  private void confirm(Shard shard, Completion<Done> then) {
     if (!confirming.containsKey(shard.index)) {
       host.control().execute(() -> appendProbe(shard));
     }
@@ -177,19 +196,20 @@ public final class Catalog {
   }
 
   private void append(Shard shard, int leaderEpoch, List<Change> changes, Completion<Done> then) {
+    long readBelow = shard.position();
     MemoryRecords batch =
-        format.encode(
-            new SegmentRecords.Writer(shard.position(), leaderEpoch, image.offset()), changes);
+        format.encode(new SegmentRecords.Writer(readBelow, leaderEpoch, image.offset()), changes);
     wire.append(
         reader.leaderOf(shard),
         reader.topicId(),
         shard.index,
         batch,
-        host.control().then(offset -> await(shard, offset, then), then::onFailed));
+        host.control().then(offset -> await(shard, readBelow, offset, then), then::onFailed));
   }
 
-  private void await(Shard shard, long offset, Completion<Done> then) {
-    if (reader.isCurrent(shard)) {
+  /// A batch that lands below `readBelow` shows that the shard has lost records.
+  private void await(Shard shard, long readBelow, long offset, Completion<Done> then) {
+    if (reader.isCurrent(shard) && offset >= readBelow) {
       shard.await(offset, host.nanos() + CatalogWire.TIMEOUT_MS * 1_000_000L, then);
       shard.endWaits(host.nanos());
     } else {
@@ -208,7 +228,7 @@ public final class Catalog {
     return shard.isLoaded() ? shard : null;
   }
 
-  private static IOException notRead() {
+  static IOException notRead() {
     return new IOException(TOPIC + " is not read yet");
   }
 

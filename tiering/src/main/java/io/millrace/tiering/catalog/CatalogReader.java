@@ -30,6 +30,7 @@ final class CatalogReader {
   private final Set<Integer> asked = new TreeSet<>();
   private @Nullable TopicImage topic;
   private boolean refused;
+  private int generations;
 
   CatalogReader(TierHost host, CatalogWire wire, Catalog.Listener listener) {
     this.host = host;
@@ -64,7 +65,7 @@ final class CatalogReader {
       shards.forEach(shard -> shard.endWaits(Long.MAX_VALUE));
       shards.clear();
       for (int i = 0; now != null && i < now.partitions().size(); i++) {
-        shards.add(new Shard(i, 0));
+        shards.add(newShard(i, 0));
       }
     }
     shards.forEach(shard -> ask(leaderOf(shard)));
@@ -125,7 +126,9 @@ final class CatalogReader {
 
   private void take(int broker, Shard shard, FetchResponseData.PartitionData answer) {
     Errors error = Errors.forCode(answer.errorCode());
-    if (error == Errors.NONE) {
+    if (error == Errors.NONE && FetchResponse.isDivergingEpoch(answer)) {
+      onShortened(shard, answer.logStartOffset());
+    } else if (error == Errors.NONE) {
       boolean loaded = shard.isLoaded();
       Set<TopicIdPartition> changed =
           shard.replay((MemoryRecords) FetchResponse.recordsOrFail(answer), answer.highWatermark());
@@ -135,6 +138,9 @@ final class CatalogReader {
         listener.onLoaded();
       }
       shard.endWaits(host.nanos());
+      if (shard.position() >= answer.highWatermark() && shard.isCutBy(answer.logStartOffset())) {
+        onShortened(shard, answer.logStartOffset());
+      }
     } else if (error == Errors.OFFSET_OUT_OF_RANGE) {
       // The next fetch is refused in the same way where this question fails.
       wire.startOf(
@@ -147,10 +153,23 @@ final class CatalogReader {
     }
   }
 
+  /// The leader lacks records that were replayed here. All brokers must forget them, or a
+  /// partition's leader would not restore them for the others.
+  private void onShortened(Shard shard, long startOffset) {
+    LOG.warn("{}-{} has lost records, and is read again", Catalog.TOPIC, shard.index);
+    readAnew(shard, startOffset);
+  }
+
   private void readAnew(Shard shard, long startOffset) {
     if (isCurrent(shard)) {
       shard.endWaits(Long.MAX_VALUE);
-      shards.set(shard.index, new Shard(shard.index, startOffset));
+      shards.set(shard.index, newShard(shard.index, startOffset));
     }
+  }
+
+  private Shard newShard(int index, long startOffset) {
+    Shard shard = new Shard(index, startOffset);
+    shard.generation = ++generations;
+    return shard;
   }
 }

@@ -64,6 +64,7 @@ final class CatalogWire {
               new FetchRequestData.FetchPartition()
                   .setPartition(shard.index)
                   .setFetchOffset(shard.position())
+                  .setLastFetchedEpoch(shard.lastEpoch())
                   .setPartitionMaxBytes(FETCH_BYTES));
     }
     FetchRequestData request =

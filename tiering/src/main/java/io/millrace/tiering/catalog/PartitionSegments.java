@@ -6,6 +6,7 @@ import java.util.List;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
@@ -22,6 +23,7 @@ public final class PartitionSegments {
   private long batchBefore = -1;
 
   private int leaderEpoch = -1;
+  private int imageEpoch;
   private long createdBy = Long.MAX_VALUE;
   private long writtenMs;
 
@@ -56,8 +58,13 @@ public final class PartitionSegments {
   }
 
   /// The highest in which a leader has written.
-  int leaderEpoch() {
+  public int leaderEpoch() {
     return leaderEpoch;
+  }
+
+  /// The highest leader epoch that this broker has seen, also after the topic is deleted.
+  public int lastKnownEpoch() {
+    return Math.max(leaderEpoch, imageEpoch);
   }
 
   /// Whether the topic is deleted. An image without the topic may also be older than the topic, and
@@ -68,6 +75,10 @@ public final class PartitionSegments {
 
   /// Notes that the topic exists, for segments whose records do not tell since when.
   void onImage(MetadataImage image) {
+    if (image.topics().getPartition(partition.topicId(), partition.partition())
+        instanceof PartitionRegistration state) {
+      imageEpoch = state.leaderEpoch;
+    }
     if (image.offset() < createdBy && image.topics().getTopic(partition.topicId()) != null) {
       createdBy = image.offset();
     }
@@ -77,12 +88,13 @@ public final class PartitionSegments {
   ///
   /// @return whether the topic is deleted, and no segment is left
   boolean handOn(Collection<Leftover> leftovers, MetadataImage image, long nanos) {
-    abandoned.forEach(
-        segment -> leftovers.add(new Leftover(partition, segment, segment.changedMs(), nanos)));
+    abandoned.forEach(segment ->
+        leftovers.add(
+            new Leftover(partition, lastKnownEpoch(), segment, segment.changedMs(), nanos)));
     abandoned.clear();
     boolean over = segments.isEmpty() && isDeletedIn(image);
     if (over) {
-      leftovers.add(new Leftover(partition, null, writtenMs, nanos));
+      leftovers.add(new Leftover(partition, lastKnownEpoch(), null, writtenMs, nanos));
     }
     return over;
   }
@@ -94,7 +106,9 @@ public final class PartitionSegments {
       lastBatch = batchOffset;
     }
     leaderEpoch = Math.max(leaderEpoch, writer.leaderEpoch());
-    if (writer.readBelow() <= batchBefore) {
+    boolean decidedOnLostRecords =
+        writer.readBelow() > batchOffset && !writer.equals(SegmentRecords.Writer.UNKNOWN);
+    if (writer.readBelow() <= batchBefore || decidedOnLostRecords) {
       return;
     }
     createdBy = writer.imageOffset();

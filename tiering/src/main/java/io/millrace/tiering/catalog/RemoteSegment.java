@@ -1,6 +1,8 @@
 package io.millrace.tiering.catalog;
 
 import io.millrace.log.epoch.LeaderEpochs;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -132,6 +134,12 @@ public record RemoteSegment(
         state,
         starts,
         !hasAborted);
+  }
+
+  /// A snapshot for a store, converted one segment at a time.
+  public static Iterable<RemoteLogSegmentMetadata> metadataOf(Collection<RemoteSegment> segments) {
+    List<RemoteSegment> snapshot = List.copyOf(segments);
+    return () -> snapshot.stream().map(RemoteSegment::metadata).iterator();
   }
 
   @Override

@@ -29,6 +29,9 @@ final class Shard {
 
   final int index;
 
+  /// See [Catalog#generation].
+  int generation;
+
   /// Oldest first. Every broker keeps them, since it may come to lead the shard.
   final ArrayDeque<Leftover> leftovers = new ArrayDeque<>();
 
@@ -41,16 +44,38 @@ final class Shard {
 
   private boolean loaded;
 
+  private final long startOffset;
+
+  /// Leader epoch of the last replayed batch; -1 before the first.
+  private int lastEpoch = -1;
+
+  private boolean original;
+
   /// Somebody who has written at the offset.
   private record Wait(long offset, long untilNanos, Completion<Done> then) {}
 
   Shard(int index, long startOffset) {
     this.index = index;
     this.position = startOffset;
+    this.startOffset = startOffset;
   }
 
   long position() {
     return position;
+  }
+
+  int lastEpoch() {
+    return lastEpoch;
+  }
+
+  /// Whether it still begins with the first batch of its first leader.
+  boolean isOriginal() {
+    return original;
+  }
+
+  /// Whether a broker that reads from this log start misses segments that were replayed here.
+  boolean isCutBy(long logStartOffset) {
+    return logStartOffset > startOffset && logStartOffset > firstNeededOffset();
   }
 
   /// Whether it was read to its end once.
@@ -85,6 +110,8 @@ final class Shard {
             before = replay(record, batch.baseOffset(), before, changed);
           }
         }
+        lastEpoch = batch.partitionLeaderEpoch();
+        original |= position == 0 && lastEpoch == 0;
         position = batch.nextOffset();
       }
     } catch (KafkaException e) {

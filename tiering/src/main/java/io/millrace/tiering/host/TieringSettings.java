@@ -1,6 +1,7 @@
 package io.millrace.tiering.host;
 
 import io.millrace.log.compact.CompactorSettings;
+import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
@@ -12,7 +13,10 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 /// @param leadersAtOnce how many partitions upload or delete at a time
 /// @param cacheIdleMs after how long the cache drops what nobody reads
 /// @param startsAtLastTiered whether a new follower leaves out all that is remote (KIP-1023)
+/// @param topicDefaults the broker's defaults, by the names of topic settings
 public record TieringSettings(
+    String clusterId,
+    Map<String, String> topicDefaults,
     long lookMs,
     long retentionCheckMs,
     long firstBackoffMs,
@@ -32,13 +36,19 @@ public record TieringSettings(
   private static final long USUAL_LOOK_MS = 2_000;
 
   public static TieringSettings of(
-      AbstractConfig config, long cacheBytes, CompactorSettings compaction) {
+      String clusterId,
+      Map<String, String> topicDefaults,
+      AbstractConfig config,
+      long cacheBytes,
+      CompactorSettings compaction) {
     RemoteLogManagerConfig remote = new RemoteLogManagerConfig(config);
     boolean named =
         config
             .originals()
             .containsKey(RemoteLogManagerConfig.REMOTE_LOG_MANAGER_TASK_INTERVAL_MS_PROP);
     return new TieringSettings(
+        clusterId,
+        topicDefaults,
         named ? remote.remoteLogManagerTaskIntervalMs() : USUAL_LOOK_MS,
         config.getLong(ServerLogConfigs.LOG_CLEANUP_INTERVAL_MS_CONFIG),
         remote.remoteLogManagerTaskRetryBackoffMs(),

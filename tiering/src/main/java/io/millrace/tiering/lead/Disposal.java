@@ -1,5 +1,6 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.catalog.RemoteSegment;
@@ -32,7 +33,8 @@ final class Disposal {
 
   Duty.@Nullable Task decideDiscard(TierView view) {
     boolean tiered = view.config().tier().enabled();
-    if (tiered && view.segments().all().size() == view.chain().links().size()) {
+    if (!view.isWhole()
+        || (tiered && view.segments().all().size() == view.chain().links().size())) {
       return null;
     }
     Set<Uuid> serving = new HashSet<>();
@@ -82,7 +84,9 @@ final class Disposal {
   }
 
   Duty.@Nullable Task decideDeletion(TierView view) {
-    if (view.segments().all().size() == view.chain().links().size()) {
+    // A deposed leader does not know what its successor's manifest lists.
+    if (view.segments().leaderEpoch() > reign.leaderEpoch()
+        || view.segments().all().size() == view.chain().links().size()) {
       return null;
     }
     long nowMs = reign.host().nowMs();
@@ -91,11 +95,16 @@ final class Disposal {
             .filter(RemoteSegment::isDiscarded)
             .filter(segment ->
                 Math.abs(nowMs - segment.changedMs()) >= view.config().fileDeleteDelayMs())
-            .filter(manifests::lacks)
+            .filter(manifests.obsolete(view))
             .limit(Deletion.AT_ONCE)
             .toList();
-    return due.isEmpty()
-        ? null
-        : then -> new Deletion(reign.host(), reign::write, due, then).begin();
+    return due.isEmpty() ? null : then -> delete(due, then);
+  }
+
+  private void delete(List<RemoteSegment> segments, Completion<Done> then) {
+    for (RemoteSegment segment : segments) {
+      Invariant.check(manifests.lacks(segment), "I9: the manifest lists the %s", segment);
+    }
+    new Deletion(reign.host(), reign::write, segments, then).begin();
   }
 }

@@ -4,11 +4,13 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.runtime.Invariant;
 import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.TierView;
+import java.util.List;
 import java.util.stream.Stream;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /// `retention.ms` and `retention.bytes` of a tiered log. They raise its start; [Disposal] and local
 /// retention remove what lies below. An offset that is both remote and local counts once.
-final class Expiry {
+public final class Expiry {
 
   /// A segment, remote or local, as far as it is not counted before.
   record Span(long endOffset, long bytes, long timestampMs) {}
@@ -45,6 +47,19 @@ final class Expiry {
           "I7: the %s expires within its retention",
           link.segment());
     }
+  }
+
+  /// The offset below which retention removes these segments; 0 if it removes none.
+  public static long expiredBelow(
+      List<RemoteLogSegmentMetadata> segments, LogConfig config, long nowMs) {
+    List<Span> spans =
+        segments.stream()
+            .map(each ->
+                new Span(each.endOffset() + 1, each.segmentSizeInBytes(), each.maxTimestampMs()))
+            .toList();
+    return config.delete()
+        ? decideStart(spans, spans.stream().mapToLong(Span::bytes).sum(), config, nowMs)
+        : 0;
   }
 
   private static Stream<Span> spans(TierView view) {

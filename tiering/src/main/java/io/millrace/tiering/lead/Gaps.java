@@ -1,52 +1,122 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.runtime.Invariant;
+import io.millrace.tiering.catalog.Catalog;
+import io.millrace.tiering.catalog.CatalogRecovery;
+import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.TierView;
+import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.SegmentStore.Done;
+import io.millrace.tiering.store.StoreMetadata;
+import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds offsets before the local start that no remote segment has.
+/// Rebuilds a catalog that has lost records, and handles offsets before the local start that no
+/// remote segment has. No other duty runs until the catalog has been compared with the store.
 ///
-/// At the log's beginning that is harmless: a crash has brought back a start below what was
-/// deleted. Further on it follows from an unclean election, or from tiering that was switched off
-/// and on.
-final class Gaps {
+/// A gap may be legitimate: a crash has brought back a log start below what was deleted, an
+/// election was unclean, or tiering was switched off and on. Its offsets are given up only if the
+/// store confirms that it never had them or has deleted them. Otherwise reads of them fail, the
+/// manifest stays, and the recovery is repeated.
+final class Gaps implements Duty {
 
   private static final Logger LOG = LoggerFactory.getLogger(Gaps.class);
 
   private final Reign reign;
-  private boolean confirming;
+
+  /// The generation of the catalog that was compared with the store.
+  private int reconciled = -1;
 
   Gaps(Reign reign) {
     this.reign = reign;
   }
 
-  void look(TierView view) {
-    if (!confirming && (!view.isWhole() || firstOffset(view) > view.log().logStartOffset())) {
-      confirming = true;
+  /// Whether the catalog is known to have all stored segments that the manifest lists.
+  boolean isReconciled() {
+    return reconciled == reign.catalog().generation(reign.partition().id());
+  }
+
+  /// Has the catalog compared with the store again.
+  void invalidate() {
+    reconciled = -1;
+  }
+
+  @Override
+  public @Nullable Task decide(TierView view) {
+    return isReconciled() && !hasGap(view) ? null : then -> recover(view, then);
+  }
+
+  private void recover(TierView view, Completion<Done> then) {
+    new CatalogRecovery(
+            reign.host(),
+            reign.catalog(),
+            view.partition().id(),
+            reign.leaderEpoch(),
+            reign.then(result -> onRecovered(result, then), then))
+        .begin(view.log().logStartOffset(), view.log().localStartOffset());
+  }
+
+  private void onRecovered(CatalogRecovery.Result result, Completion<Done> then) {
+    reconciled = result.generation();
+    TierView view = reign.view();
+    if (view == null || !isReconciled() || !hasGap(view)) {
+      then.onDone(Done.DONE);
+      return;
+    }
+    long deletedBelow = Math.min(result.deletedBelow(), firstOffset(view));
+    if (deletedBelow > view.log().logStartOffset()) {
+      raiseStart(view, deletedBelow);
+      then.onDone(Done.DONE);
+    } else if (!result.vanished().isEmpty()) {
+      then.onFailed(unreadable(view, "the store lacks segments that its manifest lists"));
+    } else if (!result.hasManifest() && !reign.catalog().isOriginal(view.partition().id())) {
+      then.onFailed(unreadable(view, "the store has no intact manifest"));
+    } else {
       reign
-          .catalog()
-          .confirm(
+          .host()
+          .store()
+          .metadata()
+          .compare(
               view.partition().id(),
-              reign.host().control().then(_ -> onConfirmed(), _ -> confirming = false));
+              RemoteSegment.metadataOf(view.segments().all()),
+              reign.then(found -> onCompared(found, then), then));
     }
   }
 
-  private void onConfirmed() {
-    confirming = false;
+  private void onCompared(StoreMetadata.Comparison found, Completion<Done> then) {
     TierView view = reign.view();
-    if (view == null || view.missing() == 0) {
-      return;
+    if (view == null || !isReconciled() || !hasGap(view)) {
+      then.onDone(Done.DONE);
+    } else if (found.firstUnknownOffset() < view.log().localStartOffset()
+        || hasUncommittedCopy(view)) {
+      then.onFailed(unreadable(view, "the store has segments that no intact manifest lists"));
+    } else {
+      giveUp(view, then);
     }
-    long first = firstOffset(view);
-    if (first > view.log().logStartOffset()) {
-      LOG.warn(
-          "{} begins at offset {}: remote storage has no segment from offset {} on",
-          view.partition().topicPartition(),
-          first,
-          view.log().logStartOffset());
-      view.partition().tier().raiseStart(first);
+  }
+
+  /// Whether an upload has offsets of a gap. The record of its commit may be lost.
+  private static boolean hasUncommittedCopy(TierView view) {
+    return view.segments().all().stream()
+        .filter(segment ->
+            !segment.isLive()
+                && !segment.isDiscarded()
+                && segment.startOffset() < view.log().localStartOffset())
+        .map(segment -> Math.min(segment.endOffset(), view.log().localStartOffset()) - 1)
+        .anyMatch(last ->
+            last >= view.log().logStartOffset()
+                && view.chain().from(last).stream()
+                    .limit(1)
+                    .noneMatch(link -> link.from() <= last));
+  }
+
+  private void giveUp(TierView view, Completion<Done> then) {
+    if (firstOffset(view) > view.log().logStartOffset()) {
+      raiseStart(view, firstOffset(view));
     } else {
       LOG.error(
           "{} has {} offsets that are neither on disk nor in remote storage. Consumers skip them",
@@ -54,6 +124,34 @@ final class Gaps {
           view.missing());
       reign.keeper().acceptGaps(reign.leaderEpoch());
     }
+    then.onDone(Done.DONE);
+  }
+
+  private void raiseStart(TierView view, long offset) {
+    Invariant.check(
+        isReconciled() && offset <= firstOffset(view),
+        "I4: only offsets that the store lacks are given up");
+    LOG.warn(
+        "{} begins at offset {}: remote storage has no segment from offset {} on",
+        view.partition().topicPartition(),
+        offset,
+        view.log().logStartOffset());
+    view.partition().tier().raiseStart(offset);
+  }
+
+  private static IOException unreadable(TierView view, String reason) {
+    return new IOException(
+        Catalog.TOPIC
+            + " has no segment for "
+            + view.missing()
+            + " offsets below "
+            + view.log().localStartOffset()
+            + ", and "
+            + reason);
+  }
+
+  private static boolean hasGap(TierView view) {
+    return !view.isWhole() || firstOffset(view) > view.log().logStartOffset();
   }
 
   private static long firstOffset(TierView view) {

@@ -1,8 +1,11 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TieringSettings;
 import io.millrace.tiering.read.RemoteCache;
 import io.millrace.tiering.read.TierView;
+import io.millrace.tiering.store.NotOwnerException;
+import io.millrace.tiering.store.StoreMetadata;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -20,6 +23,9 @@ public final class Leadership {
   private final Turns turns;
 
   private final Gaps gaps;
+  private final Manifests manifests;
+  private final StoreAudit audit;
+  private final StoreMetadata store;
   private final Compactions compactions;
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
   private boolean busy;
@@ -46,14 +52,20 @@ public final class Leadership {
 
     this.gaps = new Gaps(reign);
     this.compactions = new Compactions(reign, cache, compacting, this::look);
-    Manifests manifests = new Manifests(reign);
-    Copies copies = new Copies(reign);
-    Disposal disposal = new Disposal(reign, manifests, copies);
-    slots.add(new Slot("discard remote segments", disposal::decideDiscard));
-    slots.add(new Slot("copy a segment to remote storage", copies));
-    slots.add(new Slot("store a compacted segment", compactions));
-    slots.add(new Slot("write its manifest", manifests));
-    slots.add(new Slot("delete remote segments", disposal::decideDeletion));
+    this.manifests = new Manifests(reign, gaps);
+    this.audit = new StoreAudit(reign, gaps, manifests);
+    this.store = reign.host().store().metadata();
+    slots.add(new Slot("find its remote segments", gaps));
+    if (!store.isReadOnly()) {
+      Copies copies = new Copies(reign);
+      Disposal disposal = new Disposal(reign, manifests, copies);
+      slots.add(new Slot("write its manifest", manifests));
+      slots.add(new Slot("discard remote segments", disposal::decideDiscard));
+      slots.add(new Slot("copy a segment to remote storage", copies));
+      slots.add(new Slot("store a compacted segment", compactions));
+      slots.add(new Slot("delete remote segments", disposal::decideDeletion));
+    }
+    slots.add(new Slot("list its remote segments", audit));
   }
 
   public Reign reign() {
@@ -74,6 +86,19 @@ public final class Leadership {
         .orElse(null);
   }
 
+  /// Why some remote records cannot be read; null if no reason is known.
+  public @Nullable String unreadable(TierView view) {
+    if (view.missing() == 0) {
+      return audit.problem(view);
+    }
+    return "cannot read "
+        + view.missing()
+        + " offsets below "
+        + view.log().localStartOffset()
+        + ", which have no remote segment"
+        + (failure() instanceof String cause ? ". It " + cause : "");
+  }
+
   /// Applies retention. It needs no store, so it does not wait for one that hangs.
   public void expire() {
     TierView view = reign.view();
@@ -88,11 +113,36 @@ public final class Leadership {
     if (view == null) {
       return;
     }
-    gaps.look(view);
-    compactions.maybeBegin(view);
+    if (mayCompact(view)) {
+      compactions.maybeBegin(view);
+    }
     if (!busy && slots.stream().anyMatch(slot -> decide(slot, view) != null)) {
       busy = true;
-      turns.take(this::beginNext);
+      turns.take(this::checkOwner);
+    }
+  }
+
+  /// The manifest stays within one pass of the catalog. Otherwise a recovery could join a value
+  /// from the manifest with a segment that has already dropped the value's tombstone.
+  private boolean mayCompact(TierView view) {
+    return view.config().compact()
+        && !store.isReadOnly()
+        && gaps.isReconciled()
+        && view.segments().all().stream()
+            .filter(RemoteSegment::isDiscarded)
+            .allMatch(manifests.obsolete(view));
+  }
+
+  /// Precedes every task, so a takeover stops this leader after the task that is under way.
+  private void checkOwner() {
+    if (store.isReadOnly() || !reign.lasts()) {
+      beginNext(null);
+    } else {
+      store.claim(
+          reign.partition().id(),
+          reign.host().settings().clusterId(),
+          reign.leaderEpoch(),
+          reign.host().control().then(_ -> beginNext(null), this::beginNext));
     }
   }
 
@@ -101,8 +151,8 @@ public final class Leadership {
     compactions.close();
   }
 
-  private static Duty.@Nullable Task decide(Slot slot, TierView view) {
-    if (slot.pausing) {
+  private Duty.@Nullable Task decide(Slot slot, TierView view) {
+    if (slot.pausing || !(slot.duty.equals(gaps) || gaps.isReconciled())) {
       return null;
     }
     Duty.Task task = slot.duty.decide(view);
@@ -112,12 +162,17 @@ public final class Leadership {
     return task;
   }
 
-  private void beginNext() {
+  /// @param refusal why ownership is not confirmed; the next task then fails without starting
+  private void beginNext(@Nullable IOException refusal) {
     TierView view = reign.view();
     for (int i = 0; view != null && i < slots.size(); i++) {
       Slot slot = slots.remove();
       slots.add(slot);
       Duty.Task task = decide(slot, view);
+      if (task != null && refusal != null) {
+        onFailed(slot, refusal);
+        return;
+      }
       if (task != null) {
         task.begin(
             reign.host().control().then(_ -> onDone(slot), failure -> onFailed(slot, failure)));
@@ -148,6 +203,13 @@ public final class Leadership {
     }
     slot.lastFailure = String.valueOf(failure.getMessage());
     slot.pausing = true;
+    if (failure instanceof NotOwnerException) {
+      gaps.invalidate();
+    }
+    if (!gaps.isReconciled()) {
+      // A result that cannot be stored would block the compaction of all other partitions.
+      compactions.close();
+    }
     reign
         .host()
         .control()

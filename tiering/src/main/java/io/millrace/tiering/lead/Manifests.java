@@ -1,5 +1,6 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.TierView;
@@ -9,8 +10,12 @@ import io.millrace.tiering.store.SegmentStore.Done;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -25,7 +30,11 @@ final class Manifests implements Duty {
   private static final long PAUSE_NANOS_A_SEGMENT = 1_000_000;
 
   private final Reign reign;
+  private final Gaps gaps;
   private long writtenNanos;
+
+  /// The segments that were already discarded when the stored manifest was decided.
+  private Set<Uuid> discarded = Set.of();
 
   /// What the store has; null where this leader does not know.
   private @Nullable Content written;
@@ -34,11 +43,26 @@ final class Manifests implements Duty {
       int partitions,
       int replicas,
       Map<String, String> settings,
+      Map<String, String> defaults,
       long logStartOffset,
       List<Chain.Link> links) {}
 
-  Manifests(Reign reign) {
+  Manifests(Reign reign, Gaps gaps) {
     this.reign = reign;
+    this.gaps = gaps;
+  }
+
+  /// Has the manifest written again.
+  void invalidate() {
+    written = null;
+  }
+
+  /// Selects the discarded segments that a recovery from the stored manifest does not need. It may
+  /// need one that it does not list: a pending copy that has been compacted since.
+  Predicate<RemoteSegment> obsolete(TierView view) {
+    boolean current =
+        written != null && view.isWhole() && written.links.equals(view.chain().links());
+    return segment -> current || (written != null && discarded.contains(segment.id()));
   }
 
   /// Whether the stored manifest is known not to name the segment.
@@ -65,12 +89,13 @@ final class Manifests implements Duty {
             image
                 .configs()
                 .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, id.topic())),
+            reign.host().settings().topicDefaults(),
             view.log().logStartOffset(),
             view.chain().links());
     boolean early =
         written != null
             && reign.host().nanos() - writtenNanos < written.links.size() * PAUSE_NANOS_A_SEGMENT;
-    return early || now.equals(written) ? null : then -> write(id, now, then);
+    return early || now.equals(written) ? null : then -> write(view, now, then);
   }
 
   /// A view: Kafka's class takes four times the memory of a segment in the catalog.
@@ -88,7 +113,16 @@ final class Manifests implements Duty {
     };
   }
 
-  private void write(TopicIdPartition id, Content content, Completion<Done> then) {
+  private void write(TierView view, Content content, Completion<Done> then) {
+    Invariant.check(
+        gaps.isReconciled() && view.isWhole(),
+        "I8: a manifest is written only from a complete catalog");
+    TopicIdPartition id = view.partition().id();
+    discarded =
+        view.segments().all().stream()
+            .filter(RemoteSegment::isDiscarded)
+            .map(RemoteSegment::id)
+            .collect(Collectors.toSet());
     PartitionManifest manifest =
         new PartitionManifest(
             id,
@@ -96,6 +130,7 @@ final class Manifests implements Duty {
             content.partitions,
             content.replicas,
             new TreeMap<>(content.settings),
+            new TreeMap<>(content.defaults),
             content.logStartOffset,
             metadataOf(content.links));
     written = null;

@@ -1,5 +1,6 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.catalog.Leftover;
@@ -7,6 +8,7 @@ import io.millrace.tiering.catalog.PartitionSegments;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.NotOwnerException;
 import io.millrace.tiering.store.SegmentStore.Done;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +29,8 @@ public final class Sweeper {
   /// An upload that is still under way after so many of the longest pauses is not reckoned with.
   private static final int LEFTOVER_PAUSES = 20;
 
+  private static final Duty.Task SKIP = then -> then.onDone(Done.DONE);
+
   private final TierHost host;
   private final Catalog catalog;
   private final Turns turns;
@@ -45,7 +49,14 @@ public final class Sweeper {
     for (PartitionSegments segments : catalog.keptHere()) {
       TopicIdPartition partition = segments.partition();
       if (isLeftOver(segments) && sweeping.add(partition)) {
-        inTurn(partition, then -> sweep(partition, then), () -> sweeping.contains(partition));
+        inTurn(
+            partition,
+            ifOwner(
+                partition,
+                segments.lastKnownEpoch(),
+                then -> sweep(partition, true, then),
+                then -> sweep(partition, false, then)),
+            () -> sweeping.contains(partition));
       }
     }
   }
@@ -53,26 +64,64 @@ public final class Sweeper {
   private void deleteAgain(Leftover leftover) {
     TopicIdPartition partition = leftover.partition();
     if (leftover.segment() instanceof RemoteSegment segment) {
-      inTurn(partition, then -> host.store().delete(segment.metadata(), then), () -> false);
+      inTurn(
+          partition,
+          ifOwner(partition, leftover.leaderEpoch(), then -> deleteAbandoned(segment, then), SKIP),
+          () -> false);
     } else if (catalog.segmentsOf(partition) instanceof PartitionSegments restored
         && restored.all().isEmpty()) {
-      forget(partition);
+      forget(partition, leftover.leaderEpoch());
+    }
+  }
+
+  private void deleteAbandoned(RemoteSegment segment, Completion<Done> then) {
+    Invariant.check(segment.isDiscarded(), "I3: the %s is not discarded", segment);
+    if (catalog.segmentsOf(segment.partition()) instanceof PartitionSegments known
+        && !known.isLive(segment.id())) {
+      host.store().delete(segment.metadata(), then);
+    } else {
+      then.onDone(Done.DONE);
     }
   }
 
   /// Removes the manifest of a deleted partition that had a replica here. The catalog knows nothing
   /// of a partition without segments.
-  public void forget(TopicIdPartition partition) {
+  public void forget(TopicIdPartition partition, int leaderEpoch) {
     inTurn(
         partition,
-        then -> {
-          if (catalog.image().topics().getTopic(partition.topicId()) == null) {
-            host.store().deletePartition(partition, then);
-          } else {
-            then.onDone(Done.DONE);
-          }
-        },
+        ifOwner(partition, leaderEpoch, then -> deletePartition(partition, then), SKIP),
         () -> false);
+  }
+
+  /// Unless a restore has brought the topic back.
+  private void deletePartition(TopicIdPartition partition, Completion<Done> then) {
+    if (catalog.image().topics().getTopic(partition.topicId()) == null) {
+      host.store().deletePartition(partition, then);
+    } else {
+      then.onDone(Done.DONE);
+    }
+  }
+
+  /// Deleting a topic in a drill or in a fenced cluster leaves its objects alone.
+  private Duty.Task ifOwner(
+      TopicIdPartition partition, int leaderEpoch, Duty.Task task, Duty.Task otherwise) {
+    return then ->
+        host.store()
+            .metadata()
+            .checkOwner(
+                partition,
+                host.settings().clusterId(),
+                leaderEpoch,
+                host.control()
+                    .then(
+                        _ -> task.begin(then),
+                        failure -> {
+                          if (failure instanceof NotOwnerException) {
+                            otherwise.begin(then);
+                          } else {
+                            then.onFailed(failure);
+                          }
+                        }));
   }
 
   /// Runs the task until it has succeeded and there is no more to do.
@@ -103,7 +152,9 @@ public final class Sweeper {
   }
 
   /// The manifest goes before the segments, so that no restore finds half a topic.
-  private void sweep(TopicIdPartition partition, Completion<Done> then) {
+  ///
+  /// @param owned false if the segments only leave the catalog
+  private void sweep(TopicIdPartition partition, boolean owned, Completion<Done> then) {
     PartitionSegments segments = catalog.segmentsOf(partition);
     if (segments == null || !isLeftOver(segments)) {
       sweeping.remove(partition);
@@ -118,7 +169,15 @@ public final class Sweeper {
             .limit(Catalog.MOST_CHANGES)
             .map(segment -> Change.of(host, segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED))
             .toList();
-    if (discards.isEmpty()) {
+    if (discards.isEmpty() && !owned) {
+      write.accept(
+          segments.all().stream()
+              .limit(Catalog.MOST_CHANGES)
+              .map(segment ->
+                  Change.of(host, segment, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED))
+              .toList(),
+          then);
+    } else if (discards.isEmpty()) {
       Deletion deletion =
           new Deletion(host, write, segments.all().stream().limit(Deletion.AT_ONCE).toList(), then);
       host.store()

@@ -1,6 +1,7 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.log.tier.SealedSegment;
+import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.catalog.Compacted;
 import io.millrace.tiering.catalog.PartitionSegments;
@@ -123,12 +124,21 @@ record Upload(
                   + " bytes: raise remote.log.metadata.custom.metadata.max.bytes"));
     } else if (!mayGoOn(begun)) {
       withdraw(stored, overtaken());
+    } else if (compacted == null) {
+      // Replicas may delete their files before a manifest lists the copy. From here on only
+      // Disposal
+      // deletes it, since a catalog recovery may adopt it.
+      host.store().metadata().writePending(stored, reign.then(_ -> onStored.accept(stored), then));
     } else {
       onStored.accept(stored);
     }
   }
 
   private void publish(RemoteLogSegmentMetadata stored) {
+    if (!mayGoOn(stored)) {
+      then.onFailed(overtaken());
+      return;
+    }
     TierHost host = reign.host();
     List<Change> changes = new ArrayList<>();
     changes.add(
@@ -144,8 +154,6 @@ record Upload(
     if (segments != null && segments.isLive(id)) {
       LOG.info("The {} is stored: {} bytes", segments.get(id), stored.segmentSizeInBytes());
       then.onDone(Done.DONE);
-    } else if (segments != null && segments.get(id) == null) {
-      withdraw(stored, overtaken());
     } else {
       then.onFailed(overtaken());
     }
@@ -171,6 +179,10 @@ record Upload(
 
   /// For a segment that can never be live. The next leader may have deleted it before it arrived.
   private void withdraw(RemoteLogSegmentMetadata segment, IOException why) {
+    PartitionSegments known = reign.catalog().segmentsOf(segment.topicIdPartition());
+    Invariant.check(
+        known == null || !known.isLive(segment.remoteLogSegmentId().id()),
+        "I2: a live segment is never withdrawn");
     reign
         .host()
         .store()

@@ -23,6 +23,8 @@ public final class ChainKeeper {
   /// In this leader epoch the catalog has confirmed the chain's gaps.
   private int gapsLostIn = -1;
 
+  private int generation;
+
   /// All that a chain depends on.
   private record Basis(
       PartitionLog log,
@@ -55,6 +57,11 @@ public final class ChainKeeper {
     PartitionSegments segments = catalog.segmentsOf(partition.id());
     if (segments == null) {
       return null;
+    }
+    if (generation != catalog.generation(partition.id())) {
+      generation = catalog.generation(partition.id());
+      basis = null;
+      gapsLostIn = -1;
     }
     if (basis == null || basis.version != segments.version()) {
       furthest = segments.all().stream().mapToLong(RemoteSegment::endOffset).max().orElse(0);

@@ -2,6 +2,7 @@ package io.millrace.tiering.store;
 
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
@@ -10,6 +11,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 /// @param leaderEpoch of the leader that wrote it. The manifest of the highest epoch counts
 /// @param partitions how many the topic has
 /// @param settings the topic's own
+/// @param defaults the leader's defaults for topic settings; empty in a manifest of version 1
 /// @param segments those that readers are served from, in ascending order. They may overlap
 public record PartitionManifest(
     TopicIdPartition partition,
@@ -17,5 +19,20 @@ public record PartitionManifest(
     int partitions,
     int replicas,
     SortedMap<String, String> settings,
+    SortedMap<String, String> defaults,
     long logStartOffset,
-    List<RemoteLogSegmentMetadata> segments) {}
+    List<RemoteLogSegmentMetadata> segments) {
+
+  /// Stands in for a manifest that is lost.
+  public static PartitionManifest empty(TopicIdPartition partition, int leaderEpoch) {
+    return new PartitionManifest(
+        partition,
+        leaderEpoch,
+        partition.partition() + 1,
+        1,
+        new TreeMap<>(),
+        new TreeMap<>(),
+        0,
+        List.of());
+  }
+}

@@ -45,6 +45,10 @@ public interface SegmentStore {
   /// Removes whatever there is of the segment, half an upload too.
   void delete(RemoteLogSegmentMetadata segment, Completion<Done> then);
 
+  default StoreMetadata metadata() {
+    return StoreMetadata.NONE;
+  }
+
   /// Replaces the partition's manifest. A plugin keeps none.
   void writeManifest(PartitionManifest manifest, Completion<Done> then);
 

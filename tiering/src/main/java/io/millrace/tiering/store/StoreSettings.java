@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The properties `tier.*`, which Kafka does not have.
 public final class StoreSettings extends AbstractConfig {
   public static final String STORE = "tier.store";
+  public static final String READ_ONLY = "tier.read.only";
   public static final String CACHE_BYTES = "tier.cache.bytes";
   public static final String KEY_FILE = "tier.encryption.key.file";
   public static final String TIMEOUT_MS = "tier.request.timeout.ms";
@@ -35,6 +36,7 @@ public final class StoreSettings extends AbstractConfig {
 
   static {
     define(STORE, Type.STRING, "", readBy(StoreAddress::parse, StoreAddress.FORMS));
+    define(READ_ONLY, Type.BOOLEAN, false, null);
     define(CACHE_BYTES, Type.LONG, 1L << 30, Range.atLeast(64L << 20));
     define(KEY_FILE, Type.STRING, "", null);
     define(TIMEOUT_MS, Type.INT, 30_000, Range.between(100, 3_600_000));

@@ -76,6 +76,8 @@ final class FolderTier implements AutoCloseable {
             LogOpenState.unknown(Uuid.ZERO_UUID));
     TieringSettings settings =
         TieringSettings.of(
+            "cluster",
+            Map.of(),
             new AbstractConfig(
                 AbstractKafkaConfig.CONFIG_DEF,
                 Map.of("process.roles", "broker", "node.id", "1", "controller.listener.names", "C"),

@@ -133,6 +133,45 @@ class FolderStoreTest {
     assertThat(folder).isEmptyDirectory();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"first", "second / \u00fc"})
+  void aTakeoverFencesTheFormerOwnerEvenWithTheSameClusterId(String successor) throws IOException {
+    ObjectSegmentStore store = (ObjectSegmentStore) open(OLD_KEY);
+    claim(store, "first", 3);
+    assertThatThrownBy(() -> claim(store, "other", 3)).hasCauseInstanceOf(NotOwnerException.class);
+
+    done(store.owners().takeOver(PARTITION, new Owner(successor, 1_003)));
+    claim(store, successor, 1_003);
+    assertThatThrownBy(() -> claim(store, "first", 4)).hasCauseInstanceOf(NotOwnerException.class);
+  }
+
+  @Test
+  void withoutAnOwnerRecordTheClusterThatWroteTheManifestBecomesTheOwner() throws IOException {
+    ObjectSegmentStore store = (ObjectSegmentStore) open("");
+    done(then -> store.writeManifest(PartitionManifest.empty(PARTITION, 1_003), then));
+
+    assertThatThrownBy(() -> claim(store, "former", 4)).hasCauseInstanceOf(NotOwnerException.class);
+    claim(store, "restored", 1_004);
+    assertThat(await(store.owners().find(PARTITION))).contains(new Owner("restored", 0));
+  }
+
+  @Test
+  void aReadOnlyStoreRefusesWritesAndDeletions() throws IOException {
+    var segment = bench.upload(open(""), bytes(20));
+    SegmentStore store =
+        bench.open(Map.of(StoreSettings.STORE, "file:" + folder, StoreSettings.READ_ONLY, "true"));
+
+    assertThatThrownBy(() -> bench.upload(store, bytes(20)))
+        .hasCauseInstanceOf(NotOwnerException.class);
+    assertThatThrownBy(() -> done(then -> store.deletePartition(PARTITION, then)))
+        .hasCauseInstanceOf(NotOwnerException.class);
+    assertThat(bench.download(store, segment, 0, 20)).isEqualTo(bytes(20));
+  }
+
+  private static void claim(SegmentStore store, String clusterId, int leaderEpoch) {
+    done(then -> store.metadata().claim(PARTITION, clusterId, leaderEpoch, then));
+  }
+
   /// The longest has several blocks, which begin within segments.
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3_000})
@@ -151,7 +190,9 @@ class FolderStoreTest {
               Map.of(0, offset)));
     }
     var settings = new TreeMap<>(Map.of("note", "\"]} \u00fc"));
-    var manifest = new PartitionManifest(PARTITION, 1, 1, 3, settings, 0, segments);
+    var manifest =
+        new PartitionManifest(
+            PARTITION, 1, 1, 3, settings, new TreeMap<>(Map.of("retention.ms", "-1")), 0, segments);
     SegmentStore store = open(OLD_KEY);
 
     done(then -> store.writeManifest(manifest, then));
@@ -162,7 +203,14 @@ class FolderStoreTest {
 
   private static PartitionManifest manifest(int epoch, RemoteLogSegmentMetadata segment) {
     return new PartitionManifest(
-        PARTITION, epoch, 1, 3, new TreeMap<>(Map.of("retention.ms", "-1")), 4, List.of(segment));
+        PARTITION,
+        epoch,
+        1,
+        3,
+        new TreeMap<>(Map.of("retention.ms", "-1")),
+        new TreeMap<>(),
+        4,
+        List.of(segment));
   }
 
   private SegmentStore open(String keys) throws IOException {

@@ -1,6 +1,7 @@
 package io.millrace.server.api.config;
 
 import io.millrace.server.config.EffectiveConfig;
+import io.millrace.server.config.ModuleKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -193,6 +194,11 @@ final class ConfigEntries {
     ConfigDef.@Nullable Type type = definedType(name);
     if (type != null) {
       return type;
+    }
+    // Millrace's own settings stay hidden, except for switches, which cannot hold a secret.
+    if (ModuleKeys.DEFINITIONS.configKeys().get(name) instanceof ConfigDef.ConfigKey own
+        && own.type == ConfigDef.Type.BOOLEAN) {
+      return own.type;
     }
     ConfigDef.@Nullable ConfigKey quota = DynamicConfig.Broker.configKeys().get(name);
     if (quota != null) {

@@ -46,6 +46,12 @@ final class TierChecks {
           properties.get(StoreSettings.KEY_FILE),
           "only the stores of tier.store encrypt with it",
           "Remove the property, and use the plugin's own encryption");
+      problems.require(
+          !Boolean.parseBoolean(properties.getOrDefault(StoreSettings.READ_ONLY, "").trim()),
+          StoreSettings.READ_ONLY,
+          true,
+          "it applies only to tier.store, and a plugin would still write",
+          "Remove the property");
     }
     for (String key : List.of(StoreSettings.S3_SSE, StoreSettings.S3_KMS_KEY)) {
       problems.require(

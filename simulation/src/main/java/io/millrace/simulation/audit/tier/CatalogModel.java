@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
@@ -27,8 +29,34 @@ public final class CatalogModel {
   private final Map<Uuid, RemoteLogSegmentMetadata> segments = new LinkedHashMap<>();
   private final Map<TopicIdPartition, Long> lastBatches = new HashMap<>();
 
+  /// The batch that last announced each segment, by shard.
+  private final Map<Integer, Map<Uuid, Long>> announced = new HashMap<>();
+
+  /// Segments whose first record is lost. Brokers restore only those that they need.
+  private final Set<Uuid> forgotten = new HashSet<>();
+
+  /// A shard has lost its records below the offset.
+  public void onLost(int shard, long offset) {
+    announced
+        .getOrDefault(shard, Map.of())
+        .forEach((id, batch) -> {
+          if (batch < offset) {
+            forgotten.add(id);
+          }
+        });
+  }
+
+  /// Whether a segment id or object key belongs to a segment that brokers may no longer know.
+  boolean isForgotten(String name) {
+    return forgotten.stream().anyMatch(id -> name.contains(id.toString()));
+  }
+
+  boolean hasLostRecords() {
+    return !forgotten.isEmpty();
+  }
+
   /// @return the segments whose state the batch has changed, as they were before
-  public List<RemoteLogSegmentMetadata> replay(RecordBatch batch) {
+  public List<RemoteLogSegmentMetadata> replay(int shard, RecordBatch batch) {
     List<RemoteLogSegmentMetadata> changed = new ArrayList<>();
     Record first = batch.iterator().next();
     Long before = lastBatches.put(decode(first).topicIdPartition(), batch.baseOffset());
@@ -40,6 +68,10 @@ public final class CatalogModel {
       RemoteLogMetadata change = decode(record);
       if (change instanceof RemoteLogSegmentMetadata begun) {
         segments.put(begun.remoteLogSegmentId().id(), begun);
+        announced
+            .computeIfAbsent(shard, _ -> new HashMap<>())
+            .put(begun.remoteLogSegmentId().id(), batch.baseOffset());
+        forgotten.remove(begun.remoteLogSegmentId().id());
       } else if (change instanceof RemoteLogSegmentMetadataUpdate update
           && segments.get(update.remoteLogSegmentId().id()) instanceof RemoteLogSegmentMetadata old
           && old.state() != update.state()
@@ -78,7 +110,9 @@ public final class CatalogModel {
   public Optional<RemoteLogSegmentMetadata> ownerOf(String key) {
     return all().stream()
         .filter(segment ->
-            isLive(segment) && key.contains(segment.remoteLogSegmentId().id().toString()))
+            key.startsWith(ObjectsMatchCatalog.SEGMENTS)
+                && isLive(segment)
+                && key.contains(segment.remoteLogSegmentId().id().toString()))
         .findFirst();
   }
 

@@ -32,16 +32,19 @@ public final class ObjectsMatchCatalog {
                         + " is copied only up to "
                         + catalog.copiedBelow(log.getKey())),
             catalog.all().stream()
+                .filter(
+                    segment -> !catalog.isForgotten(segment.remoteLogSegmentId().id().toString()))
                 .filter(segment ->
                     !catalog.isLive(segment)
                         || partitions.stream().noneMatch(log -> needs(log, segment)))
                 .map(segment -> "nobody needs " + segment),
             bucket.below(SEGMENTS).keySet().stream()
-                .filter(key -> catalog.ownerOf(key).isEmpty())
+                .filter(key -> catalog.ownerOf(key).isEmpty() && !catalog.isForgotten(key))
                 .map(key -> "no segment has " + key),
             // The manifest of a partition that never had a segment is deleted on a best effort.
+            // So is that of a partition which the catalog has lost.
             bucket.below("").keySet().stream()
-                .filter(catalog::knowsTopicOf)
+                .filter(key -> catalog.knowsTopicOf(key) && !catalog.hasLostRecords())
                 .filter(key ->
                     partitions.stream()
                         .noneMatch(log -> key.contains(log.id().topicId().toString())))

@@ -64,7 +64,7 @@ public final class RecordDeleter extends Administrator {
         });
   }
 
-  static DeleteRecordsRequestData request(TopicPartition partition, long offset) {
+  public static DeleteRecordsRequestData request(TopicPartition partition, long offset) {
     return new DeleteRecordsRequestData()
         .setTimeoutMs(TIMEOUT_MS)
         .setTopics(

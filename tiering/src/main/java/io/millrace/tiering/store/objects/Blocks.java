@@ -151,6 +151,6 @@ final class Blocks {
   }
 
   private IOException damaged(int number, String how) {
-    return new IOException(object + " is damaged: block " + number + " " + how);
+    return new DamagedObjectException(object + " is damaged: block " + number + " " + how);
   }
 }

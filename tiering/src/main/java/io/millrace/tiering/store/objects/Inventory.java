@@ -1,6 +1,5 @@
 package io.millrace.tiering.store.objects;
 
-import io.millrace.runtime.ObjectStore;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentStore.Done;
@@ -10,24 +9,22 @@ import io.millrace.tiering.store.transfer.Lane;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
 /// What a store holds, as it can be told without a cluster. Changes nothing.
 public final class Inventory {
-  private static final Pattern MANIFEST =
-      Pattern.compile(
-          ObjectNames.MANIFESTS
-              + "([^/]+)/([\\w-]{22})/(\\d{1,9})/[\\d-]+\\"
-              + ObjectNames.MANIFEST);
+  /// Bytes may also be damaged in transit.
+  private static final int DAMAGED_ATTEMPTS = 3;
+
+  /// A running leader may replace the manifest between the listing and the read.
   private static final int MANIFEST_ATTEMPTS = 10;
 
   private final SealedObjects objects;
@@ -40,30 +37,62 @@ public final class Inventory {
 
   /// The partitions that have a manifest.
   public Call<List<TopicIdPartition>> partitions() {
-    return then ->
-        objects
-            .list(lane, ObjectNames.MANIFESTS)
-            .start(
-                then.after(found ->
-                    then.onDone(
-                        found.stream()
-                            .map(entry -> MANIFEST.matcher(entry.key()))
-                            .filter(Matcher::matches)
-                            .map(key ->
-                                new TopicIdPartition(
-                                    Uuid.fromString(key.group(2)),
-                                    Integer.parseInt(key.group(3)),
-                                    key.group(1)))
-                            .distinct()
-                            .sorted(
-                                Comparator.comparing(TopicIdPartition::topic)
-                                    .thenComparing(TopicIdPartition::partition))
-                            .toList())));
+    return partitionsIn(ObjectNames.MANIFESTS, ObjectNames::isManifest);
   }
 
-  /// The manifest that counts.
+  /// The partitions that have an owner record.
+  public Call<List<TopicIdPartition>> ownedPartitions() {
+    return partitionsIn(ObjectNames.OWNERS, _ -> true);
+  }
+
+  /// The partitions that have a folder for segments, which may be empty.
+  public Call<List<TopicIdPartition>> segmentFolders() {
+    return foldersIn(List.of(ObjectNames.SEGMENTS))
+        .flatMap(this::foldersIn)
+        .flatMap(this::foldersIn)
+        .map(found -> partitionsOf(found.stream()));
+  }
+
+  private Call<List<String>> foldersIn(List<String> parents) {
+    return Call.all(parents.stream().map(parent -> objects.folders(lane, parent)).toList())
+        .map(found -> found.stream().flatMap(List::stream).toList());
+  }
+
+  private Call<List<TopicIdPartition>> partitionsIn(String folder, Predicate<String> which) {
+    return objects.keysIn(lane, folder).map(keys -> partitionsOf(keys.stream().filter(which)));
+  }
+
+  private static List<TopicIdPartition> partitionsOf(Stream<String> keys) {
+    return keys.flatMap(key -> ObjectNames.partitionOf(key).stream()).distinct().toList();
+  }
+
+  /// The latest manifest. Fails if it is missing or damaged.
   public Call<PartitionManifest> manifest(TopicIdPartition partition) {
-    return then -> findManifest(partition, MANIFEST_ATTEMPTS, then);
+    Call<PartitionManifest> missing =
+        then ->
+            then.onFailed(
+                new NoSuchFileException(
+                    ObjectNames.manifests(partition), null, "the manifest is missing"));
+    return manifestKeys(partition)
+        .flatMap(keys -> keys.isEmpty() ? missing : readManifest(keys.getLast()))
+        .retry(NoSuchFileException.class, MANIFEST_ATTEMPTS);
+  }
+
+  /// The latest manifest that is not damaged. An incomplete upload leaves its predecessor in place.
+  public Call<Optional<PartitionManifest>> intactManifest(TopicIdPartition partition) {
+    return manifestKeys(partition)
+        .flatMap(keys -> {
+          Call<Optional<PartitionManifest>> latest = Call.of(Optional.empty());
+          for (String key : keys) {
+            latest =
+                readManifest(key)
+                    .retry(DamagedObjectException.class, DAMAGED_ATTEMPTS)
+                    .map(Optional::of)
+                    .recover(DamagedObjectException.class, latest);
+          }
+          return latest;
+        })
+        .retry(NoSuchFileException.class, MANIFEST_ATTEMPTS);
   }
 
   /// The bytes of each of the partition's objects, by its key.
@@ -90,8 +119,11 @@ public final class Inventory {
       }
     }
     for (String key : ObjectNames.all(segment)) {
-      if (sizes.remove(key) == null) {
+      Long bytes = sizes.remove(key);
+      if (bytes == null) {
         problems.add(key + " is missing");
+      } else if (bytes < Blocks.storedBytes(0)) {
+        problems.add(key + " is truncated");
       }
     }
     return problems;
@@ -99,6 +131,27 @@ public final class Inventory {
 
   /// Reads and checks every block of a segment and of its indexes.
   public Call<Done> check(RemoteLogSegmentMetadata segment) {
+    return then -> CallGroup.run(reads(segment), then);
+  }
+
+  /// Like [#check], but continues after a failure, and names every object that cannot be read.
+  public Call<List<String>> damage(RemoteLogSegmentMetadata segment) {
+    return Call.all(reads(segment).stream().map(Inventory::failureOf).toList())
+        .map(found -> found.stream().flatMap(Optional::stream).toList());
+  }
+
+  /// Missing objects are left to [#tickOff].
+  private static Call<Optional<String>> failureOf(Call<?> read) {
+    return then ->
+        read.map(_ -> Optional.<String>empty())
+            .recover(NoSuchFileException.class, Call.of(Optional.empty()))
+            .start(
+                Completion.of(
+                    then::onDone,
+                    failure -> then.onDone(Optional.of(String.valueOf(failure.getMessage())))));
+  }
+
+  private List<Call<?>> reads(RemoteLogSegmentMetadata segment) {
     List<Call<?>> reads = new ArrayList<>();
     for (int part = 0; part < ObjectNames.parts(segment); part++) {
       reads.add(
@@ -110,52 +163,30 @@ public final class Inventory {
               (_, _) -> {}));
     }
     ObjectNames.indexes(segment).forEach(type -> reads.add(index(segment, type)));
-    return then -> CallGroup.run(reads, then);
+    return reads;
   }
 
   public Call<byte[]> index(RemoteLogSegmentMetadata segment, IndexType type) {
     return objects.readWhole(lane, ObjectNames.index(segment, type));
   }
 
-  /// Looks again where a running leader has replaced the manifest since the listing.
-  private void findManifest(
-      TopicIdPartition partition, int attempts, Completion<PartitionManifest> then) {
-    Completion<PartitionManifest> attempt =
-        Completion.of(
-            then::onDone,
-            failure -> {
-              if (failure instanceof NoSuchFileException && attempts > 1) {
-                findManifest(partition, attempts - 1, then);
-              } else {
-                then.onFailed(failure);
-              }
-            });
-    String folder = ObjectNames.manifests(partition);
-    objects
-        .list(lane, folder)
-        .start(
-            then.after(found ->
-                found.stream()
-                    .map(ObjectStore.Entry::key)
-                    .filter(MANIFEST.asMatchPredicate())
-                    .max(Comparator.naturalOrder())
-                    .ifPresentOrElse(
-                        key -> readManifest(key, attempt),
-                        () ->
-                            attempt.onFailed(
-                                new NoSuchFileException(folder, null, "no manifest")))));
+  private Call<List<String>> manifestKeys(TopicIdPartition partition) {
+    return objects
+        .keysIn(lane, ObjectNames.manifests(partition))
+        .map(keys -> keys.stream().filter(ObjectNames::isManifest).toList());
   }
 
-  private void readManifest(String key, Completion<PartitionManifest> then) {
-    objects
-        .readWhole(lane, key)
-        .start(
-            then.after(content -> {
-              try {
-                then.onDone(ManifestFormat.read(key, content));
-              } catch (IOException e) {
-                then.onFailed(e);
-              }
-            }));
+  private Call<PartitionManifest> readManifest(String key) {
+    return then ->
+        objects
+            .readWhole(lane, key)
+            .start(
+                then.after(content -> {
+                  try {
+                    then.onDone(ManifestFormat.read(key, content));
+                  } catch (IOException e) {
+                    then.onFailed(e);
+                  }
+                }));
   }
 }

@@ -5,17 +5,21 @@ import io.millrace.runtime.Invariant;
 import io.millrace.tiering.store.PartitionManifest;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.jspecify.annotations.Nullable;
 
 /// The content of a manifest: the JSON of [Stored].
 final class ManifestFormat {
-  private static final int VERSION = 1;
+  private static final int VERSION = 2;
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /// @param defaults since version 2
   /// @param segments Kafka's `RemoteLogSegmentMetadataRecord` of each, in Base64
   record Stored(
       int version,
@@ -26,6 +30,7 @@ final class ManifestFormat {
       int partitions,
       int replicas,
       SortedMap<String, String> settings,
+      @Nullable SortedMap<String, String> defaults,
       long logStartOffset,
       List<byte[]> segments) {}
 
@@ -45,6 +50,7 @@ final class ManifestFormat {
               manifest.partitions(),
               manifest.replicas(),
               manifest.settings(),
+              manifest.defaults(),
               manifest.logStartOffset(),
               List.of()));
     } catch (IOException e) {
@@ -55,7 +61,7 @@ final class ManifestFormat {
   static PartitionManifest read(String key, byte[] content) throws IOException {
     try {
       Stored stored = JSON.readValue(content, Stored.class);
-      if (stored.version() != VERSION) {
+      if (stored.version() < 1 || stored.version() > VERSION) {
         throw new IOException("it has version " + stored.version());
       }
       return new PartitionManifest(
@@ -65,6 +71,7 @@ final class ManifestFormat {
           stored.partitions(),
           stored.replicas(),
           stored.settings(),
+          Objects.requireNonNullElseGet(stored.defaults(), TreeMap::new),
           stored.logStartOffset(),
           stored.segments().stream()
               .map(new RemoteLogMetadataSerde()::deserialize)

@@ -4,9 +4,13 @@ import io.millrace.tiering.store.SegmentContent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
@@ -16,16 +20,53 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 /// segments/TOPIC/TOPIC-ID/PARTITION/OFFSET-SEGMENT-ID.000.log    the first 16 MiB of batches
 /// segments/TOPIC/TOPIC-ID/PARTITION/OFFSET-SEGMENT-ID.index      and the other indexes
 /// manifests/TOPIC/TOPIC-ID/PARTITION/EPOCH-TIME.manifest         the last in order counts
+/// manifests/TOPIC/TOPIC-ID/PARTITION/SEGMENT-ID.pending          a copy that no manifest lists yet
+/// owners/TOPIC/TOPIC-ID/PARTITION/EPOCH-CLUSTER-ID.owner         the last in order counts
 /// ```
 final class ObjectNames {
   static final int PART_BYTES = 16 << 20;
   static final String MANIFESTS = "manifests/";
   static final String MANIFEST = ".manifest";
 
+  static final String PENDING = ".pending";
+  static final String SEGMENTS = "segments/";
+  static final String OWNERS = "owners/";
+
+  private static final Pattern PARTITION =
+      Pattern.compile("\\w+/([^/]+)/([\\w-]{22})/(\\d{1,9})/[^/]*");
+  private static final Pattern NUMBERED = Pattern.compile(".*/0*(\\d{1,18})-[^/]+");
+
   private ObjectNames() {}
 
+  /// Empty for a key outside of all partitions.
+  static Optional<TopicIdPartition> partitionOf(String key) {
+    return Optional.of(PARTITION.matcher(key))
+        .filter(Matcher::matches)
+        .map(parts ->
+            new TopicIdPartition(
+                Uuid.fromString(parts.group(2)), Integer.parseInt(parts.group(3)), parts.group(1)));
+  }
+
+  /// The offset or leader epoch that an object's name begins with; -1 if there is none.
+  static long numberOf(String key) {
+    Matcher name = NUMBERED.matcher(key);
+    return name.matches() ? Long.parseLong(name.group(1)) : -1;
+  }
+
+  static boolean isManifest(String key) {
+    return key.endsWith(MANIFEST) && numberOf(key) >= 0;
+  }
+
+  static String owners(TopicIdPartition partition) {
+    return OWNERS + folder(partition);
+  }
+
+  static String pending(RemoteLogSegmentMetadata segment) {
+    return manifests(segment.topicIdPartition()) + segment.remoteLogSegmentId().id() + PENDING;
+  }
+
   static String segments(TopicIdPartition partition) {
-    return "segments/" + folder(partition);
+    return SEGMENTS + folder(partition);
   }
 
   static String manifests(TopicIdPartition partition) {

@@ -8,6 +8,8 @@ import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentContent;
 import io.millrace.tiering.store.SegmentStore;
+import io.millrace.tiering.store.SegmentStore.Done;
+import io.millrace.tiering.store.StoreMetadata;
 import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.transfer.AlignedWrites;
 import io.millrace.tiering.store.transfer.Call;
@@ -16,10 +18,10 @@ import io.millrace.tiering.store.transfer.Lanes;
 import io.millrace.tiering.store.transfer.LentFile;
 import io.millrace.tiering.store.transfer.Transfer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -37,13 +39,28 @@ public final class ObjectSegmentStore implements SegmentStore {
   private final AtomicLong lastManifestMs = new AtomicLong();
 
   public ObjectSegmentStore(ObjectStore store, KeyRing keys, StoreSettings settings, World world) {
-    this.objects = new SealedObjects(store, keys, world.entropy(), settings.provesAll());
+    this.objects =
+        new SealedObjects(
+            store,
+            keys,
+            world.entropy(),
+            settings.provesAll(),
+            settings.getBoolean(StoreSettings.READ_ONLY));
     this.lanes = Lanes.of(world, settings);
     this.clock = world.clock();
   }
 
   public Inventory inventory() {
     return new Inventory(objects, lanes.downloads());
+  }
+
+  public OwnerRecords owners() {
+    return new OwnerRecords(objects, lanes.chores());
+  }
+
+  @Override
+  public StoreMetadata metadata() {
+    return new ObjectStoreMetadata(objects, lanes.chores());
   }
 
   @Override
@@ -113,7 +130,10 @@ public final class ObjectSegmentStore implements SegmentStore {
 
   @Override
   public void delete(RemoteLogSegmentMetadata segment, Completion<Done> then) {
-    deleteAll(ObjectNames.all(segment).stream(), then);
+    objects
+        .delete(lanes.chores(), ObjectNames.pending(segment))
+        .flatMap(_ -> objects.deleteAll(lanes.chores(), ObjectNames.all(segment).stream()))
+        .start(then);
   }
 
   /// Each manifest has a new key, so that neither a late request nor a former leader replaces a
@@ -125,20 +145,30 @@ public final class ObjectSegmentStore implements SegmentStore {
     ManifestBytes content = new ManifestBytes(manifest);
     objects
         .write(lanes.chores(), key, content.length(), content)
-        .start(
-            then.after(_ ->
-                deleteIn(
-                    ObjectNames.manifests(manifest.partition()),
-                    other -> other.compareTo(key) < 0,
-                    then)));
+        .flatMap(_ -> objects.keysIn(lanes.chores(), ObjectNames.manifests(manifest.partition())))
+        .flatMap(found -> objects.deleteAll(lanes.chores(), superseded(found, key, manifest)))
+        .start(then);
+  }
+
+  /// Earlier manifests, and the pending records of the segments that this one lists.
+  private static Stream<String> superseded(
+      List<String> found, String key, PartitionManifest manifest) {
+    return Stream.concat(
+        found.stream()
+            .filter(other ->
+                ObjectNames.isManifest(other.replaceFirst("\\.tmp$", ""))
+                    && other.compareTo(key) < 0),
+        manifest.segments().stream()
+            .map(ObjectNames::pending)
+            .filter(new HashSet<>(found)::contains));
   }
 
   @Override
   public void deletePartition(TopicIdPartition partition, Completion<Done> then) {
-    deleteIn(
-        ObjectNames.manifests(partition),
-        _ -> true,
-        then.after(_ -> deleteIn(ObjectNames.segments(partition), _ -> true, then)));
+    deleteIn(ObjectNames.manifests(partition))
+        .flatMap(_ -> deleteIn(ObjectNames.segments(partition)))
+        .flatMap(_ -> deleteIn(ObjectNames.owners(partition)))
+        .start(then);
   }
 
   @Override
@@ -151,15 +181,7 @@ public final class ObjectSegmentStore implements SegmentStore {
     objects.store().close();
   }
 
-  private void deleteIn(String folder, Predicate<String> which, Completion<Done> then) {
-    objects
-        .list(lanes.chores(), folder)
-        .start(
-            then.after(found ->
-                deleteAll(found.stream().map(ObjectStore.Entry::key).filter(which), then)));
-  }
-
-  private void deleteAll(Stream<String> keys, Completion<Done> then) {
-    CallGroup.run(keys.map(key -> objects.delete(lanes.chores(), key)).toList(), then);
+  private Call<Done> deleteIn(String folder) {
+    return objects.deleteIn(lanes.chores(), folder, _ -> true);
   }
 }

@@ -2,19 +2,35 @@ package io.millrace.tiering.store.objects;
 
 import io.millrace.runtime.Entropy;
 import io.millrace.runtime.ObjectStore;
+import io.millrace.tiering.store.NotOwnerException;
 import io.millrace.tiering.store.SegmentStore.Done;
+import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.transfer.Call;
+import io.millrace.tiering.store.transfer.CallGroup;
 import io.millrace.tiering.store.transfer.Lane;
 import io.millrace.tiering.store.transfer.Transfer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Writes and reads content as objects of [Blocks]. Bytes move on the store's threads.
 ///
 /// @param provesAll whether a write reads back every block, or only the last
-record SealedObjects(ObjectStore store, KeyRing keys, Entropy entropy, boolean provesAll) {
+/// @param readOnly whether every write and deletion is refused
+record SealedObjects(
+    ObjectStore store, KeyRing keys, Entropy entropy, boolean provesAll, boolean readOnly) {
+
+  SealedObjects unencrypted() {
+    return new SealedObjects(store, KeyRing.EMPTY, entropy, provesAll, readOnly);
+  }
+
+  static <T> Call<T> refused() {
+    return then -> then.onFailed(new NotOwnerException(StoreSettings.READ_ONLY + " is set"));
+  }
 
   Call<Done> write(Lane lane, String key, byte[] content) {
     return write(
@@ -26,6 +42,9 @@ record SealedObjects(ObjectStore store, KeyRing keys, Entropy entropy, boolean p
 
   /// Stores an object and reads it back.
   Call<Done> write(Lane lane, String key, int bytes, Transfer source) {
+    if (readOnly) {
+      return refused();
+    }
     long salt = entropy.uuid().getLeastSignificantBits();
     Call<Done> proof = range(key, provesAll ? 0 : Math.max(0, bytes - 1), bytes, (_, _) -> {});
     return lane.queued(
@@ -63,8 +82,31 @@ record SealedObjects(ObjectStore store, KeyRing keys, Entropy entropy, boolean p
     return lane.queued(folder, 0, then -> store.list(folder, then));
   }
 
+  Call<List<String>> folders(Lane lane, String parent) {
+    return lane.queued(parent, 0, then -> store.folders(parent, then));
+  }
+
+  Call<List<String>> keysIn(Lane lane, String folder) {
+    return list(lane, folder).map(found -> found.stream().map(ObjectStore.Entry::key).toList());
+  }
+
+  /// Asks for the object itself, since a listing may be stale.
+  Call<Boolean> exists(Lane lane, String key) {
+    return lane.<Boolean>queued(key, 0, then -> store.get(key, 0, 1, _ -> true, then))
+        .recover(NoSuchFileException.class, Call.of(false));
+  }
+
+  Call<Done> deleteIn(Lane lane, String folder, Predicate<String> which) {
+    return keysIn(lane, folder).flatMap(found -> deleteAll(lane, found.stream().filter(which)));
+  }
+
+  Call<Done> deleteAll(Lane lane, Stream<String> names) {
+    List<Call<String>> deletions = names.map(key -> delete(lane, key)).toList();
+    return then -> CallGroup.run(deletions, then);
+  }
+
   Call<String> delete(Lane lane, String key) {
-    return lane.queued(key, 0, then -> store.delete(key, then));
+    return readOnly ? refused() : lane.queued(key, 0, then -> store.delete(key, then));
   }
 
   private Call<Done> range(String key, int from, int to, Transfer target) {

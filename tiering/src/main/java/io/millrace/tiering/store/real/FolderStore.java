@@ -82,6 +82,23 @@ public final class FolderStore implements ObjectStore {
   }
 
   @Override
+  public void folders(String folder, Answer<List<String>> then) {
+    readers.run(
+        then,
+        () -> {
+          Path parent = path(folder);
+          try {
+            return disk.list(parent).stream()
+                .filter(name -> disk.isDirectory(parent.resolve(name)))
+                .map(name -> folder + name + "/")
+                .toList();
+          } catch (NoSuchFileException _) {
+            return List.of();
+          }
+        });
+  }
+
+  @Override
   public void delete(String key, Answer<String> then) {
     writers.run(
         then,

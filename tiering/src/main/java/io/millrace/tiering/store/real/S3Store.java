@@ -100,6 +100,23 @@ public final class S3Store implements ObjectStore {
   }
 
   @Override
+  public void folders(String folder, Answer<List<String>> then) {
+    readers.run(
+        then,
+        explained(
+            folder,
+            () ->
+                client
+                    .get()
+                    .listObjectsV2Paginator(list ->
+                        list.bucket(bucket.name()).prefix(bucket.prefix() + folder).delimiter("/"))
+                    .commonPrefixes()
+                    .stream()
+                    .map(common -> common.prefix().substring(bucket.prefix().length()))
+                    .toList()));
+  }
+
+  @Override
   public void delete(String key, Answer<String> then) {
     writers.run(
         then,

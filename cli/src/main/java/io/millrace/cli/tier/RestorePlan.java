@@ -1,0 +1,108 @@
+package io.millrace.cli.tier;
+
+import io.millrace.cli.command.Json;
+import io.millrace.metadata.controller.TopicOrigin;
+import io.millrace.tiering.store.Owner;
+import io.millrace.tiering.store.PartitionManifest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.jspecify.annotations.Nullable;
+
+/// What the restore of one topic does.
+///
+/// @param config the settings that the new topic gets
+record RestorePlan(
+    StoredTopic topic,
+    TopicOrigin origin,
+    short replicas,
+    RestoredSettings settings,
+    Map<String, String> config,
+    boolean drill) {
+
+  /// @param replicas null for the former replication factor
+  static RestorePlan of(
+      StoredTopic topic,
+      TopicOrigin origin,
+      @Nullable Short replicas,
+      Map<String, String> overrides,
+      Map<String, String> newDefaults,
+      boolean drill) {
+    RestoredSettings settings = new RestoredSettings(topic.newest().orElseThrow(), overrides);
+    short factor = replicas == null ? (short) settings.manifest().replicas() : replicas;
+    return new RestorePlan(
+        topic, origin, factor, settings, settings.forCluster(newDefaults, factor), drill);
+  }
+
+  NewTopic newTopic() {
+    Map<String, String> all = new TreeMap<>(config);
+    all.put(TopicOrigin.KEY, origin.text());
+    return new NewTopic(
+            name(), Math.max(topic.partitions().size(), settings.manifest().partitions()), replicas)
+        .configs(all);
+  }
+
+  List<String> lines(long nowMs) {
+    return Stream.concat(
+            Stream.of(
+                name() + ": " + ownership(),
+                "  settings: "
+                    + config.entrySet().stream()
+                        .map(Object::toString)
+                        .collect(Collectors.joining(" "))),
+            topic.manifests().stream()
+                .flatMap(each -> warnings(each, nowMs).stream())
+                .distinct()
+                .map(warning -> "  warning: " + warning))
+        .toList();
+  }
+
+  Map<String, Object> toJson(PartitionManifest partition, long nowMs) {
+    return Json.object(
+        "takeover",
+        !drill,
+        "owner",
+        topic.owner().map(Owner::clusterId).orElse(""),
+        "settings",
+        config,
+        "warnings",
+        warnings(partition, nowMs));
+  }
+
+  private String name() {
+    return settings.manifest().partition().topic();
+  }
+
+  private String ownership() {
+    return drill
+        ? "drill; the store and its owner stay unchanged"
+        : topic
+            .owner()
+            .map(owner ->
+                "takeover from cluster "
+                    + owner.clusterId()
+                    + ", which is fenced: it can no longer store or delete segments of this topic")
+            .orElse("takeover from an unknown owner");
+  }
+
+  private List<String> warnings(PartitionManifest partition, long nowMs) {
+    List<String> warnings = new ArrayList<>();
+    if (!drill && topic.owner().isEmpty()) {
+      warnings.add(
+          "a release that writes no owner records cannot be fenced: the former cluster must never run again");
+    }
+    settings.unknownWarning().ifPresent(warnings::add);
+    settings.retentionWarning(partition, nowMs).ifPresent(warnings::add);
+    if (partition.segments().isEmpty() && partition.logStartOffset() > 0) {
+      warnings.add(
+          partition.partition().topicPartition()
+              + " has no remote segment left: it begins at 0, not at "
+              + partition.logStartOffset());
+    }
+    return warnings;
+  }
+}

@@ -1,0 +1,120 @@
+package io.millrace.cli.tier;
+
+import io.millrace.cli.client.Failures;
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.tiering.store.StoreSettings;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
+
+/// The cluster that topics are restored into.
+record RestoreTarget(Admin admin, String clusterId) {
+
+  private static final Duration LEADER_PATIENCE = Duration.ofMinutes(1);
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  static RestoreTarget of(Admin admin) {
+    return new RestoreTarget(
+        admin, Failures.await("the cluster id", admin.describeCluster().clusterId()));
+  }
+
+  /// A drill needs brokers that cannot change the store, and a takeover needs brokers that can.
+  void checkBrokers(boolean drill) {
+    List<ConfigResource> brokers =
+        Failures.await("brokers", admin.describeCluster().nodes()).stream()
+            .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
+            .toList();
+    var configs = admin.describeConfigs(brokers).values();
+    for (ConfigResource broker : brokers) {
+      if (!drill && Failures.failedWith(AuthorizationException.class, configs, broker)) {
+        continue;
+      }
+      String name = "broker " + broker.name();
+      ConfigEntry entry = Failures.await(name, configs, broker).get(StoreSettings.READ_ONLY);
+      boolean readOnly = entry != null && Boolean.parseBoolean(entry.value());
+      if (drill && !readOnly) {
+        throw CommandFailure.failed(
+            name + " could change the store",
+            "for a drill, start every broker of this cluster with "
+                + StoreSettings.READ_ONLY
+                + "=true");
+      }
+      if (!drill && readOnly) {
+        throw CommandFailure.failed(
+            name + " has " + StoreSettings.READ_ONLY + "=true",
+            "add --drill, or remove the setting for a takeover");
+      }
+    }
+  }
+
+  /// The settings that a new topic inherits; empty if the caller may not see them.
+  Map<String, String> topicDefaults(String name) {
+    var config = Map.of(name, create(new NewTopic(name, 1, (short) 1), true).config(name));
+    Map<String, String> defaults = new HashMap<>();
+    if (!Failures.failedWith(ApiException.class, config, name)) {
+      Config found = Failures.await("topic " + name, config, name);
+      found.entries().forEach(entry -> defaults.put(entry.name(), entry.value()));
+    }
+    return defaults;
+  }
+
+  void validate(NewTopic topic) {
+    Failures.await("topic " + topic.name(), create(topic, true).all());
+  }
+
+  void create(NewTopic topic) {
+    Failures.await("topic " + topic.name(), create(topic, false).all());
+  }
+
+  private CreateTopicsResult create(NewTopic topic, boolean validateOnly) {
+    return admin.createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(validateOnly));
+  }
+
+  /// Waits until the leader serves the remote segments, and restores the log start.
+  void finish(StoredPartition stored) {
+    if (stored.segments() == 0) {
+      return;
+    }
+    TopicPartition partition = stored.id().topicPartition();
+    long deadline = System.nanoTime() + LEADER_PATIENCE.toNanos();
+    while (offset(partition, OffsetSpec.latest()) < stored.end()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw CommandFailure.failed(
+            "the leader of " + partition + " does not take up its remote segments",
+            "check that the brokers' tier.store names this store, and run this command again");
+      }
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
+    if (offset(partition, OffsetSpec.earliest()) < stored.start()) {
+      Failures.await(
+          "partition " + partition,
+          admin
+              .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(stored.start())))
+              .all());
+    }
+  }
+
+  /// -1 while the partition has no leader that serves.
+  private long offset(TopicPartition partition, OffsetSpec which) {
+    var answer =
+        Map.of(partition, admin.listOffsets(Map.of(partition, which)).partitionResult(partition));
+    return Failures.failedWith(RetriableException.class, answer, partition)
+        ? -1
+        : Failures.await("partition " + partition, answer, partition).offset();
+  }
+}

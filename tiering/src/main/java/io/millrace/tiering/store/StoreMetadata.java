@@ -1,0 +1,72 @@
+package io.millrace.tiering.store;
+
+import io.millrace.tiering.store.SegmentStore.Done;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/// What a store records about its own contents, independently of the catalog. The defaults describe
+/// a plugin, which records nothing.
+public interface StoreMetadata {
+
+  StoreMetadata NONE = new StoreMetadata() {};
+
+  /// A partition's objects, compared with a list of segments.
+  ///
+  /// @param problems the objects that are missing or have the wrong size, by segment id
+  /// @param firstUnknownOffset the lowest start offset of any other object, or [Long#MAX_VALUE]
+  record Comparison(Map<Uuid, List<String>> problems, long firstUnknownOffset) {}
+
+  /// Whether this cluster is configured to leave the store unchanged.
+  default boolean isReadOnly() {
+    return false;
+  }
+
+  /// Fails with [NotOwnerException] unless the cluster may change the partition's objects.
+  default void checkOwner(
+      TopicIdPartition partition, String clusterId, int leaderEpoch, Completion<Done> then) {
+    then.onDone(Done.DONE);
+  }
+
+  /// Like [#checkOwner], and records the cluster as the owner of a partition that has none.
+  default void claim(
+      TopicIdPartition partition, String clusterId, int leaderEpoch, Completion<Done> then) {
+    then.onDone(Done.DONE);
+  }
+
+  /// Reads the latest manifest that is not damaged.
+  default void readManifest(
+      TopicIdPartition partition, Completion<Optional<PartitionManifest>> then) {
+    then.onDone(Optional.empty());
+  }
+
+  /// Records an uploaded segment until a manifest lists it or it is deleted.
+  default void writePending(RemoteLogSegmentMetadata segment, Completion<Done> then) {
+    then.onDone(Done.DONE);
+  }
+
+  /// Reads the pending segments whose objects all exist. They may never have been committed.
+  default void readPending(
+      TopicIdPartition partition, Completion<List<RemoteLogSegmentMetadata>> then) {
+    then.onDone(List.of());
+  }
+
+  /// Selects the segments of which at least one object exists.
+  default void existing(
+      List<RemoteLogSegmentMetadata> segments, Completion<List<RemoteLogSegmentMetadata>> then) {
+    then.onDone(segments);
+  }
+
+  /// Lists the partition's objects.
+  ///
+  /// @param segments iterated on another thread
+  default void compare(
+      TopicIdPartition partition,
+      Iterable<RemoteLogSegmentMetadata> segments,
+      Completion<Comparison> then) {
+    then.onDone(new Comparison(Map.of(), Long.MAX_VALUE));
+  }
+}

@@ -1,0 +1,128 @@
+package io.millrace.tiering.store.objects;
+
+import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.PartitionManifest;
+import io.millrace.tiering.store.SegmentStore.Done;
+import io.millrace.tiering.store.StoreMetadata;
+import io.millrace.tiering.store.transfer.Call;
+import io.millrace.tiering.store.transfer.Lane;
+import java.nio.file.NoSuchFileException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/// The metadata of an [ObjectSegmentStore]. A pending record holds Kafka's
+/// `RemoteLogSegmentMetadataRecord`.
+record ObjectStoreMetadata(SealedObjects objects, Lane lane) implements StoreMetadata {
+
+  @Override
+  public boolean isReadOnly() {
+    return objects.readOnly();
+  }
+
+  @Override
+  public void checkOwner(
+      TopicIdPartition partition, String clusterId, int leaderEpoch, Completion<Done> then) {
+    new OwnerRecords(objects, lane).check(partition, clusterId, leaderEpoch, false).start(then);
+  }
+
+  @Override
+  public void claim(
+      TopicIdPartition partition, String clusterId, int leaderEpoch, Completion<Done> then) {
+    new OwnerRecords(objects, lane).check(partition, clusterId, leaderEpoch, true).start(then);
+  }
+
+  @Override
+  public void readManifest(
+      TopicIdPartition partition, Completion<Optional<PartitionManifest>> then) {
+    new Inventory(objects, lane).intactManifest(partition).start(then);
+  }
+
+  @Override
+  public void writePending(RemoteLogSegmentMetadata segment, Completion<Done> then) {
+    objects
+        .write(lane, ObjectNames.pending(segment), new RemoteLogMetadataSerde().serialize(segment))
+        .start(then);
+  }
+
+  @Override
+  public void readPending(
+      TopicIdPartition partition, Completion<List<RemoteLogSegmentMetadata>> then) {
+    objects
+        .keysIn(lane, ObjectNames.manifests(partition))
+        .flatMap(keys ->
+            collect(
+                keys.stream().filter(key -> key.endsWith(ObjectNames.PENDING)).map(this::pending)))
+        .start(then);
+  }
+
+  private Call<Optional<RemoteLogSegmentMetadata>> pending(String key) {
+    return objects
+        .readWhole(lane, key)
+        .map(
+            content -> (RemoteLogSegmentMetadata) new RemoteLogMetadataSerde().deserialize(content))
+        .flatMap(segment ->
+            Call.all(
+                    ObjectNames.all(segment).stream()
+                        .map(each -> objects.exists(lane, each))
+                        .toList())
+                .map(exist -> Optional.of(segment).filter(_ -> !exist.contains(false))))
+        .recover(NoSuchFileException.class, Call.of(Optional.empty()))
+        .recover(DamagedObjectException.class, Call.of(Optional.empty()));
+  }
+
+  @Override
+  public void existing(
+      List<RemoteLogSegmentMetadata> segments, Completion<List<RemoteLogSegmentMetadata>> then) {
+    collect(
+            segments.stream()
+                .map(segment ->
+                    anyExists(segment, 0).map(exists -> Optional.of(segment).filter(_ -> exists))))
+        .start(then);
+  }
+
+  private Call<Boolean> anyExists(RemoteLogSegmentMetadata segment, int fromIndex) {
+    List<String> keys = ObjectNames.all(segment);
+    return fromIndex == keys.size()
+        ? Call.of(false)
+        : objects
+            .exists(lane, keys.get(fromIndex))
+            .flatMap(exists -> exists ? Call.of(true) : anyExists(segment, fromIndex + 1));
+  }
+
+  @Override
+  public void compare(
+      TopicIdPartition partition,
+      Iterable<RemoteLogSegmentMetadata> segments,
+      Completion<StoreMetadata.Comparison> then) {
+    new Inventory(objects, lane)
+        .sizes(partition)
+        .map(sizes -> {
+          Map<Uuid, List<String>> problems = new LinkedHashMap<>();
+          for (RemoteLogSegmentMetadata segment : segments) {
+            List<String> found = Inventory.tickOff(segment, sizes);
+            if (!found.isEmpty()) {
+              problems.put(segment.remoteLogSegmentId().id(), found);
+            }
+          }
+          return new StoreMetadata.Comparison(
+              problems,
+              sizes.keySet().stream()
+                  .mapToLong(ObjectNames::numberOf)
+                  .filter(offset -> offset >= 0)
+                  .min()
+                  .orElse(Long.MAX_VALUE));
+        })
+        .start(then);
+  }
+
+  private static <T> Call<List<T>> collect(Stream<Call<Optional<T>>> calls) {
+    return Call.all(calls.toList()).map(found -> found.stream().flatMap(Optional::stream).toList());
+  }
+}
