@@ -158,7 +158,8 @@ final class BrokerAssembly {
   }
 
   private static BrokerContext.Settings featureSettings(EffectiveConfig config) {
-    return new BrokerContext.Settings(config.values(), config.topicDefaults(), ModuleSettings.compactor(config.values()));
+    return new BrokerContext.Settings(
+        config.values(), config.topicDefaults(), ModuleSettings.compactor(config.values()));
   }
 
   /// The directories that `cordoned.log.dirs` names.

@@ -21,11 +21,14 @@ public enum ProblemKind {
   DISK_SCARCE(Impact.ADVISORY, Visibility.CLUSTER),
   CORRUPT_RECORDS(Impact.ADVISORY, Visibility.PUBLIC),
   STORE_FAILING(Impact.ADVISORY, Visibility.CLUSTER),
+  REMOTE_UNREADABLE(Impact.DATA_UNAVAILABLE, Visibility.CLUSTER),
   HOT_PARTITION(Impact.ADVISORY, Visibility.PUBLIC);
 
   private enum Impact {
     /// Clients cannot write or read, now or after the next leader election.
     OUTAGE,
+    /// Some records cannot be read, whichever nodes are running.
+    DATA_UNAVAILABLE,
     /// Redundancy is reduced or in doubt: stopping another node could cause an outage.
     DEGRADED,
     /// Needs attention, but waiting does not resolve it.
@@ -53,12 +56,12 @@ public enum ProblemKind {
 
   /// Whether it makes the cluster unhealthy. All other kinds are warnings.
   public boolean isError() {
-    return impact == Impact.OUTAGE;
+    return impact == Impact.OUTAGE || impact == Impact.DATA_UNAVAILABLE;
   }
 
   /// Whether a rolling restart must wait until it is resolved.
   public boolean blocksRestart() {
-    return impact != Impact.ADVISORY;
+    return impact == Impact.OUTAGE || impact == Impact.DEGRADED;
   }
 
   public boolean requiresClusterDescribe() {

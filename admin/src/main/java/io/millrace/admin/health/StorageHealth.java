@@ -1,6 +1,7 @@
 package io.millrace.admin.health;
 
 import io.millrace.admin.report.CorruptRange;
+import io.millrace.admin.report.TieredPartition;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,11 +32,31 @@ final class StorageHealth {
     if (!failing.isEmpty()) {
       findings.add(ofStore(failing));
     }
+    checkReadable(stored, findings);
     for (Node broker : cluster.brokers().values()) {
       if (!broker.isFenced() && !stored.covers(broker.id())) {
         findings.skip(NAME, "broker " + broker.id() + " did not report on its stored records");
       }
     }
+  }
+
+  private static void checkReadable(StoredRecords stored, Findings findings) {
+    List<TopicPartition> partitions =
+        stored.tiered().values().stream()
+            .flatMap(List::stream)
+            .filter(TieredPartition::unreadable)
+            .map(TieredPartition::id)
+            .toList();
+    if (partitions.isEmpty()) {
+      return;
+    }
+    findings.unreadable(partitions);
+    findings.add(
+        Problem.of(
+                ProblemKind.REMOTE_UNREADABLE,
+                "some remote records cannot be read",
+                "millrace tier status and millrace tier verify show why; put missing objects back, or delete their records with millrace topic trim")
+            .on(partitions));
   }
 
   private static Problem ofDisk(int broker, List<CorruptRange> ranges) {

@@ -5,4 +5,6 @@ import org.apache.kafka.common.TopicPartition;
 /// A tiered partition, as reported by its leader.
 ///
 /// @param failure the store operation that fails, and why; empty if none does
-public record TieredPartition(TopicPartition id, long remoteBytes, String failure) {}
+/// @param unreadable whether the failure keeps consumers from reading some remote records
+public record TieredPartition(
+    TopicPartition id, long remoteBytes, String failure, boolean unreadable) {}

@@ -79,7 +79,7 @@ public final class HealthCommand implements Callable<Integer> {
   }
 
   private boolean isFine(ClusterHealth health) {
-    return strict ? health.diagnosis().whole() : health.diagnosis().healthy();
+    return health.diagnosis().healthy() && (!strict || health.diagnosis().whole());
   }
 
   private ClusterHealth ask() {

@@ -29,5 +29,6 @@ public record BrokerContext(
     EventLoop dutyLoop) {
 
   /// A broker's effective settings at one moment.
-  public record Settings(AbstractConfig values, Map<String, String> topicDefaults, CompactorSettings compactor) {}
+  public record Settings(
+      AbstractConfig values, Map<String, String> topicDefaults, CompactorSettings compactor) {}
 }

@@ -71,7 +71,9 @@ class ReportTest {
   @Test
   void aStoresFailureIsOneWordOfItsLine() {
     var tiered =
-        List.of(new TieredPartition(ORDERS, 1, ""), new TieredPartition(ORDERS, 2, "<E>\n 100%"));
+        List.of(
+            new TieredPartition(ORDERS, 1, "", false),
+            new TieredPartition(ORDERS, 2, "<E>\n 100%", true));
 
     assertRoundTrip(BrokerReports.TIERED, tiered);
     assertThat(LegacyReportText.tiered(tiered))

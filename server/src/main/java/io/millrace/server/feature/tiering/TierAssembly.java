@@ -59,7 +59,12 @@ final class TierAssembly {
 
   private TieringSettings settingsOf(BrokerContext.Settings config) {
     long cacheBytes = new StoreSettings(broker.properties()).getLong(StoreSettings.CACHE_BYTES);
-    return TieringSettings.of(broker.quorum().clusterId(), config.topicDefaults(), config.values(), cacheBytes, config.compactor());
+    return TieringSettings.of(
+        broker.quorum().clusterId(),
+        config.topicDefaults(),
+        config.values(),
+        cacheBytes,
+        config.compactor());
   }
 
   private static Path scratchFolder(LogDirectories directories) {

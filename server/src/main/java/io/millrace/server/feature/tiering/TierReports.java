@@ -39,6 +39,7 @@ public record TierReports(@Nullable Tiering tiering) {
     return new TieredPartition(
         status.partition(),
         status.remoteBytes(),
-        failure.substring(0, Math.min(failure.length(), MAX_FAILURE_CHARACTERS)));
+        failure.substring(0, Math.min(failure.length(), MAX_FAILURE_CHARACTERS)),
+        status.readFailure() != null);
   }
 }
