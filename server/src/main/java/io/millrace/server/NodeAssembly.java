@@ -95,6 +95,7 @@ public final class NodeAssembly {
   private @Nullable NodeAuthorizer authorizer;
   private @Nullable NodeAudit audit;
   private @Nullable ManagementAssembly management;
+  private volatile boolean raftInitialized;
   private String clusterId = "";
   private volatile @Nullable ApiTable brokerApis;
   private volatile @Nullable ApiTable controllerApis;
@@ -202,7 +203,11 @@ public final class NodeAssembly {
     if (broker != null) {
       broker.begin();
     }
-    Invariant.present(quorum, "quorum").start(() -> path.serve(ListenerRole.CONTROLLER));
+    Invariant.present(quorum, "quorum")
+        .start(() -> {
+          raftInitialized = true;
+          path.serve(ListenerRole.CONTROLLER);
+        });
   }
 
   /// Before the first request comes.
@@ -305,8 +310,8 @@ public final class NodeAssembly {
     }
     metrics.add(new ClusterFigures(clients));
     metrics.add(new QuotaFigures(quotas));
-    metrics.add(BorrowedMetrics.of(quorumNode.raft().metrics(), "kafka_server"));
-    metrics.add(new RaftFigures(quorumNode.raft().metrics(), peers.controllers().traffic()));
+    addRaftMetrics(BorrowedMetrics.of(quorumNode.raft().metrics(), "kafka_server"));
+    addRaftMetrics(new RaftFigures(quorumNode.raft().metrics(), peers.controllers().traffic()));
     metrics.add(new DiskFigures(logs, world.disk()));
     ControllerFigures figures = null;
     if (config.roles().controller()) {
@@ -357,6 +362,15 @@ public final class NodeAssembly {
         broker,
         clients,
         onReady);
+  }
+
+  /// Kafka registers its Raft gauges before the state that they read exists.
+  private void addRaftMetrics(MetricSource source) {
+    metrics.add(out -> {
+      if (raftInitialized) {
+        source.write(out);
+      }
+    });
   }
 
   private void serveClients(NodeAuthorizer rights, Runnable onReady) {

@@ -60,7 +60,8 @@ class NodeMonitoringTest {
       assertThat(node.awaitReady()).isTrue();
 
       assertThat(get(node, "/readyz")).isEqualTo("200 ok");
-      assertThat(get(node, "/metrics")).contains("activecontrollercount");
+      assertThat(get(node, "/metrics"))
+          .contains("activecontrollercount", "raftmetrics_current_epoch");
     }
   }
 
