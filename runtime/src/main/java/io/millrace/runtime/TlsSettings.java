@@ -1,35 +1,63 @@
 package io.millrace.runtime;
 
-import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
-import org.jspecify.annotations.Nullable;
 
-/// How connections are encrypted, and how both ends prove who they are. Immutable.
+/// The TLS configuration of one listener, for accepted and outgoing connections. Immutable.
 ///
-/// @param keys the own certificate with its key; null for a client that shows none
-/// @param trust whose certificates are believed
-/// @param protocols such as `TLSv1.3`
-/// @param ciphers empty for the usual ones
-/// @param clientCertificate for connections that are accepted
-/// @param checksHostName for connections that are made: whether the certificate must name the host
+/// @param name identifies the listener in the log
+/// @param engines define which handshakes succeed
+/// @param provider whether BoringSSL may replace `engines` where the result is the same
+/// @param clientCertificate applies to accepted connections
 public record TlsSettings(
-    @Nullable KeyManagerFactory keys,
-    TrustManagerFactory trust,
-    List<String> protocols,
-    List<String> ciphers,
-    ClientCertificate clientCertificate,
-    boolean checksHostName) {
+    String name, Engines engines, Provider provider, ClientCertificate clientCertificate) {
 
-  /// Whether clients show a certificate.
+  /// Whether clients present a certificate.
   public enum ClientCertificate {
     NONE,
     REQUESTED,
     REQUIRED
   }
 
-  public TlsSettings {
-    protocols = List.copyOf(protocols);
-    ciphers = List.copyOf(ciphers);
+  /// Creates fully configured engines. Thread-safe.
+  public interface Engines {
+    SSLEngine server();
+
+    SSLEngine client(String host, int port);
+  }
+
+  /// The TLS implementations that the configuration permits.
+  public sealed interface Provider {}
+
+  /// Every connection uses [Engines].
+  ///
+  /// @param reason for the log
+  public record EnginesOnly(String reason) implements Provider {}
+
+  /// BoringSSL may be used, with the same key and trust store as [Engines].
+  ///
+  /// @param verifiesPeers also where it must verify a peer, although it supports fewer key types
+  public record BoringSslAllowed(
+      KeyManagerFactory keys, TrustManagerFactory trust, boolean verifiesPeers)
+      implements Provider {}
+
+  /// The same settings for a server that never requests a client certificate.
+  public TlsSettings withoutClientAuth(String newName) {
+    Engines anonymous =
+        new Engines() {
+          @Override
+          public SSLEngine server() {
+            SSLEngine engine = engines.server();
+            engine.setNeedClientAuth(false);
+            return engine;
+          }
+
+          @Override
+          public SSLEngine client(String host, int port) {
+            return engines.client(host, port);
+          }
+        };
+    return new TlsSettings(newName, anonymous, provider, ClientCertificate.NONE);
   }
 }

@@ -1,17 +1,15 @@
 package io.millrace.security;
 
 import io.millrace.runtime.TlsSettings;
-import io.millrace.runtime.TlsSettings.ClientCertificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509TrustManager;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 
@@ -25,8 +23,8 @@ import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 /// @param configs with `ssl.allow.dn.changes` and `ssl.allow.san.changes`
 record CertificateChange(TlsStores before, TlsStores after, Map<String, ?> configs) {
 
-  /// Stands for every way to agree on keys.
-  private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
+  /// The extended key usages serverAuth and anyExtendedKeyUsage.
+  private static final List<String> SERVER_USAGES = List.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
 
   /// @param ofNodes whether other nodes use the listener
   /// @throws ConfigException where the new ones must not be used
@@ -40,12 +38,34 @@ record CertificateChange(TlsStores before, TlsStores after, Map<String, ?> confi
       return;
     }
     checkNames(old.getFirst(), next.getFirst());
-    if (ofNodes) {
-      checkTrust(before.settings(), next, "Other nodes would not trust the new certificate");
-      checkTrust(after.settings(), next, "The new trust store does not fit the new certificate");
-      if (!isOver(old)) {
-        checkTrust(after.settings(), old, "The certificates of other nodes would not be trusted");
-      }
+    TlsTrials.requireUsable(after);
+    boolean serves = permitsServers(next.getFirst());
+    if (!serves && permitsServers(old.getFirst())) {
+      throw new ConfigException("the new certificate lacks the extended key usage serverAuth");
+    }
+    if (ofNodes && serves) {
+      checkOtherNodes(before.settings(), after.settings(), isOver(old));
+    }
+  }
+
+  private static void checkOtherNodes(TlsSettings old, TlsSettings next, boolean oldHasExpired) {
+    TlsTrials.requireConnection(
+        old,
+        next.withoutClientAuth(next.name()),
+        "Other nodes would not trust the new certificate");
+    TlsTrials.requireConnection(next, next, "The new trust store does not fit the new certificate");
+    if (!oldHasExpired) {
+      TlsTrials.requireConnection(
+          next, old, "The certificates of other nodes would not be trusted");
+    }
+  }
+
+  private static boolean permitsServers(X509Certificate certificate) {
+    try {
+      List<String> usages = certificate.getExtendedKeyUsage();
+      return usages == null || !Collections.disjoint(usages, SERVER_USAGES);
+    } catch (CertificateParsingException e) {
+      throw new ConfigException("the extended key usage cannot be read: " + e.getMessage());
     }
   }
 
@@ -94,22 +114,6 @@ record CertificateChange(TlsStores before, TlsStores after, Map<String, ?> confi
       return false;
     } catch (CertificateException _) {
       return true;
-    }
-  }
-
-  private static void checkTrust(TlsSettings by, List<X509Certificate> chain, String problem) {
-    X509Certificate[] shown = chain.toArray(X509Certificate[]::new);
-    try {
-      for (TrustManager manager : by.trust().getTrustManagers()) {
-        if (manager instanceof X509TrustManager judge) {
-          judge.checkServerTrusted(shown, ANY_KEY_EXCHANGE);
-          if (by.clientCertificate() != ClientCertificate.NONE) {
-            judge.checkClientTrusted(shown, ANY_KEY_EXCHANGE);
-          }
-        }
-      }
-    } catch (CertificateException e) {
-      throw new ConfigException(problem + ": " + e.getMessage());
     }
   }
 }

@@ -34,13 +34,35 @@ public final class RenewableTls implements Supplier<TlsSettings> {
   public RenewableTls(String listener, boolean ofNodes, Map<String, ?> configs) {
     this.listener = listener;
     this.ofNodes = ofNodes;
-    this.stores = TlsStores.read(ofTls(configs));
+    this.stores = TlsStores.read(listener, ofTls(configs));
   }
 
-  /// Nothing else makes certificates outdated.
+  /// The listener's certificate, followed by its issuers; empty if there is no key store.
+  public List<X509Certificate> chain() {
+    return stores.chain();
+  }
+
+  /// Runs a trial handshake with a client that trusts the certificate.
+  ///
+  /// @throws KafkaException with the reason why it fails
+  public void requireUsable() {
+    TlsTrials.requireUsable(stores);
+  }
+
+  /// Runs a trial handshake between two nodes that both have this configuration.
+  ///
+  /// @throws KafkaException with the reason why it fails
+  public void requireMutualTrust() {
+    TlsTrials.requireConnection(
+        get(), get(), "nodes with this key store and trust store could not connect to each other");
+  }
+
+  /// Nothing else makes certificates outdated. A plug-in may read any setting.
   private static Map<String, Object> ofTls(Map<String, ?> configs) {
     Map<String, Object> settings = new HashMap<>(configs);
-    settings.keySet().removeIf(key -> !key.startsWith("ssl."));
+    if (!TlsProperties.hasCustomFactory(configs)) {
+      settings.keySet().removeIf(key -> !key.startsWith("ssl."));
+    }
     return settings;
   }
 
@@ -83,7 +105,7 @@ public final class RenewableTls implements Supplier<TlsSettings> {
     if (!last.isOutdated(configs)) {
       return last;
     }
-    TlsStores next = TlsStores.read(configs);
+    TlsStores next = TlsStores.read(listener, configs);
     new CertificateChange(last, next, configs).check(ofNodes);
     return next;
   }

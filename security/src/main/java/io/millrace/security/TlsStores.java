@@ -1,41 +1,61 @@
 package io.millrace.security;
 
+import static io.millrace.security.TlsProperties.text;
+
 import io.millrace.runtime.TlsSettings;
+import io.millrace.runtime.TlsSettings.BoringSslAllowed;
 import io.millrace.runtime.TlsSettings.ClientCertificate;
+import io.millrace.runtime.TlsSettings.EnginesOnly;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
-import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The certificates, the key and the other `ssl.*` settings of a listener as they were read at one
 /// moment: JKS, PKCS12 and PEM, as Kafka's own reader takes them. Immutable, any thread.
 final class TlsStores {
 
-  /// Settings of Kafka's that name code to run instead of ours.
-  private static final List<String> FOREIGN =
-      List.of(
-          SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG,
-          SslConfigs.SSL_PROVIDER_CONFIG,
-          SslConfigs.SSL_SECURE_RANDOM_IMPLEMENTATION_CONFIG);
+  private static final Logger LOG = LoggerFactory.getLogger(TlsStores.class);
 
-  private final DefaultSslEngineFactory stores;
+  private final SslEngineFactory stores;
   private final TlsSettings settings;
 
-  private TlsStores(DefaultSslEngineFactory stores, TlsSettings settings) {
+  /// The engines that a Kafka broker would use.
+  private record KafkaEngines(SslEngineFactory factory, String endpointIdentification)
+      implements TlsSettings.Engines {
+    @Override
+    public SSLEngine server() {
+      return factory.createServerSslEngine("", -1);
+    }
+
+    @Override
+    public SSLEngine client(String host, int port) {
+      return factory.createClientSslEngine(host, port, endpointIdentification);
+    }
+  }
+
+  private TlsStores(SslEngineFactory stores, TlsSettings settings) {
     this.stores = stores;
     this.settings = settings;
   }
@@ -45,27 +65,73 @@ final class TlsStores {
   /// @param configs of one listener: what has `listener.name.<name>.` in front counts before what
   ///   has not
   /// @throws KafkaException naming the setting or file that cannot be used
-  static TlsStores read(Map<String, ?> configs) {
-    for (String key : FOREIGN) {
-      if (configs.get(key) != null) {
-        throw new ConfigException(key, configs.get(key), "has no effect here: remove it");
-      }
+  static TlsStores read(String listener, Map<String, ?> configs) {
+    Map<String, Object> translated = TlsProperties.forKafka(configs);
+    List<String> dropped = new ArrayList<>(list(configs, SslConfigs.SSL_CIPHER_SUITES_CONFIG));
+    dropped.removeAll(list(translated, SslConfigs.SSL_CIPHER_SUITES_CONFIG));
+    if (!dropped.isEmpty()) {
+      LOG.warn("Listener {} ignores unknown or disabled cipher suites: {}", listener, dropped);
     }
-    DefaultSslEngineFactory stores = new DefaultSslEngineFactory();
-    stores.configure(configs);
+    if (!TlsProperties.hasCustomFactory(configs)) {
+ requireReadable(configs, SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG);
+ requireReadable(configs, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG);
+ }
+ SslEngineFactory stores = factory(configs);
+    stores.configure(translated);
+    var engines =
+        new KafkaEngines(
+            stores, text(configs, SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG));
+    engines.client("", -1); // Fails on an unknown protocol, also without a key store.
     try {
       return new TlsStores(
           stores,
           new TlsSettings(
-              keys(configs, stores.keystore()),
-              trust(configs, stores.truststore()),
-              list(configs, SslConfigs.SSL_ENABLED_PROTOCOLS_CONFIG),
-              list(configs, SslConfigs.SSL_CIPHER_SUITES_CONFIG),
-              clientCertificate(configs),
-              !text(configs, SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG).isEmpty()));
+              listener, engines, provider(configs, stores), clientCertificate(configs)));
     } catch (GeneralSecurityException e) {
       throw new KafkaException("The key store cannot be used: " + e.getMessage(), e);
     }
+  }
+
+  /// Kafka's reader would log a stack trace, and not name the setting.
+ private static void requireReadable(Map<String, ?> configs, String key) {
+ String location = text(configs, key);
+ try { if (!location.isEmpty()) { Utils.readFileAsString(location); } } catch (IOException _) {
+ throw new ConfigException(key, location, "the file is missing or cannot be read"); }
+ }
+
+ private static SslEngineFactory factory(Map<String, ?> configs) {
+    String key = SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG;
+    if (!(configs.get(key) instanceof Class<?> type)) {
+      return new DefaultSslEngineFactory();
+    }
+    if (!SslEngineFactory.class.isAssignableFrom(type)) {
+      throw new ConfigException(key, type.getName(), "must implement SslEngineFactory");
+    }
+    return Utils.newInstance(type.asSubclass(SslEngineFactory.class));
+  }
+
+  private static TlsSettings.Provider provider(Map<String, ?> configs, SslEngineFactory stores)
+      throws GeneralSecurityException {
+    boolean selected = TlsProperties.selectsBoringSsl(configs);
+    if (TlsProperties.hasCustomFactory(configs)) {
+      return new EnginesOnly("its engines come from ssl.engine.factory.class");
+    }
+    if (!selected && configs.get(SslConfigs.SSL_PROVIDER_CONFIG) != null) {
+      return new EnginesOnly("ssl.provider is set");
+    }
+    if (configs.get(SslConfigs.SSL_SECURE_RANDOM_IMPLEMENTATION_CONFIG) != null) {
+      return new EnginesOnly("ssl.secure.random.implementation is set");
+    }
+    List<List<X509Certificate>> chains = chains(stores.keystore());
+    if (chains.size() != 1) {
+      return new EnginesOnly("the key store has " + chains.size() + " keys");
+    }
+    String type = chains.getFirst().getFirst().getPublicKey().getAlgorithm();
+    if (!type.equals("RSA") && !type.equals("EC")) {
+      return new EnginesOnly("BoringSSL does not support " + type + " keys");
+    }
+    return new BoringSslAllowed(
+        keys(configs, stores.keystore()), trust(configs, stores.truststore()), selected);
   }
 
   TlsSettings settings() {
@@ -74,38 +140,40 @@ final class TlsStores {
 
   /// Whether the settings or the files are others by now. Blocks for the files' time stamps.
   boolean isOutdated(Map<String, Object> configs) {
-    return stores.shouldBeRebuilt(configs);
+    return stores.shouldBeRebuilt(TlsProperties.forKafka(configs));
   }
 
   /// The listener's certificate first, then those that vouch for it; empty where it has none.
   List<X509Certificate> chain() {
-    KeyStore store = stores.keystore();
+    return chains(stores.keystore()).stream().findFirst().orElse(List.of());
+  }
+
+  private static List<List<X509Certificate>> chains(@Nullable KeyStore store) {
+    if (store == null) {
+      return List.of();
+    }
     try {
-      for (String alias : store == null ? List.<String>of() : Collections.list(store.aliases())) {
-        if (store.isKeyEntry(alias)) {
-          return Arrays.stream(store.getCertificateChain(alias))
-              .map(X509Certificate.class::cast)
-              .toList();
+      List<List<X509Certificate>> chains = new ArrayList<>();
+      for (String alias : Collections.list(store.aliases())) {
+        if (store.getCertificateChain(alias) instanceof Certificate[] chain) {
+          chains.add(Arrays.stream(chain).map(X509Certificate.class::cast).toList());
         }
       }
-      return List.of();
+      return chains;
     } catch (KeyStoreException e) {
       throw new IllegalStateException("a key store that was loaded", e);
     }
   }
 
-  private static @Nullable KeyManagerFactory keys(Map<String, ?> configs, @Nullable KeyStore store)
+  private static KeyManagerFactory keys(Map<String, ?> configs, KeyStore store)
       throws GeneralSecurityException {
-    if (store == null) {
-      return null;
-    }
-    Object password = configs.get(SslConfigs.SSL_KEY_PASSWORD_CONFIG);
-    if (password == null) {
-      password = configs.get(SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG);
+    String password = text(configs, SslConfigs.SSL_KEY_PASSWORD_CONFIG);
+    if (password.isEmpty()) {
+      password = text(configs, SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG);
     }
     KeyManagerFactory keys =
         KeyManagerFactory.getInstance(text(configs, SslConfigs.SSL_KEYMANAGER_ALGORITHM_CONFIG));
-    keys.init(store, password instanceof Password set ? set.value().toCharArray() : null);
+    keys.init(store, password.toCharArray());
     return keys;
   }
 
@@ -128,11 +196,6 @@ final class TlsStores {
       case "required" -> ClientCertificate.REQUIRED;
       default -> throw new ConfigException(key, word, "must be required, requested or none");
     };
-  }
-
-  private static String text(Map<String, ?> configs, String key) {
-    Object value = configs.get(key);
-    return value == null ? "" : value.toString();
   }
 
   private static List<String> list(Map<String, ?> configs, String key) {

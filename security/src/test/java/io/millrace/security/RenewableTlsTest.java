@@ -5,16 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.runtime.TlsSettings;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RenewableTlsTest {
 
@@ -117,5 +124,95 @@ class RenewableTlsTest {
 
     assertThatThrownBy(() -> ofNodes(settings("node1")).check(settings("expired")))
         .isInstanceOf(ConfigException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "wrong-key, true, must match",
+    "wrong-key, false, must match",
+    "expired, true, expired at",
+    "expired, false, expired at"
+  })
+  void theWorkingCertificateStaysIfATrialHandshakeFails(
+      String certificate, boolean ofNodes, String reason) {
+    RenewableTls tls = new RenewableTls("ANY", ofNodes, settings("node1"));
+    TlsSettings working = tls.get();
+
+    tls.renew(settings(certificate));
+
+    assertThat(tls.get()).isSameAs(working);
+    assertThatThrownBy(() -> tls.check(settings(certificate))).hasMessageContaining(reason);
+    assertThatThrownBy(ofNodes(settings(certificate))::requireUsable).hasMessageContaining(reason);
+  }
+
+  @Test
+  void suitesThatDoNotSuitTheProtocolFailTheTrial() {
+    Map<String, Object> settings = settings("node1");
+    settings.put("ssl.cipher.suites", List.of("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"));
+    assertThatThrownBy(ofNodes(settings)::requireUsable).hasMessageContaining("trial handshake");
+  }
+
+  @Test
+  void unknownSuitesAreIgnoredUnlessNoneIsLeft() {
+    Map<String, Object> settings = settings("node1");
+    settings.put("ssl.cipher.suites", List.of("UNKNOWN", "TLS_AES_256_GCM_SHA384"));
+    assertThat(ofNodes(settings).get().engines().server().getEnabledCipherSuites())
+        .containsExactly("TLS_AES_256_GCM_SHA384");
+    settings.put("ssl.cipher.suites", List.of("UNKNOWN"));
+    assertThatThrownBy(() -> ofNodes(settings)).hasMessageContaining("ssl.cipher.suites");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pkcs1", "sec1", "reversed"})
+  void otherPemFormsAreReadFromAFileAndInline(String form) throws IOException {
+    Map<String, Object> inline = settings(form);
+    Password text = new Password(new String(bytes(form), StandardCharsets.US_ASCII));
+    inline.remove("ssl.keystore.location");
+    inline.put("ssl.keystore.key", text);
+    inline.put("ssl.keystore.certificate.chain", text);
+
+    for (Map<String, Object> settings : List.of(settings(form), inline)) {
+      RenewableTls tls = ofNodes(settings);
+      tls.requireUsable();
+      assertThat(tls.chain().getFirst().getSubjectX500Principal()).hasToString("CN=node1");
+      TlsSettings first = tls.get();
+      tls.renew(settings);
+      assertThat(tls.get()).isSameAs(first);
+    }
+  }
+
+  @Test
+  void aConvertedFileIsRenewed() throws IOException {
+    Path store = Files.write(directory.resolve("node.pem"), bytes("reversed"));
+    RenewableTls tls = ofNodes(settings(store));
+    List<X509Certificate> before = tls.chain();
+
+    write(store, bytes("sec1"));
+    tls.renew(settings(store));
+
+    assertThat(tls.chain().getFirst()).isNotEqualTo(before.getFirst());
+  }
+
+  /// A plug-in with a setting of its own.
+  public static final class RelocatingFactory extends DefaultSslEngineFactory {
+    @Override
+    public void configure(Map<String, ?> configs) {
+      super.configure(settings(String.valueOf(configs.get("plugin.certificate"))));
+    }
+  }
+
+  @Test
+  void anEngineFactoryGetsItsOwnSettingsAndServesEveryConnection() {
+    RenewableTls tls =
+        ofNodes(
+            Map.of(
+                "ssl.engine.factory.class",
+                RelocatingFactory.class,
+                "plugin.certificate",
+                "node2"));
+
+    tls.requireMutualTrust();
+    assertThat(tls.chain().getFirst().getSubjectX500Principal()).hasToString("CN=node2");
+    assertThat(tls.get().provider()).isInstanceOf(TlsSettings.EnginesOnly.class);
   }
 }

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
-import javax.net.ssl.SSLException;
 import org.apache.kafka.common.network.ListenerName;
 
 /// A node's listening sockets. Bound before anything else is opened, because a quorum's members are
@@ -69,15 +68,6 @@ final class BoundListeners {
       } catch (NodeStartException e) {
         bound.close();
         throw e;
-      } catch (SSLException e) {
-        bound.close();
-        throw new NodeStartException(
-            "Listener "
-                + listener.name().value()
-                + " cannot use TLS: "
-                + e.getMessage()
-                + ". Set ssl.keystore.location to its certificate and key.",
-            e);
       } catch (IOException e) {
         bound.close();
         throw new NodeStartException(

@@ -18,11 +18,11 @@ import io.millrace.server.config.Listener;
 import io.millrace.server.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
@@ -42,7 +42,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// How each listener is secured, of this node and of those that it connects to.
-final class ListenerSecurity {
+public final class ListenerSecurity {
 
   private static final Logger LOG = LoggerFactory.getLogger(ListenerSecurity.class);
 
@@ -62,13 +62,33 @@ final class ListenerSecurity {
     this.protocols = config.values().effectiveListenerSecurityProtocolMap();
   }
 
+  /// Opens the stores, JAAS configurations and classes that a start would open for the listeners,
+  /// and runs the same trial handshakes. Binds no port.
+  ///
+  /// @throws NodeStartException as a start would
+  public static void check(NodeConfig config) throws NodeStartException {
+    ListenerSecurity security = new ListenerSecurity(config);
+    try {
+      security.tls(config.listeners().controllerNames().getFirst());
+      security.tls(config.listeners().interBroker());
+      for (Listener listener : config.listeners().all()) {
+        security.tls(listener.name());
+        security.authentication(listener.name());
+        security.sasl(listener.name(), () -> Runnable::run);
+      }
+    } catch (KafkaException | IllegalArgumentException | SecurityException e) {
+      throw new NodeStartException(RenewableTls.reason(e), e);
+    } finally {
+      security.close();
+    }
+  }
+
   private Map<String, ?> settings(ListenerName listener) {
     return config.values().valuesWithPrefixOverride(listener.configPrefix());
   }
 
   private boolean isOfNodes(ListenerName listener) {
-    return listener.equals(config.listeners().interBroker())
-        || config.listeners().controllerNames().contains(listener);
+    return new ListenerTls(config, listener).connectsNodes();
   }
 
   /// Null for a listener without TLS.
@@ -82,9 +102,9 @@ final class ListenerSecurity {
     RenewableTls read = known.get(listener);
     if (read == null) {
       try {
-        read =
-            new RenewableTls(
-                listener.value(), isOfNodes(listener), tlsSettings(config.values(), listener));
+        ListenerTls configured = new ListenerTls(config, listener);
+        read = configured.read();
+        configured.verify(read);
       } catch (KafkaException | IllegalArgumentException e) {
         throw new NodeStartException(
             "Listener "
@@ -137,22 +157,19 @@ final class ListenerSecurity {
     known.forEach((listener, tls) -> tls.renew(tlsSettings(values, listener)));
   }
 
-  /// Clients that sign in by SASL need a certificate only where that listener asks for it.
   private Map<String, ?> tlsSettings(KafkaValues values, ListenerName listener) {
-    Map<String, Object> settings =
-        new HashMap<>(values.valuesWithPrefixOverride(listener.configPrefix()));
-    String key = BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG;
-    if (protocols.get(listener) == SecurityProtocol.SASL_SSL
-        && !values.originals().containsKey(listener.configPrefix() + key)) {
-      settings.put(key, "none");
-    }
-    return settings;
+    return new ListenerTls(config, listener).settings(values);
   }
 
   /// How the clients of a listener sign in; null where they need not.
   ///
   /// @throws NodeStartException when they could not
   @Nullable SaslListener sasl(ListenerName listener, World world) throws NodeStartException {
+    return sasl(listener, () -> world.dedicatedLoop("sign-in"));
+  }
+
+  private @Nullable SaslListener sasl(ListenerName listener, Supplier<Executor> blocking)
+      throws NodeStartException {
     if (!NodeCredentials.isNeeded(protocols.get(listener))) {
       return null;
     }
@@ -161,7 +178,7 @@ final class ListenerSecurity {
       signIns.add(mechanisms);
       return new SaslListener(
           mechanisms,
-          mechanisms.blocks() ? world.dedicatedLoop("sign-in") : Runnable::run,
+          mechanisms.blocks() ? blocking.get() : Runnable::run,
           config.values().getInt(SocketServerConfigs.FAILED_AUTHENTICATION_DELAY_MS_CONFIG),
           config.values().getInt(BrokerSecurityConfigs.SASL_SERVER_MAX_RECEIVE_SIZE_CONFIG));
     } catch (ConfigException e) {

@@ -261,7 +261,7 @@ class TlsListenerTest {
     openssl("s_client -connect " + BOOTSTRAP + " -tls1_2 -CAfile " + TRUSTED);
     Await.untilTrue(
         "the log tells of the certificate",
-        () -> node.err().concat(node.out()).contains("PEER_DID_NOT_RETURN_A_CERTIFICATE"));
+        () -> node.err().concat(node.out()).contains("Empty client certificate chain"));
   }
 
   private static Socket say(byte[] bytes) throws IOException {

@@ -39,7 +39,10 @@ final class NodeCertificate {
 
   /// Lines of `server.properties` that let a node show it.
   String shown() {
-    return store("keystore") + "ssl.cipher.suites=TLS_AES_128_GCM_SHA256\n";
+    // Both brokers select the first. Without the others, Millrace could not use BoringSSL.
+    return store("keystore")
+        + "ssl.cipher.suites=TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384,"
+        + "TLS_CHACHA20_POLY1305_SHA256\n";
   }
 
   /// Lines that let a node believe whoever shows it, and nobody else.

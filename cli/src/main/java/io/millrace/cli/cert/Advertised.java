@@ -3,29 +3,29 @@ package io.millrace.cli.cert;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.input.NodeProperties;
+import io.millrace.security.RenewableTls;
+import io.millrace.server.ListenerTls;
 import io.millrace.server.config.InvalidConfiguration;
 import io.millrace.server.config.NodeConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.security.KeyStoreException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /// A listener with TLS as a node's configuration describes it.
 ///
 /// @param host what clients are told to connect to
 /// @param certificate what they are shown there
-record Advertised(String listener, String host, int port, X509Certificate certificate) {
+/// @param problems found by the trial handshakes of a start
+record Advertised(
+    String listener, String host, int port, X509Certificate certificate, List<String> problems) {
 
   /// All of a node, which need not run.
   ///
@@ -44,11 +44,7 @@ record Advertised(String listener, String host, int port, X509Certificate certif
     for (Endpoint endpoint : endpoints) {
       if (endpoint.securityProtocol() == SecurityProtocol.SSL
           || endpoint.securityProtocol() == SecurityProtocol.SASL_SSL) {
-        String listener = endpoint.listener();
-        String prefix = ListenerName.normalised(listener).configPrefix();
-        X509Certificate shown =
-            certificate(listener, config.values().valuesWithPrefixOverride(prefix));
-        found.add(new Advertised(listener, endpoint.host(), endpoint.port(), shown));
+        found.add(of(config, endpoint));
       }
     }
     if (found.isEmpty()) {
@@ -67,26 +63,31 @@ record Advertised(String listener, String host, int port, X509Certificate certif
     }
   }
 
-  private static X509Certificate certificate(String listener, Map<String, ?> settings) {
-    try (DefaultSslEngineFactory reader = new DefaultSslEngineFactory()) {
-      reader.configure(settings);
-      KeyStore store = reader.keystore();
-      if (store != null) {
-        for (String alias : Collections.list(store.aliases())) {
-          if (store.isKeyEntry(alias)) {
-            return (X509Certificate) store.getCertificate(alias);
-          }
-        }
-      }
-    } catch (KafkaException | KeyStoreException e) {
+  private static Advertised of(NodeConfig config, Endpoint endpoint) {
+    String listener = endpoint.listener();
+    ListenerTls configured = new ListenerTls(config, ListenerName.normalised(listener));
+    RenewableTls tls;
+    try {
+      tls = configured.read();
+    } catch (KafkaException | IllegalArgumentException e) {
       throw new CommandFailure(
           ExitCode.FAILED,
-          "the certificate of " + listener + " cannot be read: " + e.getMessage(),
+          "the certificate of " + listener + " cannot be read: " + RenewableTls.reason(e),
           "see ssl.keystore.location and its password",
           e);
     }
-    throw CommandFailure.failed(
-        listener + " has no certificate", "set ssl.keystore.location to it and its key");
+    if (tls.chain().isEmpty()) {
+      throw CommandFailure.failed(
+          listener + " has no certificate", "set ssl.keystore.location to it and its key");
+    }
+    List<String> problems = new ArrayList<>();
+    try {
+      configured.verify(tls);
+    } catch (KafkaException e) {
+      problems.add(RenewableTls.reason(e));
+    }
+    return new Advertised(
+        listener, endpoint.host(), endpoint.port(), tls.chain().getFirst(), problems);
   }
 
   /// Whether clients that compare names accept the certificate.

@@ -4,6 +4,7 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
+import io.millrace.cli.command.Logging;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -60,6 +61,7 @@ final class CertCheck implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    Logging.forCommand(console.err());
     List<X509Certificate> authorities = authority == null ? List.of() : Pem.certificates(authority);
     if (listeners.isEmpty() && config == null) {
       throw CommandFailure.usage(
@@ -80,6 +82,9 @@ final class CertCheck implements Callable<Integer> {
       Listener shown = Listener.ask(host, port, authorities);
       Facts facts = Facts.of(shown.chain().getFirst(), Instant.now());
       List<String> problems = problems(host, shown.fits(), facts);
+      if (!shown.handshakeFailure().isEmpty()) {
+        problems.add("the handshake fails: " + shown.handshakeFailure());
+      }
       if (!shown.trusted()) {
         problems.add("clients that trust " + authority + " refuse it");
       }
@@ -89,6 +94,7 @@ final class CertCheck implements Callable<Integer> {
     for (Advertised own : config == null ? List.<Advertised>of() : Advertised.by(config)) {
       Facts facts = Facts.of(own.certificate(), Instant.now());
       List<String> problems = problems(own.host(), own.fits(), facts);
+      problems.addAll(own.problems());
       print(own.listener() + "://" + own.host() + ":" + own.port(), facts, problems);
       status = problems.isEmpty() ? status : ExitCode.FAILED;
     }
@@ -99,6 +105,9 @@ final class CertCheck implements Callable<Integer> {
     List<String> problems = new ArrayList<>();
     if (facts.daysLeft() < days) {
       problems.add(facts.daysLeft() < 0 ? "it is over" : "it ends in less than " + days + " days");
+    }
+    if (facts.from().isAfter(Instant.now())) {
+      problems.add("it is not valid before " + facts.from());
     }
     if (!fits) {
       problems.add(

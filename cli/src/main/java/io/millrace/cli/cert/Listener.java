@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// @param chain the listener's own first
 /// @param fits whether its names include the host that was asked for
 /// @param trusted whether a given authority has signed it; true where none was given
-record Listener(List<X509Certificate> chain, boolean fits, boolean trusted) {
+/// @param handshakeFailure why this client rejected the handshake; empty if it did not
+record Listener(
+    List<X509Certificate> chain, boolean fits, boolean trusted, String handshakeFailure) {
   private static final int TIMEOUT_MS = 10_000;
 
   /// Connects, and looks at what the listener shows. Nothing else is sent to it.
@@ -35,6 +37,7 @@ record Listener(List<X509Certificate> chain, boolean fits, boolean trusted) {
   /// @param authorities empty for none
   static Listener ask(String host, int port, Collection<X509Certificate> authorities) {
     Witness witness = new Witness(authorities);
+    String handshakeFailure = "";
     try (Socket plain = new Socket()) {
       plain.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
       plain.setSoTimeout(TIMEOUT_MS);
@@ -56,10 +59,13 @@ record Listener(List<X509Certificate> chain, boolean fits, boolean trusted) {
             "is this a listener with TLS?",
             e);
       }
+      // The JDK has no exception type for a signature that does not match the certificate.
+      String reason = String.valueOf(e.getMessage());
+      handshakeFailure = reason.contains("signature") ? reason : "";
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JVM has TLS", e);
     }
-    return new Listener(witness.chain, witness.fits, witness.trusted);
+    return new Listener(witness.chain, witness.fits, witness.trusted, handshakeFailure);
   }
 
   private static boolean plainly(IOException e) {

@@ -5,7 +5,10 @@ import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.input.NodeProperties;
 import io.millrace.runtime.real.LocalFiles;
+import io.millrace.server.ListenerSecurity;
+import io.millrace.server.NodeStartException;
 import io.millrace.server.config.InvalidConfiguration;
+import io.millrace.server.config.ModuleKeys;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.tiering.store.open.SegmentStores;
 import java.nio.file.Files;
@@ -33,6 +36,8 @@ final class ConfigurationCheck {
     }
     NodeProcess.exports(config);
     checkStore(config);
+    checkListeners(config);
+    checkLogFile(config);
     console.line("The configuration is valid: node " + config.nodeId() + ", " + config.roles());
     console.line("  listeners " + config.properties().getOrDefault("listeners", "by default"));
     boolean usable = true;
@@ -45,6 +50,28 @@ final class ConfigurationCheck {
     }
     config.warnings().forEach(warning -> console.line("  warning: " + warning));
     return usable ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private static void checkListeners(NodeConfig config) {
+    try {
+      ListenerSecurity.check(config);
+    } catch (NodeStartException e) {
+      throw new CommandFailure(ExitCode.FAILED, "the node cannot start: " + e.getMessage(), "", e);
+    }
+  }
+
+  private static void checkLogFile(NodeConfig config) {
+    String name = config.properties().getOrDefault(ModuleKeys.LOG_FILE, "").strip();
+    Path file = Path.of(name);
+    boolean writable =
+        Files.exists(file)
+            ? Files.isWritable(file) && !Files.isDirectory(file)
+            : obstacle(file) == null;
+    if (!name.isEmpty() && !writable) {
+      throw CommandFailure.failed(
+          "the log cannot be written to " + file,
+          "set " + ModuleKeys.LOG_FILE + " to a file that this user may write");
+    }
   }
 
   private static void checkStore(NodeConfig config) {

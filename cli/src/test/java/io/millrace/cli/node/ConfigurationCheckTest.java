@@ -6,8 +6,13 @@ import io.millrace.cli.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// `millrace start --check`.
 class ConfigurationCheckTest {
@@ -31,6 +36,58 @@ class ConfigurationCheckTest {
     CommandRun run = check("log.dirs=" + file);
     assertThat(run.status()).isEqualTo(1);
     assertThat(run.out()).contains(file + "  CANNOT BE USED");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SSL, num.partitions=1, there is no certificate",
+    "SSL, ssl.keystore.location=missing.pem, missing.pem",
+    "SSL, ssl.truststore.location=missing.jks, missing.jks",
+    "SSL, ssl.enabled.protocols=TLSv9, TLSv9",
+    "SSL, ssl.engine.factory.class=java.lang.String, SslEngineFactory",
+    "SASL_PLAINTEXT, sasl.enabled.mechanisms=PLAIN, sasl.jaas.config",
+    "PLAINTEXT, log.file=., the log cannot be written"
+  })
+  void filesAndClassesAreOpened(String protocol, String line, String reason) throws IOException {
+    CommandRun run = checkListener(protocol, line);
+
+    assertThat(run.status()).isNotZero();
+    assertThat(run.out()).doesNotContain("is valid");
+    assertThat(run.err()).contains(reason).doesNotContain("\tat ");
+  }
+
+  @Test
+  void aKeyThatDoesNotMatchItsCertificateFailsBothChecksAndTheStart() throws IOException {
+    CommandRun.of("cert", "create", "node", "127.0.0.1", "--dir", directory.toString());
+    Path store = directory.resolve("node.pem");
+    assertThat(checkListener("SSL", "ssl.keystore.location=" + store).status()).isZero();
+    String key = "(?s)-----BEGIN PRIVATE KEY.*END PRIVATE KEY-----";
+    Matcher otherKey =
+        Pattern.compile(key).matcher(Files.readString(directory.resolve("ca-key.pem")));
+    assertThat(otherKey.find()).isTrue();
+    Files.writeString(store, Files.readString(store).replaceFirst(key, otherKey.group()));
+
+    String file = directory.resolve("server.properties").toString();
+    for (CommandRun run :
+        List.of(
+            CommandRun.of("start", "-c", file, "--check"),
+            CommandRun.of("cert", "check", "-c", file),
+            CommandRun.of("start", "-c", file))) {
+      assertThat(run.status()).isEqualTo(1);
+      assertThat(run.out() + run.err()).contains("the private key must match the certificate");
+    }
+  }
+
+  private CommandRun checkListener(String protocol, String line) throws IOException {
+    return check(
+        """
+        listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0,USERS://127.0.0.1:0
+        listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,USERS:%s
+        log.dirs=%s
+        ssl.keystore.type=PEM
+        %s
+        """
+            .formatted(protocol, directory.resolve("data"), line));
   }
 
   private CommandRun check(String lines) throws IOException {

@@ -2,6 +2,7 @@ package io.millrace.console.access;
 
 import io.millrace.admin.client.ClusterClients;
 import io.millrace.security.NodeCredentials;
+import io.millrace.security.TlsProperties;
 import io.millrace.server.NodeView;
 import java.time.Duration;
 import java.util.Comparator;
@@ -58,13 +59,14 @@ public final class NodeClients implements ClusterClients, AutoCloseable {
     connection.put(CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG, List.of());
     connection.put(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, false);
     if (protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL) {
-      settings.forEach((key, value) -> {
-        if (value != null
-            && key.startsWith("ssl.")
-            && AdminClientConfig.configNames().contains(key)) {
-          connection.put(key, value);
-        }
-      });
+      TlsProperties.forKafka(settings)
+          .forEach((key, value) -> {
+            if (value != null
+                && key.startsWith("ssl.")
+                && AdminClientConfig.configNames().contains(key)) {
+              connection.put(key, value);
+            }
+          });
     }
     if (NodeCredentials.isNeeded(protocol)) {
       connection.putAll(NodeCredentials.clientSettings(listener, settings));

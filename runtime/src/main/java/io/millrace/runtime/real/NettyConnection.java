@@ -38,7 +38,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   private final Output output;
   private final SendBurst burst;
   private final Runnable sender = this::sendWithBurst;
-  private final @Nullable SslHandler tls;
+  private final boolean encrypted;
+
+  /// Null until a TLS handshake has completed.
+  private @Nullable SSLSession tls;
 
   /// Null once the client's handshake is over, and where there is none.
   private @Nullable HandshakeBytes handshake;
@@ -54,18 +57,11 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   private @Nullable Throwable cause;
 
   /// Called in the channel's initialiser; what it sets is wrapped by Netty afterwards.
-  ///
-  /// @param tls in the channel's pipeline; null where the connection is not encrypted
-  NettyConnection(
-      NettyLoop loop,
-      Channel channel,
-      @Nullable SslHandler tls,
-      ConnectionHandler handler,
-      ColdReads coldReads) {
+  NettyConnection(NettyLoop loop, Channel channel, ConnectionHandler handler, ColdReads coldReads) {
     this.loop = loop;
     this.channel = channel;
     this.handler = handler;
-    this.tls = tls;
+    this.encrypted = TlsChannels.isEncrypted(channel);
     this.burst = loop.netty().burst();
     this.handshake = channel.pipeline().get(HandshakeBytes.class);
     this.received = new ReceiveMemory(loop.memory());
@@ -75,9 +71,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
             coldReads,
             loop.netty().turns(),
             loop.sends(),
-            tls == null ? null : loop.memory(),
+            encrypted ? loop.memory() : null,
             () -> loop.execute(this::writable));
-    if (tls == null) {
+    if (!encrypted) {
       channel.config().setRecvByteBufAllocator(received);
     } // Else what is read is encrypted, and is received once it is not.
   }
@@ -96,7 +92,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf bytes = (ByteBuf) message;
     try {
-      if (tls != null && !closed) {
+      if (encrypted && !closed) {
         received.add(bytes);
       } // Else [#received] holds them already.
     } catch (DirectMemoryFullException full) {
@@ -160,8 +156,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof SslHandshakeCompletionEvent over && over.isSuccess() && tls != null) {
-      TlsChannels.encryptWhole(tls);
+    if (event instanceof SslHandshakeCompletionEvent over && over.isSuccess()) {
+      tls = channel.pipeline().get(SslHandler.class).engine().getSession();
     }
     if (event instanceof SslHandshakeCompletionEvent && handshake != null) {
       if (channel.pipeline().context(handshake) != null) {
@@ -234,7 +230,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
   @Override
   public @Nullable SSLSession tls() {
-    return tls == null ? null : tls.engine().getSession();
+    return tls;
   }
 
   @Override

@@ -18,7 +18,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.BindException;
@@ -34,7 +33,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Sockets over Netty. No receive or send buffer size is set: the kernel's own tuning beats every
@@ -100,11 +98,10 @@ final class NettyNetwork implements Network {
                   @Override
                   protected void initChannel(Channel channel) {
                     NettyLoop loop = loopOf(channel);
-                    attach(
-                        loop,
-                        channel,
-                        tls == null ? null : tls.channels().encrypt(channel, loop.handshakes()),
-                        handlers.get());
+                    if (tls != null) {
+                      tls.channels().encrypt(channel, loop.handshakes());
+                    }
+                    attach(loop, channel, handlers.get());
                   }
                 });
     InetSocketAddress address =
@@ -142,19 +139,17 @@ final class NettyNetwork implements Network {
       int timeoutMs,
       @Nullable Supplier<TlsSettings> settings,
       ConnectionHandler handler) {
-    TlsChannels tls;
-    try {
-      tls = settings == null ? null : connecting(settings);
-    } catch (SSLException e) {
-      loop.execute(() -> handler.onClose(e));
-      return;
-    }
+    TlsChannels tls = settings == null ? null : connecting(settings);
     if (!(loop instanceof NettyLoop on)) {
       throw new IllegalArgumentException("not a connection loop: " + loop.name());
     }
     Consumer<Channel> prepare =
-        channel ->
-            attach(on, channel, tls == null ? null : tls.encrypt(channel, host, port), handler);
+        channel -> {
+          if (tls != null) {
+            tls.encrypt(channel, host, port);
+          }
+          attach(on, channel, handler);
+        };
     @Nullable InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
     if (literal != null) {
       connect(on, new InetSocketAddress(literal, port), timeoutMs, prepare, handler);
@@ -164,7 +159,7 @@ final class NettyNetwork implements Network {
   }
 
   /// There are few settings, and a context is dear.
-  private TlsChannels connecting(Supplier<TlsSettings> settings) throws SSLException {
+  private TlsChannels connecting(Supplier<TlsSettings> settings) {
     synchronized (connecting) {
       CurrentTls known = connecting.get(settings);
       if (known == null) {
@@ -235,10 +230,9 @@ final class NettyNetwork implements Network {
     return cause;
   }
 
-  private void attach(
-      NettyLoop loop, Channel channel, @Nullable SslHandler tls, ConnectionHandler handler) {
+  private void attach(NettyLoop loop, Channel channel, ConnectionHandler handler) {
     channels.add(channel);
-    channel.pipeline().addLast(new NettyConnection(loop, channel, tls, handler, coldReads));
+    channel.pipeline().addLast(new NettyConnection(loop, channel, handler, coldReads));
   }
 
   private NettyLoop loopOf(Channel channel) {

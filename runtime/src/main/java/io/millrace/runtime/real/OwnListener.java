@@ -1,7 +1,6 @@
 package io.millrace.runtime.real;
 
 import io.millrace.runtime.TlsSettings;
-import io.millrace.runtime.TlsSettings.ClientCertificate;
 import io.millrace.runtime.real.kernel.TimeSlice;
 import io.millrace.runtime.real.tls.CurrentTls;
 import io.millrace.runtime.real.tls.TlsChannels;
@@ -44,7 +43,7 @@ public final class OwnListener implements AutoCloseable {
   /// @param name of the loop's thread
   /// @param tls null for none. Clients need no certificate, whatever it says
   /// @param onOpen fills the pipeline of each new connection
-  /// @throws IOException when the address cannot be bound, or the certificates cannot be used
+  /// @throws IOException when the address cannot be bound
   public static OwnListener open(
       String name,
       String host,
@@ -55,7 +54,8 @@ public final class OwnListener implements AutoCloseable {
     CurrentTls encryption =
         tls == null
             ? null
-            : new CurrentTls(tls, settings -> TlsChannels.accepting(forAnybody(settings)));
+            : new CurrentTls(
+                tls, settings -> TlsChannels.accepting(settings.withoutClientAuth(name)));
     InetSocketAddress address =
         host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
     if (address.isUnresolved()) {
@@ -101,16 +101,6 @@ public final class OwnListener implements AutoCloseable {
       throw e;
     }
     return new OwnListener(group, bound.channel(), accepted);
-  }
-
-  private static TlsSettings forAnybody(TlsSettings settings) {
-    return new TlsSettings(
-        settings.keys(),
-        settings.trust(),
-        settings.protocols(),
-        settings.ciphers(),
-        ClientCertificate.NONE,
-        settings.checksHostName());
   }
 
   public int port() {

@@ -20,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NettyNetworkTest {
 
@@ -98,9 +100,10 @@ class NettyNetworkTest {
     }
   }
 
-  @Test
-  void showsTheCertificatesOfBothEnds() throws IOException {
-    try (TlsStage stage = new TlsStage()) {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void showsTheCertificatesOfBothEnds(boolean boringSsl) throws IOException {
+    try (TlsStage stage = new TlsStage(boringSsl)) {
       Peer server = new Peer();
       Peer client = new Peer();
       var acceptor = stage.world().network().listen("127.0.0.1", 0, () -> server);
@@ -111,7 +114,21 @@ class NettyNetworkTest {
       for (Peer peer : List.of(server, client)) {
         SSLSession session = Objects.requireNonNull(stage.await(peer.opened).tls());
         assertThat(session.getPeerPrincipal().getName()).isEqualTo("CN=node,O=test");
+        assertThat(session.getClass().getName().startsWith("io.netty")).isEqualTo(boringSsl);
       }
+    }
+  }
+
+  @Nested
+  class EncryptedByTheJdk extends NetworkContract {
+    @Override
+    protected Stage open() {
+      return new TlsStage(false);
+    }
+
+    @Override
+    protected String host() {
+      return "127.0.0.1";
     }
   }
 
@@ -119,7 +136,7 @@ class NettyNetworkTest {
   class Encrypted extends NetworkContract {
     @Override
     protected Stage open() {
-      return new TlsStage();
+      return new TlsStage(true);
     }
 
     @Override

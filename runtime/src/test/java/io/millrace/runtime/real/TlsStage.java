@@ -21,6 +21,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 
 /// The machine itself, with all connections encrypted.
@@ -29,12 +32,18 @@ final class TlsStage implements Stage {
   private static final String PASSWORD = "secret";
 
   private static final TlsSettings SETTINGS = settings();
+  private static final TlsSettings JDK_SETTINGS =
+      new TlsSettings(
+          "test",
+          SETTINGS.engines(),
+          new TlsSettings.EnginesOnly("under test"),
+          ClientCertificate.REQUIRED);
 
   private final RealStage real = new RealStage(true);
   private final World world;
 
-  TlsStage() {
-    world = new EncryptedWorld(real.world(), () -> SETTINGS);
+  TlsStage(boolean boringSsl) {
+    world = new EncryptedWorld(real.world(), () -> boringSsl ? SETTINGS : JDK_SETTINGS);
   }
 
   /// With a certificate for `localhost` and 127.0.0.1 that signs itself.
@@ -76,8 +85,13 @@ final class TlsStage implements Stage {
       TrustManagerFactory trust =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
       return new TlsSettings(
-          keys, trust, List.of("TLSv1.3", "TLSv1.2"), List.of(), ClientCertificate.REQUIRED, true);
+          "test",
+          new MutualTls(context),
+          new TlsSettings.BoringSslAllowed(keys, trust, true),
+          ClientCertificate.REQUIRED);
     } catch (IOException | GeneralSecurityException | InterruptedException e) {
       throw new AssertionError(e);
     }
@@ -157,6 +171,26 @@ final class TlsStage implements Stage {
     @Override
     public Workers workers() {
       return real.workers();
+    }
+  }
+
+  private record MutualTls(SSLContext context) implements TlsSettings.Engines {
+    @Override
+    public SSLEngine server() {
+      SSLEngine engine = context.createSSLEngine();
+      engine.setUseClientMode(false);
+      engine.setNeedClientAuth(true);
+      return engine;
+    }
+
+    @Override
+    public SSLEngine client(String host, int port) {
+      SSLEngine engine = context.createSSLEngine(host, port);
+      engine.setUseClientMode(true);
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      engine.setSSLParameters(parameters);
+      return engine;
     }
   }
 }

@@ -90,14 +90,11 @@ final class KeyPolicy {
           "socket.connection.setup.timeout.",
           "socket.receive.buffer.bytes",
           "socket.send.buffer.bytes",
-          "ssl.engine.factory.class",
-          "ssl.provider",
-          "ssl.secure.random.implementation",
           "transaction.two.phase.commit.enable",
           "unstable.api.versions.enable");
 
   /// How settings of SASL mechanisms begin, behind the listener's name.
-  private static final List<String> MECHANISMS =
+  static final List<String> MECHANISMS =
       List.of("plain.", "scram-sha-256.", "scram-sha-512.", "oauthbearer.", "gssapi.");
 
   /// What Kafka's authorizer reads, and nobody else.

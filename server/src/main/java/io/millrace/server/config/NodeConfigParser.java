@@ -212,18 +212,19 @@ final class NodeConfigParser {
     Map<String, ConfigDef.ConfigKey> keys =
         new HashMap<>(AbstractKafkaConfig.CONFIG_DEF.configKeys());
     keys.putAll(ModuleKeys.DEFINITIONS.configKeys());
+    ListenerKeys listenerKeys = new ListenerKeys(properties);
     properties.forEach((key, value) -> {
       KeyPolicy.refusal(key, value).ifPresent(problems::add);
       if (problems.concerns(key) && !KRaftConfigs.CONTROLLER_LISTENER_NAMES_CONFIG.equals(key)) {
         return;
       }
-      ConfigDef.@Nullable ConfigKey definition = keys.get(key);
-      if (KeyPolicy.isUnknown(key)) {
-        noteUnknown(key);
+      ConfigDef.@Nullable ConfigKey definition = keys.get(listenerKeys.setting(key).orElse(key));
+      if (KeyPolicy.isUnknown(key) || listenerKeys.isUnknown(key)) {
+        noteUnknown(key, listenerKeys);
       } else if (KeyPolicy.isMeaningless(key) || lacksAuthorizer(key)) {
         ignored.add(key);
       }
-      if (definition == null || isValid(definition, value)) {
+      if (definition == null || isValid(key, definition, value)) {
         usable.put(key, value);
       }
     });
@@ -240,11 +241,12 @@ final class NodeConfigParser {
         && properties.getOrDefault(ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG, "").isBlank();
   }
 
-  private void noteUnknown(String key) {
-    Optional<String> meant = Spelling.meant(key);
+  private void noteUnknown(String key, ListenerKeys listenerKeys) {
+    Optional<String> meant = Spelling.meant(key).or(() -> listenerKeys.meant(key));
     if (meant.isEmpty()) {
       (KeyPolicy.isMeaningless(key) ? ignored : unknown).add(key);
-    } else if (Spelling.isGrave(meant.get()) && !properties.containsKey(meant.get())) {
+    } else if (Spelling.isGrave(listenerKeys.setting(meant.get()).orElse(meant.get()))
+        && !properties.containsKey(meant.get())) {
       problems.add(
           key,
           null,
@@ -259,9 +261,11 @@ final class NodeConfigParser {
     }
   }
 
-  private boolean isValid(ConfigDef.ConfigKey definition, String value) {
+  private boolean isValid(String key, ConfigDef.ConfigKey definition, String value) {
     try {
-      Object parsed = ConfigDef.parseType(definition.name, value, definition.type);
+      // Behind a listener prefix, Kafka accepts this value in any case.
+      String text = key.endsWith(".ssl.client.auth") ? value.toLowerCase(Locale.ROOT) : value;
+      Object parsed = ConfigDef.parseType(definition.name, text, definition.type);
       if (definition.validator != null) {
         definition.validator.ensureValid(definition.name, parsed);
       }
@@ -274,7 +278,7 @@ final class NodeConfigParser {
       if (definition.hasDefault()) {
         allowed += ", or remove the property for the default " + defaultOf(definition);
       }
-      problems.add(definition.name, shown(definition, value), reasonOf(e), allowed);
+      problems.add(key, shown(definition, value), reasonOf(e), allowed);
       return false;
     }
   }

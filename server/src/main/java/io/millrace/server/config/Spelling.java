@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.server.config.QuotaConfig;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
@@ -55,6 +56,7 @@ final class Spelling {
           "transaction.state.log.replication.factor",
           "unclean.leader.election.enable");
 
+  private static final Pattern SEPARATORS = Pattern.compile("[\\s_.-]+");
   private static final Set<String> KNOWN = known();
 
   private static Set<String> known() {
@@ -76,7 +78,7 @@ final class Spelling {
     if (KNOWN.contains(key)) {
       return Optional.empty();
     }
-    String plain = key.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s_.-]+", ".");
+    String plain = plain(key);
     if (KNOWN.contains(plain)) {
       return Optional.of(plain);
     }
@@ -84,10 +86,20 @@ final class Spelling {
     if (ofTopics.containsKey(plain)) {
       return Optional.of(ofTopics.get(plain));
     }
+    return nearest(plain, KNOWN);
+  }
+
+  /// `key` in lower case, with a dot for every separator.
+  static String plain(String key) {
+    return SEPARATORS.matcher(key.strip().toLowerCase(Locale.ROOT)).replaceAll(".");
+  }
+
+  /// The name that differs least from `plain`, if the difference could be a typo.
+  static Optional<String> nearest(String plain, Set<String> names) {
     String nearest = "";
     int least = slipsAllowed(plain) + 1;
-    for (String name : KNOWN) {
-      int distance = distance(plain, name, least);
+    for (String name : names) {
+      int distance = distance(plain, plain(name), least);
       if (distance < least) {
         least = distance;
         nearest = name;
@@ -108,7 +120,7 @@ final class Spelling {
   }
 
   /// Letters to insert, drop, replace or swap with their neighbour; `limit` where it is not less.
-  private static int distance(String a, String b, int limit) {
+  static int distance(String a, String b, int limit) {
     if (Math.abs(a.length() - b.length()) >= limit) {
       return limit;
     }

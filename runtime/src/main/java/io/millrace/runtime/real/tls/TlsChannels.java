@@ -1,122 +1,90 @@
 package io.millrace.runtime.real.tls;
 
 import io.millrace.runtime.TlsSettings;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.OpenSsl;
-import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Encrypts channels: with BoringSSL where its library loads, which takes a fraction of the CPU of
-/// the JDK's own TLS, else with that.
+/// Encrypts channels with the configured engines, or with [BoringSsl] where the result is the same.
 public final class TlsChannels {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TlsChannels.class);
+  private final TlsSettings.Engines engines;
+  private final @Nullable SslContext boringSsl;
 
-  private final SslContext context;
-
-  private TlsChannels(SslContext context) {
-    this.context = context;
+  private TlsChannels(TlsSettings.Engines engines, @Nullable SslContext boringSsl) {
+    this.engines = engines;
+    this.boringSsl = boringSsl;
   }
 
-  /// For connections that are accepted.
-  ///
-  /// @throws SSLException when the settings cannot be used
-  public static TlsChannels accepting(TlsSettings settings) throws SSLException {
-    KeyManagerFactory keys = settings.keys();
-    if (keys == null) {
-      throw new SSLException("there is no certificate");
-    }
-    SslContextBuilder builder =
-        SslContextBuilder.forServer(decodedOnce(keys))
-            .clientAuth(
-                switch (settings.clientCertificate()) {
-                  case NONE -> ClientAuth.NONE;
-                  case REQUESTED -> ClientAuth.OPTIONAL;
-                  case REQUIRED -> ClientAuth.REQUIRE;
-                });
-    return new TlsChannels(build(builder, settings));
+  /// For accepted connections.
+  public static TlsChannels accepting(TlsSettings settings) {
+    return new TlsChannels(settings.engines(), BoringSsl.forServer(settings));
   }
 
-  /// For connections that are made.
-  ///
-  /// @throws SSLException when the settings cannot be used
-  public static TlsChannels connecting(TlsSettings settings) throws SSLException {
-    SslContextBuilder builder =
-        SslContextBuilder.forClient()
-            .endpointIdentificationAlgorithm(settings.checksHostName() ? "HTTPS" : "");
-    KeyManagerFactory keys = settings.keys();
-    if (keys != null) {
-      builder.keyManager(decodedOnce(keys));
-    }
-    return new TlsChannels(build(builder, settings));
+  /// For outgoing connections.
+  public static TlsChannels connecting(TlsSettings settings) {
+    return new TlsChannels(settings.engines(), BoringSsl.forClient(settings));
   }
 
-  private static SslContext build(SslContextBuilder builder, TlsSettings settings)
-      throws SSLException {
-    builder
-        .sslProvider(isNative() ? SslProvider.OPENSSL : SslProvider.JDK)
-        .trustManager(settings.trust())
-        .protocols(settings.protocols());
-    if (!settings.ciphers().isEmpty()) {
-      builder.ciphers(settings.ciphers(), SupportedCipherSuiteFilter.INSTANCE);
-    }
-    SslContext made = builder.build();
-    if (made.cipherSuites().isEmpty()) {
-      throw new SSLException("none of the cipher suites is known: " + settings.ciphers());
-    }
-    LOG.debug("{} with {}", made.getClass().getSimpleName(), made.cipherSuites());
-    return made;
-  }
-
-  /// Has each write encrypted into one buffer, where Netty would cut and copy it for each record.
-  /// Only where no handshake can come any more: Netty spins on a large write that the engine does
-  /// not take.
-  public static void encryptWhole(SslHandler established) {
-    if (isNative() && established.engine().getSession().getProtocol().equals("TLSv1.3")) {
-      established.setWrapDataSize(0);
-    }
-  }
-
-  /// BoringSSL would decode the key again for each handshake.
-  private static KeyManagerFactory decodedOnce(KeyManagerFactory keys) {
-    return isNative() ? new OpenSslCachingX509KeyManagerFactory(keys) : keys;
-  }
-
-  private static boolean isNative() {
-    return OpenSsl.isAvailable();
-  }
-
-  /// Encrypts a channel that is accepted, before anything else is in its pipeline.
+  /// Encrypts an accepted channel whose pipeline is still empty.
   ///
   /// @param turns of the channel's loop
-  public SslHandler encrypt(Channel channel, HandshakeTurns turns) {
-    SslHandler handler = context.newHandler(channel.alloc());
-    channel.pipeline().addLast(new FirstBytes(), new HandshakeBytes(turns), handler);
-    return handler;
+  public void encrypt(Channel channel, HandshakeTurns turns) {
+    channel.pipeline().addLast(new FirstBytes(), new HandshakeBytes(turns));
+    encrypt(channel);
   }
 
-  /// Encrypts a channel that is accepted on a loop where no client of the node waits for
-  /// handshakes.
+  /// Encrypts an accepted channel on a loop where handshakes delay no Kafka client.
   public void encrypt(Channel channel) {
-    channel.pipeline().addLast(context.newHandler(channel.alloc()));
+    channel.pipeline().addLast(new ProviderSelector(this));
   }
 
-  /// Encrypts a channel that is made to this host, before anything else is in its pipeline.
-  ///
-  /// @param host null for a channel that is accepted
-  public SslHandler encrypt(Channel channel, @Nullable String host, int port) {
-    SslHandler handler = context.newHandler(channel.alloc(), host, port);
-    channel.pipeline().addLast(handler);
+  /// Encrypts an outgoing channel whose pipeline is still empty.
+  public void encrypt(Channel channel, String host, int port) {
+    SslHandler handler =
+        boringSsl == null
+            ? new SslHandler(engines.client(host, port))
+            : boringSsl.newHandler(channel.alloc(), host, port);
+    channel.pipeline().addLast(adjustedAfterHandshake(handler));
+  }
+
+  /// Whether one of the `encrypt` methods was applied to the channel.
+  public static boolean isEncrypted(Channel channel) {
+    return channel.pipeline().get(ProviderSelector.class) != null
+        || channel.pipeline().get(SslHandler.class) != null;
+  }
+
+  SslHandler serverHandler(ByteBufAllocator allocator, boolean suitsBoringSsl) {
+    return adjustedAfterHandshake(
+        boringSsl != null && suitsBoringSsl
+            ? boringSsl.newHandler(allocator)
+            : new SslHandler(engines.server()));
+  }
+
+  private static SslHandler adjustedAfterHandshake(SslHandler handler) {
+    handler
+        .handshakeFuture()
+        .addListener(handshake -> {
+          if (handshake.isSuccess()) {
+            adjust(handler);
+          }
+        });
     return handler;
+  }
+
+  private static void adjust(SslHandler established) {
+    SSLEngine engine = established.engine();
+    if (!engine.getSession().getProtocol().equals(BoringSsl.PROTOCOL)) {
+      // Kafka rejects renegotiation. Without a cipher suite it cannot start.
+      engine.setEnabledCipherSuites(new String[0]);
+    } else if (engine instanceof ReferenceCountedOpenSslEngine) {
+      // One buffer per write instead of one per record. Not earlier: during a handshake, Netty
+      // spins on a large write that the engine does not consume.
+      established.setWrapDataSize(0);
+    }
   }
 }

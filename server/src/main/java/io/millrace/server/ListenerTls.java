@@ -1,0 +1,77 @@
+package io.millrace.server;
+
+import io.millrace.security.RenewableTls;
+import io.millrace.security.TlsProperties;
+import io.millrace.server.config.KafkaValues;
+import io.millrace.server.config.NodeConfig;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads and verifies the TLS configuration of one listener. A start, `start --check` and `cert
+/// check` all use it, so they agree.
+public record ListenerTls(NodeConfig config, ListenerName listener) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
+
+  /// Reads the stores.
+  ///
+  /// @throws KafkaException naming the setting or file that cannot be used
+  public RenewableTls read() {
+    return new RenewableTls(listener.value(), connectsNodes(), settings(config.values()));
+  }
+
+  /// Runs the trial handshakes that a start requires.
+  ///
+  /// @throws KafkaException with the reason why one fails
+  public void verify(RenewableTls tls) {
+    boolean bound = config.listeners().named(listener).isPresent();
+    if (bound || !tls.chain().isEmpty()) {
+      tls.requireUsable();
+    }
+    if (bound && connectsNodes()) {
+      try {
+        tls.requireMutualTrust();
+      } catch (KafkaException e) {
+        // Kafka requires it of the inter-broker listener only.
+        if (listener.equals(config.listeners().interBroker()) && hasOtherNodes()) {
+          throw e;
+        }
+        LOG.warn("Listener {}: {}", listener.value(), e.getMessage());
+      }
+    }
+  }
+
+  private boolean hasOtherNodes() {
+    return !config.roles().controller()
+        || config.quorumVoters().size() > 1
+        || config.quorumBootstrapServers().size() > 1;
+  }
+
+  boolean connectsNodes() {
+    return listener.equals(config.listeners().interBroker())
+        || config.listeners().controllerNames().contains(listener);
+  }
+
+  /// The listener's settings in `values`, which may include dynamic changes.
+  Map<String, ?> settings(KafkaValues values) {
+    String prefix = listener.configPrefix();
+    Map<String, Object> settings = new HashMap<>(values.valuesWithPrefixOverride(prefix));
+    if (TlsProperties.hasCustomFactory(settings)) {
+      values.originalsWithPrefix(prefix).forEach(settings::putIfAbsent);
+      values.originals().forEach(settings::putIfAbsent);
+    }
+    // As in Kafka, SASL clients need a certificate only if the listener's own setting says so.
+    String key = BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG;
+    if (values.effectiveListenerSecurityProtocolMap().get(listener) == SecurityProtocol.SASL_SSL
+        && !values.originals().containsKey(prefix + key)) {
+      settings.put(key, "none");
+    }
+    return settings;
+  }
+}
