@@ -2,8 +2,11 @@ package io.millrace.cli;
 
 import io.millrace.cli.acl.AclCommands;
 import io.millrace.cli.cert.CertCommands;
+import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.cluster.ClusterCommands;
+import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.Examples;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.completion.CompletionCommand;
@@ -25,8 +28,11 @@ import io.millrace.cli.user.UserCommands;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.IntSupplier;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /// The commands as picocli sees them.
@@ -85,9 +91,23 @@ final class CommandLines {
     root.setUsageHelpWidth(100);
     root.setUsageHelpAutoWidth(console.terminal());
     root.setCaseInsensitiveEnumValuesAllowed(true);
+    root.setExecutionStrategy(parsed -> execute(console, parsed));
     root.setExecutionExceptionHandler((thrown, _, _) -> Main.failed(console, thrown));
     root.setParameterExceptionHandler((wrong, _) -> misused(console, wrong));
     return root;
+  }
+
+  /// Every command that connects to a cluster runs under a [Deadline].
+  private static int execute(Console console, ParseResult parsed) {
+    boolean connects =
+        parsed.asCommandLineList().getLast().getMixins().values().stream()
+            .anyMatch(ClientOptions.class::isInstance);
+    IntSupplier command = () -> new RunLast().execute(parsed);
+    try {
+      return connects ? new Deadline(System::nanoTime).enforce(command) : command.getAsInt();
+    } catch (CommandFailure expired) {
+      return Main.failed(console, expired);
+    }
   }
 
   private static List<String> needed(String first) {

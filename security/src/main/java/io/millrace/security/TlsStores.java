@@ -73,10 +73,10 @@ final class TlsStores {
       LOG.warn("Listener {} ignores unknown or disabled cipher suites: {}", listener, dropped);
     }
     if (!TlsProperties.hasCustomFactory(configs)) {
- requireReadable(configs, SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG);
- requireReadable(configs, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG);
- }
- SslEngineFactory stores = factory(configs);
+      requireReadable(configs, SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG);
+      requireReadable(configs, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG);
+    }
+    SslEngineFactory stores = factory(configs);
     stores.configure(translated);
     var engines =
         new KafkaEngines(
@@ -93,13 +93,18 @@ final class TlsStores {
   }
 
   /// Kafka's reader would log a stack trace, and not name the setting.
- private static void requireReadable(Map<String, ?> configs, String key) {
- String location = text(configs, key);
- try { if (!location.isEmpty()) { Utils.readFileAsString(location); } } catch (IOException _) {
- throw new ConfigException(key, location, "the file is missing or cannot be read"); }
- }
+  private static void requireReadable(Map<String, ?> configs, String key) {
+    String location = text(configs, key);
+    try {
+      if (!location.isEmpty()) {
+        Utils.readFileAsString(location);
+      }
+    } catch (IOException _) {
+      throw new ConfigException(key, location, "the file is missing or cannot be read");
+    }
+  }
 
- private static SslEngineFactory factory(Map<String, ?> configs) {
+  private static SslEngineFactory factory(Map<String, ?> configs) {
     String key = SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG;
     if (!(configs.get(key) instanceof Class<?> type)) {
       return new DefaultSslEngineFactory();

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -73,21 +74,36 @@ public final class Commands implements AutoCloseable {
   }
 
   /// Runs a command with this standard input.
-  public synchronized Program.Ended run(List<String> words, String input) {
+  public Program.Ended run(List<String> words, String input) {
+    return ended(exchange(Map.of("words", words, "input", input)));
+  }
+
+  /// Runs these commands at the same time, each with this standard input.
+  public List<Program.Ended> runConcurrently(List<List<String>> all, String input) {
+    List<Program.Ended> results = new ArrayList<>();
+    exchange(all.stream().map(words -> Map.of("words", words, "input", input)).toList())
+        .forEach(answer -> results.add(ended(answer)));
+    return results;
+  }
+
+  private static Program.Ended ended(JsonNode answer) {
+    return new Program.Ended(
+        answer.path("status").asInt(), answer.path("out").asText(), answer.path("err").asText());
+  }
+
+  private synchronized JsonNode exchange(Object request) {
     try {
-      commands.write(JSON.writeValueAsString(Map.of("words", words, "input", input)));
+      commands.write(JSON.writeValueAsString(request));
       commands.newLine();
       commands.flush();
       String line =
           CompletableFuture.supplyAsync(this::answer)
               .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
               .join();
-      JsonNode answer = JSON.readTree(line);
-      return new Program.Ended(
-          answer.path("status").asInt(), answer.path("out").asText(), answer.path("err").asText());
+      return JSON.readTree(line);
     } catch (IOException | CompletionException | IllegalArgumentException e) {
       process.destroyForcibly();
-      throw new AssertionError("no answer to millrace " + String.join(" ", words), e);
+      throw new AssertionError("no answer to millrace " + request, e);
     }
   }
 

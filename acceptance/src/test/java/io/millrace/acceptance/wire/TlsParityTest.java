@@ -150,7 +150,8 @@ class TlsParityTest {
   void bothBrokersAcceptTheSameHandshakes() throws IOException {
     Map<String, Boolean> millrace = outcomes(Software.MILLRACE);
     assertThat(millrace).containsExactlyEntriesOf(outcomes(Software.KAFKA));
- assertThat(millrace.entrySet()).noneMatch(row -> row.getKey().startsWith(row.getValue() ? "-" : "+"));
+    assertThat(millrace.entrySet())
+        .noneMatch(row -> row.getKey().startsWith(row.getValue() ? "-" : "+"));
   }
 
   private static Map<String, Boolean> outcomes(Software software) throws IOException {

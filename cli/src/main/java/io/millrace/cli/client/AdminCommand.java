@@ -2,6 +2,7 @@ package io.millrace.cli.client;
 
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
@@ -27,7 +28,7 @@ public abstract class AdminCommand implements Callable<Integer> {
   /// What the [Admin] of [#run] was made with, for further clients.
   protected Map<String, Object> clientConfig = Map.of();
 
-  /// What the progress line says; any thread.
+  /// What the progress line says; any thread. A change renews the [Deadline].
   protected volatile String progress = "";
 
   protected AdminCommand(Console console) {
@@ -40,8 +41,9 @@ public abstract class AdminCommand implements Callable<Integer> {
     Logging.forCommand(console.err());
     clientConfig = client.connect();
     progress = "waiting for " + client.bootstrap();
+    Deadline.current().track(() -> progress, () -> true);
     try (var _ = Progress.show(console, () -> progress);
-        Admin admin = Admin.create(clientConfig)) {
+        Admin admin = DeadlineAdmin.create(clientConfig)) {
       return run(admin);
     } catch (KafkaException e) {
       throw Failures.of(client.bootstrap(), e);
@@ -58,8 +60,9 @@ public abstract class AdminCommand implements Callable<Integer> {
     for (T thing : things) {
       try {
         action.accept(thing);
+        Deadline.current().renew();
       } catch (CommandFailure failure) {
-        if (things.size() == 1) {
+        if (things.size() == 1 || Deadline.current().hasExpired()) {
           throw failure;
         }
         console.flush();

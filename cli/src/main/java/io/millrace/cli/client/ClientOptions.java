@@ -1,6 +1,7 @@
 package io.millrace.cli.client;
 
 import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.input.NodeProperties;
 import io.millrace.cli.node.RunningNodes;
@@ -10,7 +11,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,10 @@ import picocli.CommandLine.Option;
 /// How a command reaches the cluster; the same options everywhere.
 public final class ClientOptions {
   private static final int CONNECT_TIMEOUT_MS = 3_000;
+  private static final int DEFAULT_TIMEOUT_SECONDS = 15;
+  private static final int MAX_TIMEOUT_SECONDS = 2_000_000;
+  private static final List<String> CLIENT_TIMEOUTS =
+      List.of("default.api.timeout.ms", "delivery.timeout.ms", "max.block.ms");
 
   @Option(
       names = {"-b", "--bootstrap-server"},
@@ -53,9 +60,8 @@ public final class ClientOptions {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      defaultValue = "15",
-      description = "How long to wait for an answer (default: ${DEFAULT-VALUE}).")
-  int timeoutSeconds;
+      description = "Fail after this long without progress (default: 15).")
+  @Nullable Integer timeoutSeconds;
 
   private Profile profiled = new Profile("", "", Map.of());
 
@@ -64,12 +70,15 @@ public final class ClientOptions {
   ///
   /// @throws CommandFailure if none does
   public Map<String, Object> connect() {
+    if (timeoutSeconds() < 1 || timeoutSeconds() > MAX_TIMEOUT_SECONDS) {
+      throw CommandFailure.usage(
+          "--timeout " + timeoutSeconds, "allowed: 1 to " + MAX_TIMEOUT_SECONDS + " seconds");
+    }
     resolve();
-    requireListener();
     Map<String, Object> config = new HashMap<>();
     config.put("client.id", "millrace-cli");
-    config.put("request.timeout.ms", timeoutSeconds * 1_000);
-    config.put("default.api.timeout.ms", timeoutSeconds * 1_000);
+    config.put("request.timeout.ms", timeoutSeconds() * 1_000);
+    config.put("default.api.timeout.ms", timeoutSeconds() * 1_000);
     config.put("enable.metrics.push", "false");
     if (nothingSaysHow()) {
       Path found = RunningNodes.ofUser().settings(bootstrap);
@@ -86,7 +95,34 @@ public final class ClientOptions {
     }
     config.putAll(properties);
     config.put("bootstrap.servers", bootstrap);
+    Duration limit = limit(config);
+    Deadline.current().start(limit, () -> timedOut(limit));
+    requireListener();
     return config;
+  }
+
+  /// Without `--timeout`, a longer time-out among the client properties applies.
+  private Duration limit(Map<String, Object> config) {
+    long limitMs = timeoutSeconds() * 1_000L;
+    for (String key : CLIENT_TIMEOUTS) {
+      String value = String.valueOf(config.get(key)).strip();
+      if (!hasTimeout() && value.matches("\\d{1,12}")) {
+        limitMs = Math.max(limitMs, Long.parseLong(value));
+      }
+    }
+    return Duration.ofMillis(limitMs);
+  }
+
+  private CommandFailure timedOut(Duration limit) {
+    return new CommandFailure(
+        ExitCode.UNREACHABLE,
+        "timed out after " + limit.toSeconds() + " s waiting for " + bootstrap,
+        "see what is wrong: millrace health; --timeout waits longer");
+  }
+
+  /// Whether the user gave `--timeout`.
+  public boolean hasTimeout() {
+    return timeoutSeconds != null;
   }
 
   /// Whether the user leaves it to the command how it signs in.
@@ -106,7 +142,7 @@ public final class ClientOptions {
 
   /// How long to wait for an answer.
   public int timeoutSeconds() {
-    return timeoutSeconds;
+    return Objects.requireNonNullElse(timeoutSeconds, DEFAULT_TIMEOUT_SECONDS);
   }
 
   /// [#connect] to these servers instead of those that the options name.

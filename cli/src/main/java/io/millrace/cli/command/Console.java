@@ -3,6 +3,7 @@ package io.millrace.cli.command;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -48,7 +49,17 @@ public record Console(
   }
 
   private static PrintStream utf8(FileDescriptor file, int bufferBytes) {
-    var buffered = new BufferedOutputStream(new FileOutputStream(file), bufferBytes);
+    var stream =
+        new FileOutputStream(file) {
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            // A pager may block the output for any time.
+            try (var _ = Deadline.current().pause()) {
+              super.write(bytes, offset, length);
+            }
+          }
+        };
+    var buffered = new BufferedOutputStream(stream, bufferBytes);
     return new PrintStream(buffered, file == FileDescriptor.err, StandardCharsets.UTF_8);
   }
 

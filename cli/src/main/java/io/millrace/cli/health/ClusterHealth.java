@@ -6,6 +6,7 @@ import io.millrace.admin.health.Observation;
 import io.millrace.admin.health.Observations;
 import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.QuorumView;
+import io.millrace.cli.client.DeadlineAdmin;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
@@ -127,7 +128,7 @@ public record ClusterHealth(
   /// @throws CommandFailure if nobody answers
   public static ClusterHealth ask(Map<String, Object> config) {
     String servers = String.valueOf(config.get("bootstrap.servers"));
-    try (Admin admin = Admin.create(impatient(config))) {
+    try (Admin admin = DeadlineAdmin.create(impatient(config))) {
       var soon = new DescribeClusterOptions().timeoutMs(2 * REQUEST_TIMEOUT_MS);
       Failures.await("cluster", admin.describeCluster(soon).clusterId());
 

@@ -4,6 +4,7 @@ import io.millrace.admin.health.Diagnosis;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
@@ -62,6 +63,9 @@ public final class HealthCommand implements Callable<Integer> {
       throw CommandFailure.usage("--watch and --wait exclude each other", "give one of them");
     }
     Logging.forCommand(console.err());
+    if (watch || waitSeconds != null) {
+      Deadline.current().lift();
+    }
     return watch ? watch() : waitSeconds == null ? once() : waitFor(waitSeconds);
   }
 

@@ -2,6 +2,7 @@ package io.millrace.cli.reassign;
 
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -139,7 +140,8 @@ public final class Reassignment {
 
   /// @param leaves what an interruption leaves behind, in words
   public static void pause(long ms, String leaves) {
-    try {
+    Deadline.current().renew(); // The cluster has responded to the previous poll.
+    try (var _ = Deadline.current().pause()) {
       TimeUnit.MILLISECONDS.sleep(ms);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

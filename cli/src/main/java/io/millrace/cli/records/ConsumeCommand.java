@@ -5,18 +5,18 @@ import io.millrace.cli.client.ClientWarnings;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
+import io.millrace.cli.records.OffsetRange.Mark;
 import io.millrace.cli.records.text.Escapes;
 import io.millrace.cli.records.text.JsonPrinter;
 import io.millrace.cli.records.text.RecordOutput;
 import io.millrace.cli.records.text.RecordPrinter;
 import io.millrace.cli.records.text.Template;
 import io.millrace.cli.records.text.TemplatePrinter;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.List;
@@ -56,7 +56,9 @@ import picocli.CommandLine.Parameters;
       "  millrace consume orders --from-beginning -e --json       all of it, as `produce -i dump` reads"
     })
 public final class ConsumeCommand implements Callable<Integer> {
-  private static final int OUTPUT_BUFFER_BYTES = 1 << 16;
+  /// A rebalance waits for the session of a killed member, which lasts 45 s by default.
+  private static final Duration JOIN_ALLOWANCE = Duration.ofSeconds(45);
+
   private static final long CLOSE_TIMEOUT_MS = 5_000;
 
   private final Console console;
@@ -112,6 +114,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Mixin JsonOption json = new JsonOption();
 
   private @Nullable Template template;
+  private boolean groupStartsAtEnd;
 
   public ConsumeCommand(Console console) {
     this.console = console;
@@ -122,7 +125,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     requireOptions();
     Logging.forCommand(console.err());
     var closed = new CountDownLatch(1);
-    try (OutputStream out = new BufferedOutputStream(console.out(), OUTPUT_BUFFER_BYTES);
+    try (var out = new ConsumeOutput(console, group != null);
         var warnings = ClientWarnings.listen(client.bootstrap());
         var consumer =
             new KafkaConsumer<>(
@@ -141,26 +144,50 @@ public final class ConsumeCommand implements Callable<Integer> {
   private int consume(
       KafkaConsumer<byte[], byte[]> consumer,
       ClientWarnings warnings,
-      OutputStream out,
+      ConsumeOutput out,
       CountDownLatch closed)
       throws IOException {
     Thread onSignal = wakeOnSignal(consumer, closed);
     RecordPrinter printer = printer(RecordOutput.of(console, out, nullText));
-    var run = new ConsumeRun(console, consumer, warnings, extent, client.timeoutSeconds());
+    var run = new ConsumeRun(console, consumer, warnings, extent, topics);
+    var commits = new GroupCommits(consumer, out, groupStartsAtEnd);
+    Deadline deadline = Deadline.current();
+    deadline.renew();
+    deadline.explain(() -> timedOut(warnings, group != null && !commits.hasJoined()));
     try {
       if (group == null) {
-        run.assign(topics);
+        run.assign();
       } else {
-        consumer.subscribe(topics);
+        run.subscribe(commits, client.hasTimeout() ? Duration.ZERO : JOIN_ALLOWANCE);
       }
-      long printed = run.print(printer, selection, out, group != null);
+      long printed = run.print(printer, selection, out);
+      commits.finish();
       Runtime.getRuntime().removeShutdownHook(onSignal);
       return end(printed);
+    } catch (WakeupException _) {
+      commits.finish();
+      return ExitCode.OK;
     } catch (TimeoutException e) {
-      // A broker that does not answer would not answer the goodbye either.
-      consumer.close(CloseOptions.timeout(Duration.ofSeconds(1)));
       throw warnings.failure("topic " + String.join(",", topics), e);
+    } finally {
+      // Closing commits nothing more, and an unresponsive broker must not delay it.
+      commits.onPartitionsLost(consumer.assignment());
+      long leftMs = deadline.remaining().map(Duration::toMillis).orElse(CLOSE_TIMEOUT_MS);
+      consumer.close(
+          CloseOptions.timeout(Duration.ofMillis(Math.clamp(leftMs, 0, CLOSE_TIMEOUT_MS))));
     }
+  }
+
+  private CommandFailure timedOut(ClientWarnings warnings, boolean joining) {
+    String step = joining ? "joining group " + group : "reading " + String.join(",", topics);
+    ClientWarnings.Warning cause = warnings.latest();
+    return cause == null
+        ? new CommandFailure(
+            ExitCode.UNREACHABLE,
+            "timed out " + step,
+            "see what is wrong: millrace health; --timeout waits longer")
+        : new CommandFailure(
+            cause.exitCode(), "timed out " + step + ": " + cause.text(), cause.remedy());
   }
 
   private void requireOptions() {
@@ -193,11 +220,14 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   private Map<String, Object> config() {
     Map<String, Object> config = client.connect();
-    config.putIfAbsent("auto.offset.reset", extent.fromBeginning ? "earliest" : "latest");
+    groupStartsAtEnd =
+        extent.from() instanceof Mark.BeforeEnd && !config.containsKey("auto.offset.reset");
+    // The start is set explicitly. If retention overtakes a position, the remaining records follow.
+    config.putIfAbsent("auto.offset.reset", "earliest");
     config.putIfAbsent("isolation.level", isolationLevel);
     config.putIfAbsent("allow.auto.create.topics", "false");
     config.putIfAbsent("fetch.max.wait.ms", 200);
-    // What is committed is what was printed, see Printing.
+    // What is committed is what was printed, see GroupCommits.
     config.put("enable.auto.commit", "false");
     if (group != null) {
       config.put("group.id", group);

@@ -1,13 +1,11 @@
 package io.millrace.cli.records;
 
 import io.millrace.cli.client.ClientWarnings;
-import io.millrace.cli.client.ClientWarnings.Warning;
-import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.records.OffsetRange.Mark;
 import io.millrace.cli.records.text.RecordPrinter;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,34 +13,50 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /// One call of `consume`: polls and prints until an option ends it.
 final class ConsumeRun {
   private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+  private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Console console;
   private final Consumer<byte[], byte[]> consumer;
   private final ClientWarnings warnings;
   private final Extent extent;
-  private final int timeoutSeconds;
+  private final List<String> topics;
+  private final Deadline deadline = Deadline.current();
+  private @Nullable GroupCommits commits;
+  private long probedNs = System.nanoTime();
   private volatile long read;
 
-  /// @param timeoutSeconds how long a command that ends by itself waits for a broker that is away
   ConsumeRun(
       Console console,
       Consumer<byte[], byte[]> consumer,
       ClientWarnings warnings,
       Extent extent,
-      int timeoutSeconds) {
+      List<String> topics) {
     this.console = console;
     this.consumer = consumer;
     this.warnings = warnings;
     this.extent = extent;
-    this.timeoutSeconds = timeoutSeconds;
+    this.topics = topics;
   }
 
-  /// Reads these topics alone, without a group.
-  void assign(List<String> topics) {
+  /// Reads the topics as a member of the consumer's group.
+  ///
+  /// @param joinAllowance how much longer than the deadline the first rebalance may take
+  void subscribe(GroupCommits listener, Duration joinAllowance) {
+    commits = listener;
+    consumer.partitionsFor(topics.getFirst()); // An unresponsive cluster gets no allowance.
+    deadline.extend(joinAllowance);
+    consumer.subscribe(topics, listener);
+  }
+
+  /// Reads the topics alone, without a group.
+  void assign() {
     List<TopicPartition> partitions;
     Map<TopicPartition, Long> offsets;
     try (var _ = StallNotes.of(console::note, warnings, () -> true, () -> 0, true)) {
@@ -67,13 +81,11 @@ final class ConsumeRun {
 
   /// Prints records until the end that the options name.
   ///
-  /// @param commits whether the group's offsets follow what was read
   /// @return how many were printed
-  long print(RecordPrinter printer, Selection selection, OutputStream out, boolean commits)
-      throws IOException {
+  long print(RecordPrinter printer, Selection selection, ConsumeOutput out) throws IOException {
     var reach = new Reach(consumer, extent.end());
     long limit = extent.maxMessages == null ? Long.MAX_VALUE : extent.maxMessages;
-    var printing = new Printing(consumer, printer, selection, reach, limit);
+    var printing = new Printing(printer, selection, reach, limit);
     long lastNs = System.nanoTime();
     try (var _ = StallNotes.of(console::note, warnings, () -> true, () -> read, false)) {
       while (true) {
@@ -82,12 +94,18 @@ final class ConsumeRun {
         int count = printing.print(records);
         read += count;
         out.flush();
-        console.out().flush();
-        if (console.out().checkError()) {
+        if (out.isBroken(0)) {
           return printing.printed(); // nobody reads any more
         }
-        if (commits && count > 0) {
-          consumer.commitSync(printing.offsets());
+        boolean advanced =
+            records.nextOffsets().entrySet().stream()
+                .anyMatch(next -> reach.includes(next.getKey(), next.getValue().offset()));
+        if (count > 0 || advanced) {
+          deadline.renew();
+          probedNs = System.nanoTime();
+        }
+        if (commits != null) {
+          commits.onWritten(printing.offsets());
         }
         lastNs = count > 0 ? System.nanoTime() : lastNs;
         double idle = (System.nanoTime() - lastNs) / (double) TimeUnit.SECONDS.toNanos(1);
@@ -95,17 +113,36 @@ final class ConsumeRun {
         if (tired || printing.isFull() || reach.isReached()) {
           return printing.printed();
         }
-        requireBroker(lastNs, idle);
+        if (commits == null || commits.hasJoined()) {
+          allowIdling();
+        }
       }
     }
   }
 
-  /// Who reads up to an end does not wait for ever for a broker that is away.
-  private void requireBroker(long lastNs, double idleSeconds) {
-    Warning warning = warnings.since(lastNs);
-    boolean away = warning != null && System.nanoTime() - warning.atNs() < POLL.toNanos() * 20;
-    if (warning != null && away && extent.end() != null && idleSeconds > timeoutSeconds) {
-      throw new CommandFailure(warning.exitCode(), warning.text(), warning.remedy());
+  /// Waiting for records that do not exist yet is no time-out, as long as the leaders confirm it. A
+  /// command without an end outlasts any outage.
+  private void allowIdling() {
+    if (extent.end() == null && extent.maxMessages == null) {
+      deadline.lift();
+    } else if (System.nanoTime() - probedNs > PROBE_INTERVAL_NS) {
+      if (isCaughtUp()) {
+        deadline.renew();
+      }
+      probedNs = System.nanoTime();
+    }
+  }
+
+  private boolean isCaughtUp() {
+    try {
+      if (consumer.assignment().isEmpty()) {
+        consumer.listTopics(PROBE_TIMEOUT);
+        return extent.end() == null; // Without partitions, an end is never reached.
+      }
+      return consumer.endOffsets(consumer.assignment(), PROBE_TIMEOUT).entrySet().stream()
+          .allMatch(end -> consumer.position(end.getKey(), PROBE_TIMEOUT) >= end.getValue());
+    } catch (TimeoutException _) {
+      return false;
     }
   }
 }

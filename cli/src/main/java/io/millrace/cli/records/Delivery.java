@@ -6,11 +6,13 @@ import io.millrace.cli.input.DoubtfulInput;
 import io.millrace.cli.records.text.InputRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Sends records and counts what became of them. Written by one thread; the counts of
@@ -98,6 +100,18 @@ final class Delivery {
     if (failed != null) {
       throw failed;
     }
+  }
+
+  boolean hasFailed() {
+    return failure.get() != null;
+  }
+
+  /// The failure to report when the command's deadline expires.
+  CommandFailure timedOut() {
+    CommandFailure why = warnings.failure("records", new TimeoutException());
+    String message = (sent - acknowledged()) + " records were not acknowledged: " + why.message();
+    return Objects.requireNonNullElse(
+        failure.get(), new CommandFailure(why.exitCode(), message, why.remedy()));
   }
 
   /// How many records the cluster has.

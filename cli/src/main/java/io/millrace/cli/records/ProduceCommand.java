@@ -5,6 +5,7 @@ import io.millrace.cli.client.ClientWarnings;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.command.JsonOption;
@@ -22,6 +23,7 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -110,6 +112,9 @@ public final class ProduceCommand implements Callable<Integer> {
         var run =
             new ProduceRun(
                 console, input, delivery, new Destinations(producer, warnings, config), partition);
+        Deadline deadline = Deadline.current();
+        deadline.renew();
+        deadline.track(delivery::acknowledged, () -> run.isWaiting() || delivery.hasFailed());
         try (var _ =
             StallNotes.of(this::tell, warnings, run::isWaiting, delivery::acknowledged, true)) {
           run.check(source, maxBytes(config));
@@ -130,6 +135,11 @@ public final class ProduceCommand implements Callable<Integer> {
   private void finish(
       Producer<?, ?> producer, ProduceRun run, Input source, Delivery delivery, long startedNs)
       throws IOException {
+    Deadline.current()
+        .explain(() -> {
+          report(delivery, (System.nanoTime() - startedNs) / 1e9);
+          return delivery.timedOut();
+        });
     CommandFailure failure = null;
     // Nothing is drawn over what a person types.
     try (var _ =
@@ -179,9 +189,16 @@ public final class ProduceCommand implements Callable<Integer> {
     config.putIfAbsent("compression.type", compression);
     config.putIfAbsent("linger.ms", 5);
     config.putIfAbsent("batch.size", 1 << 17);
-    config.putIfAbsent("delivery.timeout.ms", timeoutMs + 5_000);
+    // Leaves time to retry at a new leader. A user's value is text, so it is not replaced.
+    config.replace("request.timeout.ms", timeoutMs, timeoutMs / 3 * 2);
+    int attemptMs = millis(config, "request.timeout.ms") + millis(config, "linger.ms");
+    config.putIfAbsent("delivery.timeout.ms", Math.max(timeoutMs, attemptMs));
     config.putIfAbsent("max.block.ms", timeoutMs);
     return config;
+  }
+
+  private static int millis(Map<String, Object> config, String key) {
+    return (int) ConfigDef.parseType(key, config.get(key), ConfigDef.Type.INT);
   }
 
   private static long maxBytes(Map<String, Object> config) {

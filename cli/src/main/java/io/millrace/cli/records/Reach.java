@@ -55,6 +55,11 @@ final class Reach {
             .allMatch(each -> consumer.position(each) >= ends.getOrDefault(each, 0L));
   }
 
+  /// Whether a position lies within the range that is read.
+  boolean includes(TopicPartition partition, long position) {
+    return position <= ends.getOrDefault(partition, Long.MAX_VALUE);
+  }
+
   /// The offsets of a mark, within what the partitions have.
   static Map<TopicPartition, Long> offsets(
       Consumer<?, ?> consumer, Mark mark, Collection<TopicPartition> partitions) {

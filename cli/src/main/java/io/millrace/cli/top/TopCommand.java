@@ -2,9 +2,11 @@ package io.millrace.cli.top;
 
 import io.millrace.admin.group.Arrivals;
 import io.millrace.cli.client.ClientOptions;
+import io.millrace.cli.client.DeadlineAdmin;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
@@ -71,7 +73,7 @@ public final class TopCommand implements Callable<Integer> {
     Map<String, Object> config = ClusterHealth.impatient(client.connect());
     Admin admin = null;
     try {
-      admin = Admin.create(config);
+      admin = DeadlineAdmin.create(config);
       return run(admin);
     } catch (KafkaException e) {
       throw Failures.of(client.bootstrap(), e);
@@ -93,6 +95,7 @@ public final class TopCommand implements Callable<Integer> {
       Page.plain(client.bootstrap(), measured(admin)).forEach(console::line);
       return ExitCode.OK;
     }
+    Deadline.current().lift();
     try (screen) {
       // A client's complaints would be written over the page, which tells them in its own words.
       Logging.forCommand(
@@ -106,6 +109,7 @@ public final class TopCommand implements Callable<Integer> {
   private int objects(Admin admin) {
     console.json(measured(admin).toJson());
     console.flush();
+    Deadline.current().lift();
     while (!once && !console.out().checkError()) {
       pause();
       try {

@@ -3,6 +3,7 @@ package io.millrace.cli.topic;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.metadata.balance.ByteCount;
@@ -78,7 +79,7 @@ public final class TopicList extends AdminCommand {
   }
 
   private static void watch() {
-    try {
+    try (var _ = Deadline.current().pause()) {
       Thread.sleep(WATCHED_SECONDS * 1_000L);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -195,6 +196,15 @@ public final class LibC {
     return (int) call(Functions.FCNTL, descriptor, command, argument, 0, 0, 0) == 0;
   }
 
+  /// Waits up to `timeoutMs` for the last reader of a pipe to close it; returns whether it has.
+  public static boolean awaitBrokenPipe(int descriptor, int timeoutMs) {
+    try (Arena arena = Arena.ofConfined()) {
+      // A struct pollfd that requests no event: errors are always reported.
+      MemorySegment request = arena.allocateFrom(ValueLayout.JAVA_INT, descriptor, 0);
+      return (int) call(Functions.POLL, request.address(), 1, timeoutMs, 0, 0, 0) > 0;
+    }
+  }
+
   public static int pageBytes() {
     return (int) call(Functions.GETPAGESIZE, 0, 0, 0, 0, 0, 0);
   }
@@ -243,6 +253,7 @@ public final class LibC {
     static final MemorySegment FDATASYNC = find("fdatasync");
     static final MemorySegment FTRUNCATE = find("ftruncate");
     static final MemorySegment FCNTL = find("fcntl");
+    static final MemorySegment POLL = find("poll");
     static final MemorySegment MMAP = find("mmap");
     static final MemorySegment MUNMAP = find("munmap");
     static final MemorySegment MINCORE = find("mincore");

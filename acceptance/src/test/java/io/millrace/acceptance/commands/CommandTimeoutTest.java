@@ -1,0 +1,115 @@
+package io.millrace.acceptance.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
+import io.millrace.acceptance.harness.LocalCluster;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Suite;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/// Every command that connects to a cluster ends by its `--timeout`. The Kafka clients' own
+/// time-outs are set to an hour, so a command that relies on them fails this test by hanging.
+@OnlyMillrace
+class CommandTimeoutTest {
+
+  private static final String OPTIONS =
+      " --timeout 3 -X request.timeout.ms=3600000 -X default.api.timeout.ms=3600000"
+          + " -X max.block.ms=3600000 -b ";
+
+  private static final List<String> COMMANDS =
+      List.of(
+          """
+          produce d; consume d --from-beginning -e; consume d -n 1; consume d -g g -e
+          consume d -g h --group-protocol consumer -e
+          health; top --once --interval 1; cluster status
+          topic list; topic describe d; topic create a b c; topic alter spare -p 9
+          topic delete spare; topic hot d; topic send-back d; topic trim spare -o 0
+          group list; group describe g; group lag; group delete g
+          group reset-offsets g --to-earliest -t d; group delete-offsets g --topic d
+          config describe topic d; config set topic d segment.ms=600000
+          config unset topic d segment.ms
+          acl list; acl allow u read topic d; acl deny u read topic d; acl check u read topic d
+          acl remove u --execute
+          quota list; quota set user u producer_byte_rate=1MB; quota delete user u
+          user list; user add u; user password u; user remove u --execute
+          partition status; partition reassign d --replicas 1,2,3; partition elect
+          partition move d:0 --from 1 --to 2; partition balance --sample 0; partition cancel
+          broker list; broker cordon 3; broker uncordon 3; broker drain 3; broker remove 3
+          quorum describe; quorum add 9 --endpoint 127.0.0.1:9; quorum remove 9
+          txn list; txn describe t; txn abort --hanging; tier status
+          """
+              .strip()
+              .split("; |\n", -1));
+
+  private static final Commands PROCESS = new Commands("");
+
+  @AfterAll
+  static void stop() {
+    PROCESS.close();
+  }
+
+  @Test
+  void aPortThatNeverAnswers() throws IOException {
+    try (var silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
+      assertAllFail(runAll("127.0.0.1:" + silent.getLocalPort()));
+    }
+  }
+
+  @Test
+  void aDeadQuorumAndThenAFrozenBroker() {
+    LocalCluster cluster = new LocalCluster(Suite.scratchDirectory("timeouts"));
+    try {
+      cluster.start();
+      cluster.millrace("topic", "create", "d", "spare", "-p", "3", "-r", "3");
+      cluster.kill(2);
+      cluster.kill(3);
+
+      Map<String, Program.Ended> results = runAll(cluster.bootstrap());
+      for (String command :
+          List.of("produce d", "consume d -g g -e", "topic create a b c", "health")) {
+        assertThat(Clients.at(results, command).exitCode()).as(command).isIn(1, 3);
+      }
+
+      Commands.run(
+              List.of("cluster", "pause", "--dir", cluster.directory().toString(), "--node", "1"))
+          .expectSuccess();
+      assertAllFail(runAll(cluster.bootstrap()));
+      cluster.kill(1);
+    } finally {
+      cluster.stop();
+    }
+  }
+
+  private static void assertAllFail(Map<String, Program.Ended> results) {
+    assertThat(results.entrySet())
+        .filteredOn(result ->
+            !List.of(1, 3).contains(result.getValue().exitCode())
+                || result.getValue().err().isBlank())
+        .isEmpty();
+  }
+
+  private static Map<String, Program.Ended> runAll(String bootstrap) {
+    List<Program.Ended> ended =
+        PROCESS.runConcurrently(
+            COMMANDS.stream()
+                .map(command -> List.of((command + OPTIONS + bootstrap).split(" ")))
+                .toList(),
+            "a-record-or-password\n");
+    Map<String, Program.Ended> results = new LinkedHashMap<>();
+    for (int i = 0; i < ended.size(); i++) {
+      assertThat(ended.get(i).err()).as(COMMANDS.get(i)).doesNotContain("unexpected failure");
+      results.put(COMMANDS.get(i), ended.get(i));
+    }
+    return results;
+  }
+}

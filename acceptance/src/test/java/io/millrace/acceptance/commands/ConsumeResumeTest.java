@@ -1,0 +1,134 @@
+package io.millrace.acceptance.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Broker;
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
+import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.Program;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// However `consume --group` ends, the next run skips no record.
+class ConsumeResumeTest {
+
+  private static final List<String> VALUES =
+      IntStream.range(0, 300).mapToObj(i -> "v" + i).toList();
+
+  @RegisterExtension
+  static final Broker broker =
+      Broker.judged()
+          .with("group.initial.rebalance.delay.ms", "0")
+          .with("group.consumer.min.heartbeat.interval.ms", "200")
+          .with("group.consumer.heartbeat.interval.ms", "200");
+
+  private final String topic = broker.clients().topic("resume", 3);
+
+  @ParameterizedTest
+  @ValueSource(strings = {"classic", "consumer"})
+  void afterALimit(String protocol) {
+    produce();
+    List<String> read =
+        new ArrayList<>(consume("--from-beginning -n 4 --group-protocol " + protocol));
+    read.addAll(consume("-e --group-protocol " + protocol));
+    assertThat(read).containsExactlyInAnyOrderElementsOf(VALUES);
+  }
+
+  @Test
+  void afterARunFromTheEndThatReadNothing() {
+    produce();
+    assertThat(consume("-e")).isEmpty();
+    produce();
+    assertThat(consume("-e")).containsExactlyInAnyOrderElementsOf(VALUES);
+  }
+
+  @Test
+  void afterRetentionHasPassedTheCommittedOffset() {
+    consume("-e");
+    produce();
+    Clients.get(
+        broker
+            .clients()
+            .admin()
+            .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(10)))
+            .all());
+    assertThat(consume("-e")).hasSize(290);
+  }
+
+  @Test
+  void afterAClosedPipe() {
+    produce();
+    assertThat(piped("--from-beginning -e", "head -4")).hasSize(4);
+    assertThat(piped("-e", "cat")).containsExactlyInAnyOrderElementsOf(VALUES);
+    assertThat(consume("-e")).isEmpty();
+  }
+
+  @Test
+  void afterASignal() {
+    try (Producer<String, String> producer = broker.clients().producer()) {
+      producer.send(new ProducerRecord<>(topic, 0, null, "first"));
+    }
+    try (Program.Running running = Millrace.command(words("--from-beginning")).start()) {
+      Await.untilTrue("the record is printed", () -> running.out().contains("first"));
+      running.terminate().awaitEnd(Duration.ofSeconds(60));
+    }
+    produce();
+    assertThat(consume("-e")).containsExactlyInAnyOrderElementsOf(VALUES);
+  }
+
+  @Test
+  void waitingForNewRecordsIsNoTimeOut() {
+    Program.Ended ended =
+        Commands.run(
+            List.of(
+                "consume",
+                topic,
+                "-n",
+                "1",
+                "--timeout",
+                "3",
+                "--idle-timeout",
+                "5",
+                "-b",
+                broker.bootstrap()));
+    assertThat(ended.err()).contains("only 0 of 1 records came");
+  }
+
+  private void produce() {
+    try (Producer<String, String> producer = broker.clients().producer()) {
+      for (int i = 0; i < VALUES.size(); i++) {
+        producer.send(new ProducerRecord<>(topic, i % 3, null, VALUES.get(i)));
+      }
+    }
+  }
+
+  private String[] words(String options) {
+    return "consume %1$s -g %1$s -b %2$s %3$s"
+        .formatted(topic, broker.bootstrap(), options)
+        .split(" ");
+  }
+
+  private List<String> consume(String options) {
+    return Commands.run(List.of(words(options))).expectSuccess().lines();
+  }
+
+  private List<String> piped(String options, String reader) {
+    return Millrace.command(words(options))
+        .behind(List.of("sh", "-c", "\"$0\" \"$@\" | " + reader))
+        .run()
+        .lines();
+  }
+}

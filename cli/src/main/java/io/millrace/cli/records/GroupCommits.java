@@ -1,0 +1,149 @@
+package io.millrace.cli.records;
+
+import io.millrace.cli.command.Deadline;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
+
+/// Commits the offsets of `consume --group` so that the next run skips no record, however this one
+/// ends.
+///
+/// 1. A partition without a committed offset gets its start position committed on assignment.
+///    Otherwise the next run would start at the end of each partition that this one did not reach.
+/// 2. An offset is committed only after the records before it were written. A pipe's reader must
+///    also have read them and kept the pipe open for [#READER_EXIT_MS].
+final class GroupCommits implements ConsumerRebalanceListener {
+
+  /// A reader that has had enough, such as `head`, exits within this time.
+  private static final int READER_EXIT_MS = 250;
+
+  /// Limits the last wait for a reader, which may itself be waiting for this process to exit.
+  private static final int MAX_DRAIN_WAITS = 8;
+
+  /// Offsets that are safe once the output has been read up to `bytes`.
+  private record Checkpoint(Map<TopicPartition, OffsetAndMetadata> offsets, long bytes) {}
+
+  private final Consumer<?, ?> consumer;
+  private final ConsumeOutput out;
+  private final boolean startsAtEnd;
+  private final Map<TopicPartition, OffsetAndMetadata> uncommitted = new HashMap<>();
+  private @Nullable Checkpoint checkpoint;
+  private long readAtNs;
+  private boolean checkpointRead;
+  private volatile boolean joined;
+
+  /// @param startsAtEnd for partitions without a committed offset; else `auto.offset.reset` applies
+  GroupCommits(Consumer<?, ?> consumer, ConsumeOutput out, boolean startsAtEnd) {
+    this.consumer = consumer;
+    this.out = out;
+    this.startsAtEnd = startsAtEnd;
+  }
+
+  /// Whether the group has given this member an assignment, which may be empty.
+  boolean hasJoined() {
+    return joined;
+  }
+
+  @Override
+  public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+    Deadline.current().renew();
+    joined = true;
+    despiteSignal(() -> commitStartPositions(partitions));
+  }
+
+  private void commitStartPositions(Collection<TopicPartition> partitions) {
+    Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(Set.copyOf(partitions));
+    List<TopicPartition> fresh =
+        partitions.stream().filter(it -> committed.get(it) == null).toList();
+    if (startsAtEnd && !fresh.isEmpty()) {
+      consumer.seekToEnd(fresh);
+    }
+    Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
+    fresh.forEach(each -> starts.put(each, new OffsetAndMetadata(consumer.position(each))));
+    uncommitted.putAll(starts);
+    commit(starts);
+  }
+
+  @Override
+  public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+    finish();
+    onPartitionsLost(partitions);
+  }
+
+  @Override
+  public void onPartitionsLost(Collection<TopicPartition> partitions) {
+    partitions.forEach(uncommitted::remove);
+    checkpoint = null;
+  }
+
+  /// Commits what is safe by now. Called after each poll, once its records have been flushed.
+  void onWritten(Map<TopicPartition, OffsetAndMetadata> offsets) {
+    uncommitted.putAll(offsets);
+    if (!out.isPipe()) {
+      finish();
+      return;
+    }
+    if (checkpoint == null) {
+      checkpoint = new Checkpoint(Map.copyOf(uncommitted), out.writtenBytes());
+      checkpointRead = false;
+    }
+    if (!checkpointRead) {
+      checkpointRead = out.readBytes() >= checkpoint.bytes;
+      readAtNs = System.nanoTime();
+    } else if (System.nanoTime() - readAtNs > READER_EXIT_MS * 1_000_000L && !out.isBroken(0)) {
+      commit(checkpoint.offsets);
+      checkpoint = null;
+    }
+  }
+
+  /// Commits everything that was written, unless the reader has gone.
+  void finish() {
+    checkpoint = null;
+    if (!uncommitted.isEmpty() && readerStays()) {
+      despiteSignal(() -> commit(Map.copyOf(uncommitted)));
+    }
+  }
+
+  private boolean readerStays() {
+    try (var _ = Deadline.current().pause()) {
+      boolean drained = false;
+      for (int i = 0; i < MAX_DRAIN_WAITS && !drained; i++) {
+        drained = out.readBytes() >= out.writtenBytes();
+        if (out.isBroken(READER_EXIT_MS)) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  private void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
+    try {
+      if (!offsets.isEmpty()) {
+        consumer.commitSync(offsets);
+        offsets.forEach(uncommitted::remove);
+      }
+    } catch (RebalanceInProgressException _) {
+      // They stay uncommitted, and the next commit includes them.
+    }
+  }
+
+  /// Completes a step that a signal interrupts, and leaves the signal for the next poll.
+  private void despiteSignal(Runnable step) {
+    try {
+      step.run();
+    } catch (WakeupException _) {
+      step.run();
+      consumer.wakeup();
+    }
+  }
+}
