@@ -71,8 +71,14 @@ class CommandTimeoutTest {
     try {
       cluster.start();
       cluster.millrace("topic", "create", "d", "spare", "-p", "3", "-r", "3");
-      cluster.kill(2);
+      cluster.millrace("topic", "create", "moved", "-p", "1", "-r", "1");
+      cluster.millrace("partition", "reassign", "moved", "--replicas", "1", "--execute");
       cluster.kill(3);
+      Program.Ended stalled =
+          cluster.run(
+              "partition", "reassign", "moved", "--replicas", "3", "--execute", "--timeout", "3");
+      assertThat(stalled.exitCode()).as(stalled.err()).isEqualTo(3);
+      cluster.kill(2);
 
       Map<String, Program.Ended> results = runAll(cluster.bootstrap());
       for (String command :

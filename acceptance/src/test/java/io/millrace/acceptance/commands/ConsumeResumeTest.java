@@ -47,6 +47,38 @@ class ConsumeResumeTest {
     assertThat(read).containsExactlyInAnyOrderElementsOf(VALUES);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"classic", "consumer"})
+  void afterJoiningAGroupThatHasMembers(String protocol) {
+    produce();
+    String other = broker.clients().topic("other", 1);
+    try (Program.Running member =
+        Millrace.command(
+                "consume",
+                other,
+                "-g",
+                topic,
+                "--group-protocol",
+                protocol,
+                "-b",
+                broker.bootstrap())
+            .start()) {
+      Await.untilTrue(
+          "the member has joined",
+          () ->
+              !Clients.get(
+                      broker
+                          .clients()
+                          .admin()
+                          .listConsumerGroupOffsets(topic)
+                          .partitionsToOffsetAndMetadata())
+                  .isEmpty());
+      assertThat(consume("--from-beginning -n 4 --group-protocol " + protocol)).hasSize(4);
+      member.terminate().awaitEnd(Duration.ofSeconds(60));
+    }
+    assertThat(consume("-e")).hasSize(296);
+  }
+
   @Test
   void afterARunFromTheEndThatReadNothing() {
     produce();

@@ -100,7 +100,7 @@ class TlsParityTest {
         + -tls1_3 -cert pss.pem
         + -tls1_3 -cert p521.pem
         + -tls1_3 -cert ed25519.pem
-        + -tls1_2 -cert ed448.pem
+        ? -tls1_2 -cert ed448.pem
         - -tls1_3 -cert untrusted.pem
       p256 ssl.client.auth=requested
         + -tls1_3

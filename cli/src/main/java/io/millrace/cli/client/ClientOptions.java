@@ -7,6 +7,7 @@ import io.millrace.cli.input.NodeProperties;
 import io.millrace.cli.node.RunningNodes;
 import io.millrace.cli.profile.Profile;
 import io.millrace.cli.profile.Profiles;
+import io.millrace.security.TlsProperties;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -98,7 +100,11 @@ public final class ClientOptions {
     Duration limit = limit(config);
     Deadline.current().start(limit, () -> timedOut(limit));
     requireListener();
-    return config;
+    try {
+      return TlsProperties.forKafka(config);
+    } catch (ConfigException e) {
+      throw Failures.of("client properties", e);
+    }
   }
 
   /// Without `--timeout`, a longer time-out among the client properties applies.

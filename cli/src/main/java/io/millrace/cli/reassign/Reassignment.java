@@ -4,6 +4,7 @@ import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
@@ -123,14 +125,30 @@ public final class Reassignment {
 
   private void await(Set<TopicPartition> partitions) {
     while (true) {
-      int left = running(admin, partitions).size();
+      Collection<PartitionReassignment> pending = running(admin, partitions).values();
+      int left = pending.size();
       if (left == 0) {
         return;
       }
       progress.accept(
           "copying: " + (partitions.size() - left) + " of " + partitions.size() + " partitions");
-      pause();
+      if (anyCanProceed(pending)) {
+        pause();
+      } else if (Deadline.current().remaining().filter(Duration::isNegative).isPresent()) {
+        throw new CommandFailure(
+            ExitCode.UNREACHABLE,
+            "timed out: " + left + " reassignments wait for a broker that is down",
+            "they continue when it returns; see: millrace partition status");
+      } else {
+        sleep(POLL_MS, "the copying goes on");
+      }
     }
+  }
+
+  private boolean anyCanProceed(Collection<PartitionReassignment> pending) {
+    List<Integer> alive =
+        Failures.await("brokers", admin.describeCluster().nodes()).stream().map(Node::id).toList();
+    return pending.stream().anyMatch(each -> alive.containsAll(each.addingReplicas()));
   }
 
   /// Waits a moment for the cluster, which copies meanwhile.
@@ -142,6 +160,12 @@ public final class Reassignment {
   public static void pause(long ms, String leaves) {
     Deadline.current().renew(); // The cluster has responded to the previous poll.
     try (var _ = Deadline.current().pause()) {
+      sleep(ms, leaves);
+    }
+  }
+
+  private static void sleep(long ms, String leaves) {
+    try {
       TimeUnit.MILLISECONDS.sleep(ms);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

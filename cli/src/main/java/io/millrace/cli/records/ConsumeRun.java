@@ -50,7 +50,15 @@ final class ConsumeRun {
   /// @param joinAllowance how much longer than the deadline the first rebalance may take
   void subscribe(GroupCommits listener, Duration joinAllowance) {
     commits = listener;
-    consumer.partitionsFor(topics.getFirst()); // An unresponsive cluster gets no allowance.
+    // Before the allowance, which an unresponsive cluster does not get.
+    List<TopicPartition> partitions =
+        topics.stream()
+            .flatMap(topic -> consumer.partitionsFor(topic).stream())
+            .map(info -> new TopicPartition(info.topic(), info.partition()))
+            .toList();
+    if (extent.fromBeginning) {
+      listener.commitBeginnings(partitions);
+    }
     deadline.extend(joinAllowance);
     consumer.subscribe(topics, listener);
   }
@@ -107,13 +115,14 @@ final class ConsumeRun {
         if (commits != null) {
           commits.onWritten(printing.offsets());
         }
-        lastNs = count > 0 ? System.nanoTime() : lastNs;
+        boolean joining = commits != null && !commits.hasJoined();
+        lastNs = count > 0 || joining ? System.nanoTime() : lastNs;
         double idle = (System.nanoTime() - lastNs) / (double) TimeUnit.SECONDS.toNanos(1);
         boolean tired = extent.idleSeconds != null && idle > extent.idleSeconds;
         if (tired || printing.isFull() || reach.isReached()) {
           return printing.printed();
         }
-        if (commits == null || commits.hasJoined()) {
+        if (!joining) {
           allowIdling();
         }
       }

@@ -6,11 +6,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +56,27 @@ final class GroupCommits implements ConsumerRebalanceListener {
     return joined;
   }
 
+  /// Commits the oldest offsets of partitions without one before joining, which takes seconds in
+  /// which the command may be ended. Only a group without members accepts that.
+  void commitBeginnings(List<TopicPartition> partitions) {
+    try {
+      despiteSignal(() -> {
+        Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
+        consumer
+            .beginningOffsets(withoutCommit(partitions))
+            .forEach((each, offset) -> starts.put(each, new OffsetAndMetadata(offset)));
+        commit(starts);
+      });
+    } catch (CommitFailedException | UnknownMemberIdException | FencedInstanceIdException _) {
+      // The group has members; the start positions are committed on assignment.
+    }
+  }
+
+  private List<TopicPartition> withoutCommit(Collection<TopicPartition> partitions) {
+    Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(Set.copyOf(partitions));
+    return partitions.stream().filter(each -> committed.get(each) == null).toList();
+  }
+
   @Override
   public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
     Deadline.current().renew();
@@ -61,9 +85,7 @@ final class GroupCommits implements ConsumerRebalanceListener {
   }
 
   private void commitStartPositions(Collection<TopicPartition> partitions) {
-    Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(Set.copyOf(partitions));
-    List<TopicPartition> fresh =
-        partitions.stream().filter(it -> committed.get(it) == null).toList();
+    List<TopicPartition> fresh = withoutCommit(partitions);
     if (startsAtEnd && !fresh.isEmpty()) {
       consumer.seekToEnd(fresh);
     }
