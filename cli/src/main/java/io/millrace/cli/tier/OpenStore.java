@@ -1,6 +1,7 @@
 package io.millrace.cli.tier;
 
 import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.input.TextInput;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.tiering.store.Completion;
@@ -73,7 +74,8 @@ final class OpenStore implements AutoCloseable {
   static <T> T await(Call<T> call) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     call.start(Completion.of(answer::complete, answer::completeExceptionally));
-    try {
+    Deadline.current().renew();
+    try (var _ = Deadline.current().pause()) { // The store has its own time-outs.
       return answer.join();
     } catch (CompletionException e) {
       Throwable cause = Objects.requireNonNull(e.getCause());

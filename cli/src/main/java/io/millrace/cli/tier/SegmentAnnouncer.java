@@ -2,6 +2,7 @@ package io.millrace.cli.tier;
 
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.client.Failures;
+import io.millrace.cli.command.Deadline;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.CatalogTopic;
 import io.millrace.tiering.catalog.Change;
@@ -51,6 +52,7 @@ final class SegmentAnnouncer implements AutoCloseable {
     requireTopic();
     var partitioner =
         new RemoteLogMetadataTopicPartitioner(producer.partitionsFor(Catalog.TOPIC).size());
+    Deadline deadline = Deadline.current();
     AtomicReference<Exception> failure = new AtomicReference<>();
     for (RemoteLogSegmentMetadata segment : segments) {
       for (Change change : Change.announcing(segment)) {
@@ -61,7 +63,13 @@ final class SegmentAnnouncer implements AutoCloseable {
                     partitioner.metadataPartition(segment.topicIdPartition()),
                     null,
                     serde.serialize(change.record())),
-                (_, failed) -> failure.compareAndSet(null, failed));
+                (_, failed) -> {
+                  if (failed == null) {
+                    deadline.renew();
+                  } else {
+                    failure.compareAndSet(null, failed);
+                  }
+                });
       }
     }
     producer.flush();
