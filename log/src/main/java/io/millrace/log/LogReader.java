@@ -93,6 +93,20 @@ final class LogReader {
     return null;
   }
 
+  long offsetAfter(long startOffset, FileSlice slice) throws IOException {
+    for (int i = log.segments.floor(startOffset); i < log.segments.count(); i++) {
+      Segment segment = log.segments.get(i);
+      if (segment.file() == slice.file()) {
+        try {
+          return segment.search().offsetAfter(slice.position(), slice.position() + slice.length());
+        } catch (CorruptIndexException e) {
+          return -1; // The next lookup by offset has the index rebuilt.
+        }
+      }
+    }
+    return -1;
+  }
+
   /// While a replica may have a sound copy, readers are to ask again: the error is one that they
   /// take for a reason to look for another leader, and to go on. Else they are told the truth.
   private static LogRead refusal(CorruptRange corrupt) {

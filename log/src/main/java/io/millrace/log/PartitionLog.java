@@ -15,6 +15,7 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.writeback.LogPace;
 import io.millrace.log.writeback.WriteBack;
+import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
@@ -283,6 +284,12 @@ public final class PartitionLog {
   public LogRead read(
       long startOffset, int maxBytes, long maxOffsetExclusive, boolean minOneBatch) {
     return reader.read(startOffset, maxBytes, maxOffsetExclusive, minOneBatch);
+  }
+
+  /// The offset after the last whole batch of a slice that [#read] has just returned, or -1. Only a
+  /// hint: it relies on the index, and checks no checksums.
+  public long offsetAfter(long startOffset, FileSlice slice) throws IOException {
+    return reader.offsetAfter(startOffset, slice);
   }
 
   /// Aborted transactions that touch `[startOffset, endOffset)`, for read_committed fetches.

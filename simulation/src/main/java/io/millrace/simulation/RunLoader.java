@@ -98,6 +98,14 @@ public final class RunLoader {
     return (double[]) call(NarrowDiskRun.class, "inside", types, seed, replica);
   }
 
+  /// Replicates over long links.
+  ///
+  /// @return as [LongLinkRun#inside]
+  public double[] longLink(long seed, Map<String, String> properties) {
+    Class<?>[] types = {long.class, Map.class};
+    return (double[]) call(LongLinkRun.class, "inside", types, seed, properties);
+  }
+
   /// Adds an empty broker to a cluster that balances itself ([BalanceRun]).
   ///
   /// @return the longest gap of any producer in virtual microseconds, then what each broker holds

@@ -192,6 +192,20 @@ public final class OffsetIndex {
     return blockOffsets[block];
   }
 
+  /// The last entry before `position`.
+  Entry before(long position) throws IOException {
+    Entry found = Entry.SEGMENT_START;
+    for (int high = entries() - 1; found.index() < high; ) {
+      Entry middle = entry((found.index() + high + 1) >>> 1);
+      if (middle.position() < position) {
+        found = middle;
+      } else {
+        high = middle.index() - 1;
+      }
+    }
+    return found;
+  }
+
   /// Entry by number; -1 gives the segment's start.
   Entry entry(int index) throws IOException {
     if (index < 0) {

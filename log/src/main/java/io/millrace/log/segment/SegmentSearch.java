@@ -120,6 +120,24 @@ public final class SegmentSearch {
     }
   }
 
+  /// The offset after the last whole batch between two positions, or -1 if none is found.
+  public long offsetAfter(long from, long to) throws IOException {
+    // The last indexed batch may be cut short by `to`; the one before it is whole.
+    OffsetIndex index = segment.offsetIndex();
+    long start = Math.clamp(index.entry(index.before(to).index() - 1).position(), from, to);
+    ByteBuffer buffer = lookups.take();
+    try {
+      BatchScanner scanner = new BatchScanner(segment.file(), start, to, buffer);
+      long next = -1;
+      while (scanner.next()) {
+        next = scanner.lastOffset() + 1;
+      }
+      return next;
+    } finally {
+      lookups.giveBack(buffer);
+    }
+  }
+
   /// The position from which a walk comes by every batch that reaches `offset`, and a few before.
   public int before(long offset) throws IOException {
     ByteBuffer buffer = lookups.take();

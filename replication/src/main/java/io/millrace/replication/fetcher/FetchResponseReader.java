@@ -2,6 +2,7 @@ package io.millrace.replication.fetcher;
 
 import io.millrace.metadata.peer.MalformedResponseException;
 import io.millrace.replication.follower.FetchedPartition;
+import io.millrace.replication.follower.Pipelining;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
@@ -19,6 +20,7 @@ public final class FetchResponseReader {
   private final FetchedPartition partition = new FetchedPartition();
   private Errors error = Errors.NONE;
   private int sessionId;
+  private long heldNanos = -1;
 
   /// Gets one partition after the other.
   @FunctionalInterface
@@ -38,6 +40,11 @@ public final class FetchResponseReader {
     return sessionId;
   }
 
+  /// How long the leader held the request; -1 unless the session is pipelined.
+  long heldNanos() {
+    return heldNanos;
+  }
+
   /// @param body from the first field on
   /// @throws MalformedResponseException when it is no Fetch response; some partitions may have been
   ///   given out by then
@@ -55,8 +62,22 @@ public final class FetchResponseReader {
         }
         skipTags(body);
       }
+      readTags(body);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new MalformedResponseException("a Fetch response", e);
+    }
+  }
+
+  private void readTags(ByteBuffer in) {
+    heldNanos = -1;
+    for (int tags = ByteUtils.readUnsignedVarint(in); tags > 0; tags--) {
+      int tag = ByteUtils.readUnsignedVarint(in);
+      int size = ByteUtils.readUnsignedVarint(in);
+      if (tag == Pipelining.TAG && size == Integer.BYTES) {
+        heldNanos = Math.max(0, in.getInt()) * 1_000L;
+      } else {
+        skip(in, size);
+      }
     }
   }
 
@@ -76,6 +97,8 @@ public final class FetchResponseReader {
     skip(in, partition.recordsLength);
     partition.divergingEpoch = -1;
     partition.divergingEndOffset = -1;
+    partition.readOffset = -1;
+    partition.nextOffset = -1;
     for (int tags = ByteUtils.readUnsignedVarint(in); tags > 0; tags--) {
       int tag = ByteUtils.readUnsignedVarint(in);
       int size = ByteUtils.readUnsignedVarint(in);
@@ -83,6 +106,9 @@ public final class FetchResponseReader {
       if (tag == TAG_DIVERGING_EPOCH) {
         partition.divergingEpoch = in.getInt();
         partition.divergingEndOffset = in.getLong();
+      } else if (tag == Pipelining.TAG && size == 2 * Long.BYTES) {
+        partition.readOffset = in.getLong();
+        partition.nextOffset = in.getLong();
       }
       in.position(end);
     }

@@ -1,6 +1,7 @@
 package io.millrace.replication.fetcher;
 
 import io.millrace.replication.follower.FollowerPosition;
+import io.millrace.replication.follower.Pipelining;
 import io.millrace.replication.limits.ReplicationSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /// What a follower's fetcher has told the leader about the partitions it wants, so that the next
@@ -21,6 +23,8 @@ import org.apache.kafka.common.requests.FetchMetadata;
 ///
 /// Several requests may be under way: each takes the next epoch when it is made.
 final class FetcherSession {
+
+  private static final RawTaggedField PIPELINING = new RawTaggedField(Pipelining.TAG, new byte[0]);
 
   private final ReplicationSettings settings;
   private final int brokerId;
@@ -33,6 +37,8 @@ final class FetcherSession {
   /// The leader has no room for a session: every request names all, and waits as others do.
   private boolean sessionless;
 
+  private boolean pipelined;
+
   FetcherSession(ReplicationSettings settings, int brokerId) {
     this.settings = settings;
     this.brokerId = brokerId;
@@ -41,6 +47,11 @@ final class FetcherSession {
   /// Whether the leader keeps no session yet, so that a request names all.
   boolean isFull() {
     return epoch == FetchMetadata.INITIAL_EPOCH;
+  }
+
+  /// Whether the leader has agreed to [Pipelining].
+  boolean isPipelined() {
+    return pipelined;
   }
 
   boolean isEmpty() {
@@ -54,6 +65,7 @@ final class FetcherSession {
 
   /// The leader has forgotten the session: all has to be named again.
   void reset() {
+    pipelined = false;
     id = FetchMetadata.INVALID_SESSION_ID;
     epoch = FetchMetadata.INITIAL_EPOCH;
     named.clear();
@@ -62,7 +74,9 @@ final class FetcherSession {
   }
 
   /// The next request asks for it from this position on.
-  void name(FollowedPartition followed, FollowerPosition position) {
+  ///
+  /// @param continues whether the position is only an acknowledgement
+  void name(FollowedPartition followed, FollowerPosition position, boolean continues) {
     FollowedPartition.Key key = followed.key;
     ForgottenTopic dropped = forgotten.get(key.topicId());
     if (dropped != null) {
@@ -72,15 +86,18 @@ final class FetcherSession {
       }
     }
     members.add(key);
-    named.put(
-        key,
+    FetchPartition entry =
         new FetchPartition()
             .setPartition(key.index())
             .setCurrentLeaderEpoch(followed.leaderEpoch)
             .setFetchOffset(position.fetchOffset)
             .setLastFetchedEpoch(position.lastFetchedEpoch)
             .setLogStartOffset(position.logStartOffset)
-            .setPartitionMaxBytes(settings.fetchMaxBytes()));
+            .setPartitionMaxBytes(settings.fetchMaxBytes());
+    if (continues) {
+      entry.unknownTaggedFields().add(PIPELINING);
+    }
+    named.put(key, entry);
   }
 
   /// The next request asks for it no more.
@@ -101,17 +118,20 @@ final class FetcherSession {
 
   /// The request that says what has gathered. The first one is answered at once: until it is, the
   /// session is not known, and no other can follow.
-  FetchRequestData next(long brokerEpoch) {
+  FetchRequestData next(long brokerEpoch, int maxBytes) {
     FetchRequestData request =
         new FetchRequestData()
             .setReplicaState(new ReplicaState().setReplicaId(brokerId).setReplicaEpoch(brokerEpoch))
             .setMaxWaitMs(isFull() && !sessionless ? 0 : settings.fetchWaitMaxMs())
             .setMinBytes(settings.fetchMinBytes())
-            .setMaxBytes(settings.fetchResponseMaxBytes())
+            .setMaxBytes(Math.min(maxBytes, settings.fetchResponseMaxBytes()))
             .setSessionId(id)
             .setSessionEpoch(epoch)
             .setTopics(topics())
             .setForgottenTopicsData(isFull() ? List.of() : new ArrayList<>(forgotten.values()));
+    if (settings.pipelining()) {
+      request.unknownTaggedFields().add(PIPELINING);
+    }
     named.clear();
     forgotten.clear();
     epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
@@ -132,7 +152,8 @@ final class FetcherSession {
   ///
   /// @param answeredId 0 when the leader keeps no session
   /// @return whether the next request has to name all
-  boolean onAnswer(int answeredId) {
+  boolean onAnswer(int answeredId, boolean pipelining) {
+    pipelined = pipelining;
     id = answeredId;
     sessionless = answeredId == FetchMetadata.INVALID_SESSION_ID;
     return sessionless;

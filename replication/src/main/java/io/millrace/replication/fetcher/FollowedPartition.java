@@ -34,8 +34,11 @@ final class FollowedPartition {
 
   int sentLastEpoch;
 
-  /// The request that named it last: what earlier ones bring is not for this position.
+  /// The request that last restarted reading: what earlier ones bring is not for this position.
   long sentIn;
+
+  /// Whether the leader has continued past the position that reading restarted at.
+  boolean continued;
 
   /// Whether it had all that the leader had committed, when it last heard from it.
   boolean caughtUp;

@@ -31,13 +31,14 @@ import org.slf4j.LoggerFactory;
 /// Fetches what this broker follows on one other broker, over one connection, and hands it to the
 /// partitions. Belongs to one connection loop: records go from the receive buffer to the log there.
 ///
-/// One request is under way at a time. It may be parked at the leader, so where a partition has
-/// become urgent (it has a new leader: nothing is committed there until its followers ask) a second
-/// one follows, and the leader answers the first at once.
+/// A request acknowledges what was fetched before, and ends the wait of a request that is parked at
+/// the leader. With [io.millrace.replication.follower.Pipelining], each acknowledgement leaves as
+/// soon as it is due, the [FetchWindow] adds requests on long links, and records arrive while
+/// earlier ones are synced.
 ///
-/// A request acknowledges what was fetched before. So while a partition that asks for fsync waits
-/// for its group commit, the whole fetcher waits with it; such partitions have fetchers of their
-/// own ([ReplicaFetchers]).
+/// Without it, one request is in flight, or two when a partition has a new leader. The whole
+/// fetcher then waits while a partition syncs; such partitions have their own fetchers
+/// ([ReplicaFetchers]).
 final class ReplicaFetcher {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcher.class);
@@ -52,7 +53,6 @@ final class ReplicaFetcher {
   private static final long SOON_MS = 3;
 
   private static final int SOON = 4;
-  private static final int MAX_IN_FLIGHT = 3;
 
   /// The limit may have been lifted meanwhile.
   private static final long MAX_THROTTLE_NANOS = 500_000_000L;
@@ -68,6 +68,7 @@ final class ReplicaFetcher {
   private final FetchResponseReader reader = new FetchResponseReader();
   private final FollowerPosition position = new FollowerPosition();
   private final DiskWaits diskWaits = new DiskWaits(this::holdFor);
+  private final FetchWindow window = new FetchWindow();
   private final SyncWatch syncs;
 
   private @Nullable PeerConnection connection;
@@ -79,6 +80,7 @@ final class ReplicaFetcher {
   private int underWay;
   private int failures;
   private boolean pausing;
+  private boolean pacing;
   private boolean closed;
 
   /// @param source the broker that leads
@@ -157,10 +159,20 @@ final class ReplicaFetcher {
   private void drop(FollowedPartition gone) {
     dirty.remove(gone);
     unwatch(gone);
-    if (gone.inSession) {
-      gone.inSession = false;
-      session.forget(gone.key);
+    forget(gone);
+  }
+
+  private void forget(FollowedPartition one) {
+    if (one.inSession) {
+      one.inSession = false;
+      session.forget(one.key);
     }
+  }
+
+  /// Ignores the responses in flight, and reads again from the log end.
+  private void restart(FollowedPartition one) {
+    forget(one);
+    dirty.add(one);
   }
 
   private boolean isCurrent(FollowedPartition one) {
@@ -171,7 +183,9 @@ final class ReplicaFetcher {
   ///
   /// @param urgent whether it may follow on a parked one
   private void fetch(boolean urgent) {
-    if (closed || pausing || underWay > (urgent ? 1 : 0)) {
+    boolean pipelined = session.isPipelined();
+    int maxInFlight = pipelined ? window.maxInFlight() : urgent ? 2 : 1;
+    if (closed || pausing || underWay >= maxInFlight) {
       return;
     }
     long brokerEpoch = host.brokerEpoch();
@@ -180,13 +194,36 @@ final class ReplicaFetcher {
       return;
     }
     boolean syncing = nameDirty();
-    boolean followsOn = underWay > 0;
-    if (syncing
-        || session.isEmpty()
-        || (followsOn && !(session.mayFollowOn() && session.hasNews()))) {
+    if ((syncing && !pipelined) || session.isEmpty()) {
       return;
     }
-    send(session.next(brokerEpoch));
+    if (underWay == 0) {
+      send(session.next(brokerEpoch, Integer.MAX_VALUE));
+    } else if (session.mayFollowOn() && (session.hasNews() || pacingDelayNanos() == 0)) {
+      send(session.next(brokerEpoch, pipelined ? window.requestBytes() : Integer.MAX_VALUE));
+    }
+    schedulePacedFetch();
+  }
+
+  private long pacingDelayNanos() {
+    return session.isPipelined() ? window.delayNanos(underWay, nanos()) : -1;
+  }
+
+  private void schedulePacedFetch() {
+    long delay = pacing ? -1 : pacingDelayNanos();
+    if (delay >= 0) {
+      pacing = true;
+      loop.schedule(
+          delay,
+          () -> {
+            pacing = false;
+            fetch(false);
+          });
+    }
+  }
+
+  private long nanos() {
+    return host.world().clock().nanos();
   }
 
   /// @return whether a partition must be synced before anything is acknowledged
@@ -201,12 +238,15 @@ final class ReplicaFetcher {
           dirty.remove(one);
           unwatch(one);
           if (!mustWait(one)) {
-            name(one);
+            name(one, underWay > 0 && isStreaming(one));
           }
         }
         case SYNCING -> {
           syncing = true;
           watch(one);
+          if (isStreaming(one) && !mustWait(one) && position.fetchOffset >= one.sentOffset) {
+            name(one, true);
+          }
         }
         case LATER -> retryLater(one);
         case GONE -> {
@@ -229,7 +269,13 @@ final class ReplicaFetcher {
     return delay > 0;
   }
 
-  private void name(FollowedPartition one) {
+  /// Whether the leader sends this partition's batches without waiting for acknowledgements.
+  private boolean isStreaming(FollowedPartition one) {
+    return session.isPipelined() && one.inSession && one.sentIn < requests;
+  }
+
+  /// @param continues whether to acknowledge only, without a restart of reading
+  private void name(FollowedPartition one, boolean continues) {
     if (one.inSession
         && one.sentOffset == position.fetchOffset
         && one.sentLastEpoch == position.lastFetchedEpoch
@@ -240,8 +286,11 @@ final class ReplicaFetcher {
     one.sentOffset = position.fetchOffset;
     one.sentLastEpoch = position.lastFetchedEpoch;
     one.sentLogStart = position.logStartOffset;
-    one.sentIn = requests;
-    session.name(one, position);
+    if (!continues) {
+      one.sentIn = requests;
+      one.continued = false;
+    }
+    session.name(one, position, continues);
   }
 
   private void send(FetchRequestData request) {
@@ -252,6 +301,7 @@ final class ReplicaFetcher {
     }
     long number = requests++;
     underWay++;
+    FetchWindow.Sent sent = window.onRequest(nanos());
     to.send(
         new PeerRequest(ApiKeys.FETCH, OLDEST_FETCH, ApiKeys.FETCH.latestVersion(), _ -> request),
         settings.socketTimeoutMs(),
@@ -261,7 +311,7 @@ final class ReplicaFetcher {
             if (to == connection) {
               underWay--;
               answered.increment();
-              onFetched(number, body);
+              onFetched(number, sent, body);
             }
           }
 
@@ -278,7 +328,7 @@ final class ReplicaFetcher {
     PeerConnection known = connection;
     if (known == null) {
       connectedTo = host.addressOf(source);
-      known = host.connectionTo(source, loop, "replica-fetcher-", MAX_IN_FLIGHT);
+      known = host.connectionTo(source, loop, "replica-fetcher-", FetchWindow.MAX_IN_FLIGHT + 1);
       connection = known;
     }
     return known;
@@ -325,13 +375,19 @@ final class ReplicaFetcher {
         });
   }
 
-  private void onFetched(long number, ByteBuffer body) {
+  private void onFetched(long number, FetchWindow.Sent sent, ByteBuffer body) {
+    long receivedNanos = nanos();
+    int bytes = body.remaining();
     reader.read(body, (fetched, response) -> onFetched(number, fetched, response));
     diskWaits.onResponseRead(followed.values());
     switch (reader.error()) {
       case NONE -> {
         failures = 0;
-        if (session.onAnswer(reader.sessionId())) {
+        boolean pipelined = reader.heldNanos() >= 0;
+        if (pipelined) {
+          window.onResponse(sent, reader.heldNanos(), bytes, receivedNanos);
+        }
+        if (session.onAnswer(reader.sessionId(), pipelined)) {
           startOver();
         }
       }
@@ -350,8 +406,13 @@ final class ReplicaFetcher {
     if (one == null || !one.inSession || one.held || one.sentIn > number) {
       return;
     }
-    if (fetched.error == Errors.OFFSET_OUT_OF_RANGE
-        || fetched.error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
+    boolean outOfRange =
+        fetched.error == Errors.OFFSET_OUT_OF_RANGE
+            || fetched.error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE;
+    if (one.continued && (outOfRange || fetched.divergingEpoch >= 0)) {
+      // It may refer to an earlier acknowledgement. Only a response about the log end may truncate.
+      restart(one);
+    } else if (outOfRange) {
       askOffsets(one, fetched.error);
     } else if (fetched.error != Errors.NONE) {
       LOG.debug("{}: broker {} answers {}", one.partition, source, fetched.error);
@@ -368,32 +429,51 @@ final class ReplicaFetcher {
               one.sentLastEpoch,
               new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset)));
     } else {
-      switch (one.partition.onFetched(one.leaderEpoch, one.sentOffset, fetched, response)) {
-        case TAKEN -> {
-          one.failures = 0;
-          one.disagreements = 0;
-          one.caughtUp = one.partition.logEndOffset() >= fetched.highWatermark;
-          if (one.throttled) {
-            host.quotas().follower().record(fetched.recordsLength);
-          }
-          if (fetched.recordsLength > 0 || fetched.logStartOffset > one.sentLogStart) {
-            dirty.add(one);
-          }
-          if (fetched.recordsLength > 0) {
-            diskWaits.onAppended(one, one.partition.appendWaitNanos());
-          }
-        }
-        case STALE -> dirty.add(one);
-        case SPANS_START -> cut(one, CutPoint.Within.firstOf(one.sentOffset, fetched, response));
-        case REFILLS -> cut(one, CutPoint.Refill.of(one.sentOffset, fetched, response));
-        case UNLIKE -> cut(one, new CutPoint.Unlike(one.sentOffset));
-        case REFUSED -> retryLater(one);
-        case FAILED -> {
-          followed.remove(one.key);
-          drop(one);
-        }
+      append(one, fetched, response);
+    }
+  }
+
+  private void append(FollowedPartition one, FetchedPartition fetched, ByteBuffer response) {
+    long offset = fetched.readOffset >= 0 ? fetched.readOffset : one.sentOffset;
+    switch (one.partition.onFetched(one.leaderEpoch, offset, fetched, response)) {
+      case TAKEN -> onAppended(one, fetched);
+      case STALE -> restart(one);
+      case SPANS_START -> cut(one, CutPoint.Within.firstOf(offset, fetched, response));
+      case REFILLS -> cut(one, CutPoint.Refill.of(offset, fetched, response));
+      case UNLIKE -> cut(one, new CutPoint.Unlike(offset));
+      case REFUSED -> retryLater(one);
+      case FAILED -> {
+        followed.remove(one.key);
+        drop(one);
       }
     }
+  }
+
+  private void onAppended(FollowedPartition one, FetchedPartition fetched) {
+    long end = one.partition.logEndOffset();
+    one.failures = 0;
+    one.disagreements = 0;
+    one.caughtUp = end >= fetched.highWatermark;
+    if (one.throttled) {
+      host.quotas().follower().record(fetched.recordsLength);
+    }
+    if (fetched.recordsLength > 0 || fetched.logStartOffset > one.sentLogStart) {
+      // A sync that is under way does not cover this response: the next watch requests another.
+      unwatch(one);
+      dirty.add(one);
+    }
+    if (fetched.recordsLength == 0) {
+      return;
+    }
+    if (fetched.readOffset >= 0) {
+      one.continued = true;
+      if (end != fetched.nextOffset) {
+        restart(one);
+      } else if (!(one.throttled && one.isCatchingUp())) {
+        window.onRecords(nanos());
+      }
+    }
+    diskWaits.onAppended(one, one.partition.appendWaitNanos());
   }
 
   /// Whether the error says that the leader may not know yet that it leads. That the epoch is over
@@ -412,10 +492,7 @@ final class ReplicaFetcher {
   private void hold(FollowedPartition one) {
     one.held = true;
     dirty.remove(one);
-    if (one.inSession) {
-      one.inSession = false;
-      session.forget(one.key);
-    }
+    forget(one);
   }
 
   private void holdFor(List<FollowedPartition> some, long nanos) {

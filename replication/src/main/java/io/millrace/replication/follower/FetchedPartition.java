@@ -19,6 +19,11 @@ public final class FetchedPartition {
 
   public long divergingEndOffset = -1;
 
+  /// Where the leader read from, and where it will continue; -1 without [Pipelining].
+  public long readOffset = -1;
+
+  public long nextOffset = -1;
+
   /// Place of the records in the response's bytes.
   public int recordsAt;
 

@@ -9,8 +9,8 @@ public final class FollowerPosition {
     READY,
     /// The log is being cut, or the metadata of the epoch has not arrived: later.
     LATER,
-    /// What the log holds is not synced yet, so that a fetch would acknowledge too much: after the
-    /// group commit.
+    /// The position covers only the synced part of the log. It can be acknowledged, but not read
+    /// from.
     SYNCING,
     /// This replica does not follow in that epoch (any more).
     GONE

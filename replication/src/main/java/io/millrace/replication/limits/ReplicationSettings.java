@@ -16,6 +16,7 @@ package io.millrace.replication.limits;
 /// @param directoryQuotaWindowSeconds the same of `alter.log.dirs.replication.quota.window`
 /// @param metadataIdleMs `metadata.max.idle.interval.ms`: the active controller writes at least
 ///   this often into the metadata log; 0 where it does so for changes only
+/// @param pipelining `replica.fetch.pipelining.enable`: whether followers ask for it
 public record ReplicationSettings(
     long lagTimeMaxMs,
     int fetchers,
@@ -27,11 +28,13 @@ public record ReplicationSettings(
     int socketTimeoutMs,
     int quotaWindowSeconds,
     int directoryQuotaWindowSeconds,
-    int metadataIdleMs) {
+    int metadataIdleMs,
+    boolean pipelining) {
 
   /// Kafka's defaults.
   public static final ReplicationSettings DEFAULTS =
-      new ReplicationSettings(30_000, 1, 1 << 20, 10 << 20, 1, 500, 1_000, 30_000, 11, 11, 500);
+      new ReplicationSettings(
+          30_000, 1, 1 << 20, 10 << 20, 1, 500, 1_000, 30_000, 11, 11, 500, true);
 
   /// How long a broker may hear nothing of the metadata log before it doubts what it knows: a news
   /// that is due comes late where the machine is busy.

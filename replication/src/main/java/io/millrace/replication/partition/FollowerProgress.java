@@ -25,6 +25,12 @@ final class FollowerProgress {
   private long lastFetchNanos = NEVER;
   private long leaderEndAtLastFetch = -1;
 
+  /// The leader's log end at [#awaitedNanos], which was sent but is not acknowledged yet; or -1.
+  /// Under steady load, a pipelined acknowledgement never reaches the current log end.
+  private long awaitedOffset = -1;
+
+  private long awaitedNanos;
+
   /// Where what it was sent last begins, and how often it was sent that in a row.
   private long sentFrom = -1;
 
@@ -81,11 +87,24 @@ final class FollowerProgress {
   }
 
   /// @param leaderEnd the leader's log end when it answers
-  void onFetch(long fetchOffset, long followerLogStart, long epoch, long leaderEnd, long nowNanos) {
-    if (fetchOffset >= leaderEnd) {
-      caughtUpNanos = Math.max(caughtUpNanos, nowNanos);
-    } else if (fetchOffset >= leaderEndAtLastFetch) {
-      caughtUpNanos = Math.max(caughtUpNanos, lastFetchNanos);
+  /// @param readOffset up to where it has been sent batches; above the fetch offset if pipelined
+  void onFetch(
+      long fetchOffset,
+      long followerLogStart,
+      long epoch,
+      long leaderEnd,
+      long nowNanos,
+      long readOffset) {
+    confirm(fetchOffset);
+    if (awaitedOffset < 0 || readOffset == fetchOffset) {
+      if (readOffset >= leaderEnd) {
+        awaitedOffset = leaderEnd;
+        awaitedNanos = nowNanos;
+      } else if (readOffset >= leaderEndAtLastFetch) {
+        awaitedOffset = leaderEndAtLastFetch;
+        awaitedNanos = lastFetchNanos;
+      }
+      confirm(fetchOffset);
     }
     silentSinceRemoval = false;
     logEndOffset = fetchOffset;
@@ -93,6 +112,13 @@ final class FollowerProgress {
     brokerEpoch = epoch;
     leaderEndAtLastFetch = leaderEnd;
     lastFetchNanos = nowNanos;
+  }
+
+  private void confirm(long fetchOffset) {
+    if (awaitedOffset >= 0 && fetchOffset >= awaitedOffset) {
+      caughtUpNanos = Math.max(caughtUpNanos, awaitedNanos);
+      awaitedOffset = -1;
+    }
   }
 
   /// It is sent what lies at `offset`.

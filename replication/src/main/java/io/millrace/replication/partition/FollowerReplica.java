@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// Its fetch offset is its acknowledgement. Where the start has found something corrupt, it
 /// therefore fetches from there, writes what comes over it, and goes on at its log's end when
 /// nothing is corrupt any more; what lies between was acknowledged by a former process, which does
-/// not count. Where the topic asks for fsync it therefore fetches on only when all that it has is
+/// not count. Where the topic asks for fsync it acknowledges only the part of its log that is
 /// synced. So it is with its log start: it acknowledges deletions.
 final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
 
@@ -48,15 +48,18 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
   FollowerPosition.Readiness position(FollowerPosition into) {
     into.progress = replica.progress;
     long end = replica.log.logEndOffset();
-    if (!replica.isLogStartDurable() || replica.acknowledgedEnd() < end) {
-      return FollowerPosition.Readiness.SYNCING;
-    }
-    into.fetchOffset = fetchOffset();
-    into.logStartOffset = replica.log.logStartOffset();
-    into.lastFetchedEpoch = fetchEpoch();
+    long acknowledged = replica.acknowledgedEnd();
+    into.fetchOffset = Math.min(acknowledged, fetchOffset());
+    into.logStartOffset = replica.durableLogStart();
+    into.lastFetchedEpoch =
+        acknowledged < end
+            ? replica.log.epochs().epochForOffset(into.fetchOffset - 1)
+            : fetchEpoch();
     into.inSync = replica.state.isInSync(replica.brokerId);
     into.throttled = replica.throttledAsFollower;
-    return FollowerPosition.Readiness.READY;
+    return !replica.isLogStartDurable() || acknowledged < end
+        ? FollowerPosition.Readiness.SYNCING
+        : FollowerPosition.Readiness.READY;
   }
 
   /// Where this log is like the leader's up to, as far as this replica knows.

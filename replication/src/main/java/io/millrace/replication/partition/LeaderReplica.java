@@ -167,7 +167,8 @@ final class LeaderReplica implements ReplicaRole {
         fetch.followerLogStart,
         fetch.replicaEpoch,
         replica.log.logEndOffset(),
-        host.nanos());
+        host.nanos(),
+        fetch.readOffset());
     maybeExpand(follower);
   }
 

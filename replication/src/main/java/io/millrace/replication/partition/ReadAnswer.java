@@ -23,6 +23,8 @@ public final class ReadAnswer {
   boolean atEnd;
   boolean more;
   int remoteWaitMs;
+  long readOffset = -1;
+  long nextOffset = -1;
   private int preferredReplica = -1;
 
   /// Forgets what the last read said; its records must have been given back.
@@ -39,6 +41,8 @@ public final class ReadAnswer {
     atEnd = false;
     more = false;
     remoteWaitMs = 0;
+    readOffset = -1;
+    nextOffset = -1;
     preferredReplica = -1;
   }
 
@@ -121,6 +125,16 @@ public final class ReadAnswer {
   /// there is nothing to wait for.
   public boolean more() {
     return more;
+  }
+
+  /// For a pipelined follower, the offset that was read from; otherwise -1.
+  public long readOffset() {
+    return readOffset;
+  }
+
+  /// For a pipelined follower, the offset to read from next; otherwise -1.
+  public long nextOffset() {
+    return nextOffset;
   }
 
   /// How long to wait for records that are on their way from remote storage; 0 where none are.

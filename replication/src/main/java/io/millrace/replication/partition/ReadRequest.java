@@ -45,4 +45,12 @@ public final class ReadRequest {
   /// Whether the fetch offset acknowledges what lies below it: at a follower's request, once, not
   /// when a parked one is looked at again.
   public boolean isProgress;
+
+  /// In a pipelined session, the offset after the batches that were already sent; otherwise -1.
+  public long sentOffset = -1;
+
+  /// The offset to read from.
+  long readOffset() {
+    return sentOffset < 0 ? fetchOffset : Math.max(fetchOffset, sentOffset);
+  }
 }

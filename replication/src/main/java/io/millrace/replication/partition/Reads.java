@@ -7,6 +7,7 @@ import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.tier.RemoteRead;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.ReplicaView;
+import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,10 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       answer.logStartOffset = replica.log.logStartOffset();
       replica.traffic.fetchRequests++;
       answer.throttled = request.replicaId >= 0 && replica.throttledAsLeader;
+      if (request.sentOffset >= 0) {
+        answer.readOffset = request.readOffset();
+        answer.nextOffset = answer.readOffset;
+      }
       if (answer.diverging == null && !request.offsetsOnly && !mustWait(request, answer)) {
         records(request, limit(request, answer), answer);
       }
@@ -71,7 +76,9 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
     LeaderReplica leader = replica.leader();
     FollowerProgress follower =
         request.isProgress && leader != null ? leader.follower(request.replicaId) : null;
-    return follower != null && follower.onSent(request.fetchOffset);
+    return follower != null
+        && request.readOffset() == request.fetchOffset
+        && follower.onSent(request.fetchOffset);
   }
 
   private Errors check(ReadRequest request) {
@@ -131,7 +138,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
 
   private boolean isAtEnd(ReadRequest request, long limit) {
     LeaderReplica leader = replica.leader();
-    return request.fetchOffset >= limit
+    return request.readOffset() >= limit
         && (request.replicaId < 0 || (leader != null && leader.isUnaffectedBy(request.replicaId)));
   }
 
@@ -150,7 +157,12 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   private void records(ReadRequest request, long limit, ReadAnswer answer) {
     Errors error;
     try {
-      error = local(request, request.fetchOffset, limit, answer);
+      error = local(request, request.readOffset(), limit, answer);
+      FileSlice sent = answer.slice;
+      if (sent != null && request.sentOffset >= 0) {
+        long next = answer.more ? replica.log.offsetAfter(answer.readOffset, sent) : limit;
+        answer.nextOffset = Math.clamp(next, answer.readOffset, limit);
+      }
       if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE && request.replicaId < 0) {
         error = remote(request, limit, answer);
       }

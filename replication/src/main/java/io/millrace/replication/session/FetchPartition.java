@@ -24,6 +24,12 @@ public final class FetchPartition {
   public long logStartOffset = -1;
   public int maxBytes;
 
+  /// Whether the request only acknowledges, and reading continues at [#sentOffset].
+  public boolean continues;
+
+  /// In a pipelined session, the offset after the batches sent since reading last restarted; or 0.
+  public long sentOffset;
+
   // What it was told last; -1 for nothing yet.
   private long toldHighWatermark = -1;
   private long toldLogStartOffset = -1;
@@ -73,6 +79,9 @@ public final class FetchPartition {
     lastFetchedEpoch = later.lastFetchedEpoch;
     logStartOffset = later.logStartOffset;
     maxBytes = later.maxBytes;
+    if (!later.continues) {
+      sentOffset = 0;
+    }
   }
 
   /// Whether an incremental answer must name this partition.

@@ -243,6 +243,10 @@ public final class FetchSessions {
     return places;
   }
 
+  public Clock clock() {
+    return clock;
+  }
+
   /// How many sessions there are.
   public int size() {
     synchronized (guard) {

@@ -22,6 +22,7 @@ public final class Link {
   private long maxNanos;
   private double lossRate;
   private long bytesPerSecond = Long.MAX_VALUE;
+  private int minWindowBytes;
   private boolean cut;
   private boolean dropsConnects;
   private long lateUntilNanos;
@@ -40,6 +41,16 @@ public final class Link {
     minNanos = fromNanos;
     maxNanos = toNanos;
     return this;
+  }
+
+  /// The smallest TCP window of connections opened from now on. By default it is random and small.
+  public Link minWindow(int bytes) {
+    minWindowBytes = bytes;
+    return this;
+  }
+
+  int minWindowBytes() {
+    return minWindowBytes;
   }
 
   /// The share of packets that is lost; each comes some 200 ms later, or twice that, and so on.

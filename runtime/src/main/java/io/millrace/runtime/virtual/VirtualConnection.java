@@ -92,7 +92,7 @@ final class VirtualConnection implements Connection {
   private void open(VirtualConnection other) {
     stopWaiting();
     peer = other;
-    credit = LEAST_WINDOW_BYTES << random.nextInt(5);
+    credit = Math.max(LEAST_WINDOW_BYTES << random.nextInt(5), wire.link().minWindowBytes());
     sockets.opened(this);
   }
 

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// They are here so that a slip in them is found before the start, with all others.
 public final class ModuleKeys {
 
+  static final String PIPELINING = "replica.fetch.pipelining.enable";
+
   public static final String LOG_FORMAT = "log.format";
   public static final String LOG_FILE = "log.file";
   public static final String LOG_FILE_BYTES = "log.file.bytes";
@@ -46,6 +48,7 @@ public final class ModuleKeys {
     text(all, LOG_FILE, "", null);
     all.define(
         LOG_FILE_BYTES, Type.LONG, 100L << 20, Range.between(4_096, 1L << 40), Importance.LOW, "");
+    all.define(PIPELINING, Type.BOOLEAN, true, Importance.LOW, "");
     all.define(LOG_FILES, Type.INT, 10, Range.between(1, 1_000), Importance.LOW, "");
     all.define(
         EXPORT_INTERVAL,

@@ -115,7 +115,10 @@ public final class ModuleSettings {
             * values.getInt("replication.quota.window.size.seconds"),
         values.getInt("alter.log.dirs.replication.quota.window.num")
             * values.getInt("alter.log.dirs.replication.quota.window.size.seconds"),
-        values.getInt("metadata.max.idle.interval.ms"));
+        values.getInt("metadata.max.idle.interval.ms"),
+        !"false"
+            .equalsIgnoreCase(
+                String.valueOf(values.originals().get(ModuleKeys.PIPELINING)).strip()));
   }
 
   /// For the partitions of one topic.

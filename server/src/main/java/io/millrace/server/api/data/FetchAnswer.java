@@ -54,6 +54,9 @@ final class FetchAnswer extends Answer {
   /// Where the answer names only what is news, else null.
   private final @Nullable FetchSession session;
 
+  private final boolean pipelined;
+  private final long receivedNanos;
+
   /// Whether the client may read as a follower does. Asked once a look, for all partitions.
   private boolean mayFollow;
 
@@ -91,6 +94,8 @@ final class FetchAnswer extends Answer {
     this.session = context.incremental() ? context.session() : null;
     this.partitions = context.partitions();
     this.results = answers(partitions.size());
+    this.pipelined = request.pipelining && request.fromFollower() && context.session() != null;
+    this.receivedNanos = pipelined ? sessions.clock().nanos() : 0;
     ask.replicaId = request.replicaId;
     ask.replicaEpoch = request.replicaEpoch;
     ask.leaderOnly = request.fromFollower() || request.version < FIRST_FROM_FOLLOWERS;
@@ -208,6 +213,7 @@ final class FetchAnswer extends Answer {
     }
     ask.currentLeaderEpoch = asked.currentLeaderEpoch;
     ask.fetchOffset = asked.fetchOffset;
+    ask.sentOffset = pipelined ? asked.sentOffset : -1;
     ask.followerLogStart = asked.logStartOffset;
     ask.lastFetchedEpoch = asked.lastFetchedEpoch;
     ask.maxBytes = (int) Math.max(0, Math.min(asked.maxBytes, request.maxBytes - bytesSoFar));
@@ -357,6 +363,11 @@ final class FetchAnswer extends Answer {
 
   private void answer() {
     answered = true;
+    for (int i = 0; pipelined && i < results.length; i++) {
+      if (results[i].bytes() > 0) {
+        partitions.get(i).sentOffset = results[i].nextOffset();
+      }
+    }
     connection.responses().ready(this);
   }
 
@@ -440,7 +451,11 @@ final class FetchAnswer extends Answer {
     LeaderHints hints =
         new LeaderHints(topics.image(), topics.hosted(), connection.listener().name());
     new FetchEncoder(request, partitions, results, named, hints)
-        .encode(out, correlationId, throttleMs, context);
+        .encode(out, correlationId, throttleMs, context, pipelined ? heldMicros() : -1);
+  }
+
+  private int heldMicros() {
+    return Math.clamp((sessions.clock().nanos() - receivedNanos) / 1_000, 0, Integer.MAX_VALUE);
   }
 
   private Errors error(ReadAnswer result) {

@@ -10,6 +10,7 @@ import static io.millrace.network.request.wire.WireWriter.uuid;
 
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.replication.follower.Pipelining;
 import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.session.FetchPartition;
 import io.millrace.replication.session.FetchSessions;
@@ -32,6 +33,9 @@ final class FetchEncoder {
 
   /// Tag 1 of a partition.
   private static final int CURRENT_LEADER = 1;
+
+  /// The tag and the length of a [Pipelining] field.
+  private static final int PIPELINING_HEAD_BYTES = sizeOfUnsignedVarint(Pipelining.TAG) + 1;
 
   /// KIP-951.
   private static final short FIRST_WITH_HINTS = 16;
@@ -62,10 +66,17 @@ final class FetchEncoder {
     this.version = request.version;
   }
 
-  void encode(Connection out, int correlationId, int throttleMs, FetchSessions.Context context) {
+  /// @param heldMicros -1 unless the session is pipelined
+  void encode(
+      Connection out,
+      int correlationId,
+      int throttleMs,
+      FetchSessions.Context context,
+      int heldMicros) {
     findLeaders();
     int groups = 0;
     int tags = flexible ? hints.tagsSize() : 0;
+    tags += heldMicros < 0 ? 0 : PIPELINING_HEAD_BYTES + Integer.BYTES;
     long size = 4 + (flexible ? 1 : 0) + 4 + (version >= 7 ? 6 : 0) + tags;
     for (int start = next(0); start < results.length; start = next(end(start))) {
       groups++;
@@ -95,7 +106,12 @@ final class FetchEncoder {
       encodeGroup(out, start);
     }
     if (flexible) {
-      hints.writeTags(out.reserve(tags));
+      ByteBuffer tail = out.reserve(tags);
+      hints.writeTags(tail, heldMicros < 0 ? 0 : 1);
+      if (heldMicros >= 0) {
+        unsignedVarint(tail, Pipelining.TAG);
+        tail.put((byte) Integer.BYTES).putInt(heldMicros);
+      }
       out.commit();
     }
   }
@@ -195,6 +211,9 @@ final class FetchEncoder {
       return 0;
     }
     int size = 1;
+    if (results[i].readOffset() >= 0) {
+      size += PIPELINING_HEAD_BYTES + 2 * Long.BYTES;
+    }
     if (results[i].diverging() != null) {
       size += 1 + sizeOfUnsignedVarint(DIVERGING_BYTES) + DIVERGING_BYTES;
     }
@@ -249,7 +268,8 @@ final class FetchEncoder {
   private void encodeRowTags(
       Connection out, int i, @Nullable EpochEnd diverging, LeaderHints.@Nullable Leader leader) {
     ByteBuffer tags = out.reserve(rowTagsSize(i));
-    tags.put((byte) ((diverging == null ? 0 : 1) + (leader == null ? 0 : 1)));
+    boolean pipelined = results[i].readOffset() >= 0;
+    tags.put((byte) ((diverging == null ? 0 : 1) + (leader == null ? 0 : 1) + (pipelined ? 1 : 0)));
     if (diverging != null) {
       tags.put((byte) DIVERGING);
       unsignedVarint(tags, DIVERGING_BYTES);
@@ -259,6 +279,11 @@ final class FetchEncoder {
       tags.put((byte) CURRENT_LEADER);
       unsignedVarint(tags, LeaderHints.LEADER_BYTES);
       LeaderHints.write(tags, leader);
+    }
+    if (pipelined) {
+      unsignedVarint(tags, Pipelining.TAG);
+      tags.put((byte) (2 * Long.BYTES));
+      tags.putLong(results[i].readOffset()).putLong(results[i].nextOffset());
     }
     out.commit();
   }

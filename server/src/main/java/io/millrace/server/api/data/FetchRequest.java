@@ -1,6 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.network.request.wire.WireReader;
+import io.millrace.replication.follower.Pipelining;
 import io.millrace.replication.session.FetchPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,7 @@ final class FetchRequest {
   int minBytes;
   int maxBytes = Integer.MAX_VALUE;
   boolean readCommitted;
+  boolean pipelining;
   int sessionId = FetchMetadata.INVALID_SESSION_ID;
   int sessionEpoch = FetchMetadata.FINAL_EPOCH;
   List<FetchPartition> partitions = List.of();
@@ -121,7 +123,10 @@ final class FetchRequest {
     }
     partition.maxBytes = in.int32();
     if (flexible()) {
-      in.skipTaggedFields(); // replica directory id, high watermark: of replicas
+      for (int n = in.taggedFields(); n > 0; n--) {
+        partition.continues |= in.unsignedVarint() == Pipelining.TAG;
+        in.skip(in.unsignedVarint());
+      }
     }
     return partition;
   }
@@ -156,6 +161,7 @@ final class FetchRequest {
         in.skipTaggedFields();
         in.skip(size - (before - in.remaining()));
       } else {
+        pipelining |= tag == Pipelining.TAG;
         in.skip(size);
       }
     }

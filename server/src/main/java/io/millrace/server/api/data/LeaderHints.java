@@ -100,12 +100,13 @@ final class LeaderHints {
   }
 
   /// Writes the answer's tagged fields.
-  void writeTags(ByteBuffer out) {
+  ///
+  /// @param following how many fields with higher tags the caller appends
+  void writeTags(ByteBuffer out, int following) {
+    unsignedVarint(out, following + (nodes.isEmpty() ? 0 : 1));
     if (nodes.isEmpty()) {
-      out.put((byte) 0);
       return;
     }
-    unsignedVarint(out, 1);
     unsignedVarint(out, NODE_ENDPOINTS);
     unsignedVarint(out, nodesSize());
     length(out, true, nodes.size());

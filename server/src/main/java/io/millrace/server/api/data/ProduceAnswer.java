@@ -339,7 +339,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     buffer.putInt(throttleMs);
     LeaderHints leaderHints = hints;
     if (leaderHints != null) {
-      leaderHints.writeTags(buffer);
+      leaderHints.writeTags(buffer, 0);
     } else if (flexible) {
       buffer.put((byte) 0);
     }

@@ -97,7 +97,7 @@ class LeaderHintsTest {
   private static FetchResponseData read(LeaderHints hints) {
     ByteBuffer bytes = ByteBuffer.allocate(11 + hints.tagsSize());
     bytes.putInt(0).putShort((short) 0).putInt(0).put((byte) 1);
-    hints.writeTags(bytes);
+    hints.writeTags(bytes, 0);
     assertThat(bytes.hasRemaining()).isFalse();
     return new FetchResponseData(new ByteBufferAccessor(bytes.flip()), (short) 17);
   }
