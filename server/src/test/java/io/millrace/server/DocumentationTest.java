@@ -33,12 +33,19 @@ class DocumentationTest {
           continue; // another site
         }
         Path file = target[0].isEmpty() ? page : page.resolveSibling(target[0]).normalize();
-        if (!Files.exists(file) || (target.length > 1 && !headings(file).contains(target[1]))) {
+        if ((isPackaged(page) && !isPackaged(file))
+            || !Files.exists(file)
+            || (target.length > 1 && !headings(file).contains(target[1]))) {
           broken.add(ROOT.relativize(page) + ": " + link.group(1));
         }
       }
     }
     assertThat(broken).isEmpty();
+  }
+
+  /// The distribution has the manual without the sources.
+  private static boolean isPackaged(Path file) {
+    return file.startsWith(ROOT.resolve("docs")) || file.equals(ROOT.resolve("README.md"));
   }
 
   /// As GitHub names them.
