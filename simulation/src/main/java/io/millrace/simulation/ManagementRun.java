@@ -35,7 +35,13 @@ public final class ManagementRun {
 
   /// For the operations that have required parameters.
   private static final Map<String, String> PARAMETERS =
-      Map.of("topic-traffic", "topic=orders", "replication-factor", "topic=orders&factor=3");
+      Map.of(
+          "acl-check",
+          "principal=User:alice&operation=read&type=topic&name=orders",
+          "topic-traffic",
+          "topic=orders",
+          "replication-factor",
+          "topic=orders&factor=3");
 
   private final SteadyCluster stage;
   private final SimulatedCluster cluster;

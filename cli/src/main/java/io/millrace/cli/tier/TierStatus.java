@@ -1,5 +1,6 @@
 package io.millrace.cli.tier;
 
+import io.millrace.admin.health.Observation;
 import io.millrace.admin.health.Observations;
 import io.millrace.admin.health.StoredRecords;
 import io.millrace.cli.client.AdminCommand;
@@ -50,11 +51,11 @@ final class TierStatus extends AdminCommand {
     var localStarts = GroupOffsets.list(admin, partitions, OffsetSpec.earliestLocal());
     var lastRemote = GroupOffsets.list(admin, partitions, OffsetSpec.latestTiered());
     var ends = GroupOffsets.list(admin, partitions, OffsetSpec.latest());
-    var failures =
-        Observations.storedRecords(admin)
-            .known()
-            .map(StoredRecords::storeFailures)
-            .orElse(Map.of());
+    var stored = Observations.storedRecords(admin);
+    if (stored instanceof Observation.Unknown<?>(String reason)) {
+      console.note("Store failures are unknown: " + reason);
+    }
+    var failures = stored.known().map(StoredRecords::storeFailures).orElse(Map.of());
     starts.forEach((each, start) ->
         print(
             new Status(

@@ -49,7 +49,15 @@ class ManagementFuzzTest {
           '"' + "x".repeat(3_000) + '"');
 
   private static final List<String> WORDS =
-      List.of("events", "missing", "1:0", "User:a", "127.0.0.1", ReplicaPlan.OPERATION.path());
+      List.of(
+          "events",
+          "missing",
+          "1:0",
+          "User:a",
+          "read",
+          "topic",
+          "127.0.0.1",
+          ReplicaPlan.OPERATION.path());
 
   private static final List<String> ALIASES =
       List.of(
