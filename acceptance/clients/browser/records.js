@@ -11,7 +11,7 @@ export const records = {
   },
 
   'a text value among JSON values is shown': async (user) => {
-    await user.opens('/topics/flights/messages');
+    await user.opens('/topics/flights/messages?q=hostile+OR+p:1+o:0-9');
     await user.sees('delay', '.records thead');
     await user.sees(/^hostile/, '.records tbody');
   },
