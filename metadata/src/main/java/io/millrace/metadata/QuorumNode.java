@@ -8,6 +8,7 @@ import io.millrace.metadata.broker.ProducerIds;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumEndpoints;
 import io.millrace.metadata.config.QuorumSettings;
+import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.controller.ActiveController;
 import io.millrace.metadata.controller.BlockedElections;
 import io.millrace.metadata.controller.ControllerChannel;
@@ -45,7 +46,6 @@ import org.apache.kafka.controller.Controller;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.KRaftMetadataCache;
 import org.apache.kafka.raft.KRaftConfigs;
-import org.apache.kafka.server.config.DefaultSupportedConfigChecker;
 import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
@@ -149,7 +149,7 @@ public final class QuorumNode {
             identity.nodeId(),
             raft.client()::highWatermark,
             raft.client()::kraftVersion,
-            new DefaultSupportedConfigChecker(),
+            RegionSettings.supportedConfigs(),
             onFault);
     locator = new KnownVoters(raft, settings.controllerListenerName(), images::image);
     channel =

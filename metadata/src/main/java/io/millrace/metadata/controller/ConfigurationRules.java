@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.config.RegionSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,12 +77,17 @@ final class ConfigurationRules implements ConfigurationValidator {
         checkTopicName(resource.name());
         Map<String, String> judged = withoutNulls(newConfigs, "topic");
         OutdatedSettings.of(existingConfigs).forEach(judged::remove);
+        RegionSettings.validate(judged);
+        judged.keySet().removeAll(RegionSettings.KEYS.keySet());
         if (remoteStorage) {
           TierRules.apply(resource.name(), judged, topicDefaults);
         }
         LogConfig.validate(existingConfigs, judged, topicDefaults, remoteStorage);
       }
-      case BROKER -> checkBrokerName(resource.name());
+      case BROKER -> {
+        checkBrokerName(resource.name());
+        RegionSettings.validate(newConfigs);
+      }
       case CLIENT_METRICS ->
           ClientMetricsConfigs.validate(
               resource.name(), withoutNulls(newConfigs, "client metrics"));

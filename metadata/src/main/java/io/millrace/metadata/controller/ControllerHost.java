@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumSettings;
+import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.raft.ControllerLinks;
 import io.millrace.metadata.raft.KafkaTime;
 import io.millrace.metadata.raft.RaftHost;
@@ -42,7 +43,6 @@ import org.apache.kafka.metadata.placement.StripedReplicaPlacer;
 import org.apache.kafka.raft.KRaftConfigs;
 import org.apache.kafka.raft.MetadataLogConfig;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
-import org.apache.kafka.server.config.DefaultSupportedConfigChecker;
 import org.apache.kafka.server.config.DelegationTokenManagerConfigs;
 import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
@@ -152,7 +152,7 @@ public final class ControllerHost implements AutoCloseable {
             .setMaxIdleIntervalNs(maxIdleNs(config))
             .setMetrics(new QuorumControllerMetrics(Optional.of(registry), time, sessionTimeoutMs))
             .setConfigurationValidator(new ConfigurationRules(config, schema))
-            .setSupportedConfigChecker(new DefaultSupportedConfigChecker())
+            .setSupportedConfigChecker(RegionSettings.supportedConfigs())
             .setStaticConfig(config.originals())
             .setBootstrapMetadata(bootstrap)
             .setFatalFaultHandler(fatal(onFault))
@@ -215,7 +215,7 @@ public final class ControllerHost implements AutoCloseable {
   public static KafkaConfigSchema configSchema() {
     Map<ConfigResource.Type, ConfigDef> definitions = new LinkedHashMap<>();
     definitions.put(ConfigResource.Type.BROKER, AbstractKafkaConfig.CONFIG_DEF);
-    definitions.put(ConfigResource.Type.TOPIC, LogConfig.configDefCopy());
+    definitions.put(ConfigResource.Type.TOPIC, RegionSettings.define(LogConfig.configDefCopy()));
     return new KafkaConfigSchema(definitions, ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS);
   }
 

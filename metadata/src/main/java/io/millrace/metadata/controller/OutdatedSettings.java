@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.config.RegionSettings;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef;
@@ -22,7 +23,7 @@ public final class OutdatedSettings {
   public static Map<String, String> of(Map<String, String> stored) {
     Map<String, String> outdated = new TreeMap<>();
     stored.forEach((name, value) -> {
-      if (!isValid(TOPIC.get(name), name, value)) {
+      if (!isValid(TOPIC.getOrDefault(name, RegionSettings.KEYS.get(name)), name, value)) {
         outdated.put(name, value);
       }
     });

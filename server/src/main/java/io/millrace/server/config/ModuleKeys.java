@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.metadata.config.RegionSettings;
 import io.millrace.server.feature.builtin.Features;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -44,6 +45,7 @@ public final class ModuleKeys {
   private static ConfigDef definitions() {
     ConfigDef all = Features.settings();
     MetricsSecurity.define(all);
+    RegionSettings.define(all);
     text(all, LOG_FORMAT, "text", ValidString.in("text", "ecs", "kafka"));
     text(all, LOG_FILE, "", null);
     all.define(

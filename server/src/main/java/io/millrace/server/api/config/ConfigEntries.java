@@ -1,5 +1,6 @@
 package io.millrace.server.api.config;
 
+import io.millrace.metadata.config.RegionSettings;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleKeys;
 import java.util.ArrayList;
@@ -42,8 +43,11 @@ final class ConfigEntries {
 
   DescribeConfigsResourceResult topic(
       LogConfig effective, Properties stored, String name, @Nullable Object value) {
-    ConfigDef.@Nullable Type type = LogConfig.configType(name).orElse(null);
-    String brokerName = ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.get(name);
+    ConfigDef.@Nullable ConfigKey own = RegionSettings.KEYS.get(name);
+    ConfigDef.@Nullable Type type =
+        own != null ? own.type : LogConfig.configType(name).orElse(null);
+    String brokerName =
+        own != null ? name : ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.get(name);
     List<DescribeConfigsSynonym> synonyms =
         brokerName == null
             ? new ArrayList<>()
@@ -52,7 +56,8 @@ final class ConfigEntries {
     if (stored.containsKey(name)) {
       synonyms.addFirst(synonym(name, text, ConfigSource.TOPIC_CONFIG));
     }
-    return entry(name, text, type, synonyms).setDocumentation(doc(effective.documentationOf(name)));
+    return entry(name, text, type, synonyms)
+        .setDocumentation(doc(own != null ? own.documentation : effective.documentationOf(name)));
   }
 
   DescribeConfigsResourceResult group(
@@ -100,7 +105,9 @@ final class ConfigEntries {
           synonym -> synonym.source() != ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id());
     }
     return entry(name, text, type, synonyms)
-        .setReadOnly(!DynamicBrokerConfig.ALL_DYNAMIC_CONFIGS.contains(name))
+        .setReadOnly(
+            !DynamicBrokerConfig.ALL_DYNAMIC_CONFIGS.contains(name)
+                && !RegionSettings.KEYS.containsKey(name))
         .setDocumentation(doc(config.values().documentationOf(name)));
   }
 
@@ -214,7 +221,10 @@ final class ConfigEntries {
   }
 
   private static ConfigDef.@Nullable Type definedType(String name) {
-    ConfigDef.@Nullable ConfigKey key = AbstractKafkaConfig.CONFIG_DEF.configKeys().get(name);
+    ConfigDef.@Nullable ConfigKey key =
+        AbstractKafkaConfig.CONFIG_DEF
+            .configKeys()
+            .getOrDefault(name, RegionSettings.KEYS.get(name));
     return key == null ? null : key.type;
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.server.api.config;
 
+import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.network.limits.AnswerMeter;
 import io.millrace.network.request.ApiHandler;
@@ -142,7 +143,11 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
         usable.keySet().removeAll(outdated.keySet());
         LogConfig config = LogConfig.fromProps(effective.values().topicDefaults(), usable);
         Map<String, @Nullable Object> values = values(config);
+        Map<String, Object> brokerProperties = effective.values().originals();
         values.putAll(outdated);
+        for (String key : RegionSettings.KEYS.keySet()) {
+          values.computeIfAbsent(key, brokerProperties::get);
+        }
         yield result(resource, values, (key, value) -> entries.topic(config, stored, key, value));
       }
       case GROUP -> {

@@ -1,0 +1,34 @@
+package io.millrace.metadata.config;
+
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.jspecify.annotations.Nullable;
+
+/// A broker's location, from `broker.rack`: `eu/zone-a` is zone `zone-a` of region `eu`. A rack
+/// without a slash is its own region.
+///
+/// @param zone empty if the rack names none
+public record Rack(String region, String zone) {
+
+  /// Null if the rack is missing or names no region. Such a broker never counts as a region.
+  public static @Nullable Rack parse(@Nullable String rack) {
+    if (rack == null) {
+      return null;
+    }
+    // Racks are also written as paths: `/eu/zone-a`.
+    String[] parts = (rack.startsWith("/") ? rack.substring(1) : rack).split("/", 2);
+    return parts[0].isBlank()
+        ? null
+        : new Rack(parts[0].strip(), parts.length > 1 ? parts[1].strip() : "");
+  }
+
+  /// The region of a `broker.rack` value, or null.
+  public static @Nullable String regionOf(@Nullable String rack) {
+    Rack parsed = parse(rack);
+    return parsed == null ? null : parsed.region;
+  }
+
+  /// The region of a broker; null if it has none or is not registered.
+  public static @Nullable String regionOfBroker(@Nullable BrokerRegistration broker) {
+    return broker == null ? null : regionOf(broker.rack().orElse(null));
+  }
+}
