@@ -19,6 +19,7 @@ const calls = (state) => ({
   topics: (q) => cluster.topics(state, q),
   topic: (q) => cluster.topic(q.get('name')),
   'topic/settings': () => cluster.settings(),
+  'broker/settings': () => cluster.settings(),
   'topic/keys': (q) => records.hotKeys(q.get('name')),
   groups: (q) => cluster.groups(state, q),
   group: (q) => cluster.group(q.get('id')),

@@ -28,6 +28,11 @@ public record ConfigChange(
         value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET);
   }
 
+  public static ConfigChange read(
+      Admin admin, ConfigResource resource, List<AlterConfigOp> operations) {
+    return of(ConfigSnapshot.read(admin, resource, unsets(operations)), operations);
+  }
+
   public static ConfigChange of(ConfigSnapshot snapshot, List<AlterConfigOp> operations) {
     ConfigResource resource = snapshot.resource();
     List<Plan.Row> rows = operations.stream().map(it -> row(snapshot, it.configEntry())).toList();

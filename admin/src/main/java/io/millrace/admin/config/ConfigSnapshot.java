@@ -22,15 +22,19 @@ public record ConfigSnapshot(ConfigResource resource, Config own, Config broker)
   private static final int BROKER_TIMEOUT_MS = 3_000;
 
   /// Settings that the user may not describe are unknown.
-  public static ConfigSnapshot read(Admin admin, ConfigResource resource) {
+  ///
+  /// @param inherited whether the values behind a topic's overrides are needed. Reading them
+  ///   requires a cluster ACL, and a denial is audited.
+  public static ConfigSnapshot read(Admin admin, ConfigResource resource, boolean inherited) {
     Config own;
     try {
       own = describe(admin, resource, null);
     } catch (AuthorizationException _) {
       own = UNREADABLE;
     }
-    boolean inherits = resource.type() == ConfigResource.Type.TOPIC || resource.isDefault();
-    return new ConfigSnapshot(resource, own, inherits ? anyBroker(admin) : own);
+    boolean needsBroker =
+        (inherited && resource.type() == ConfigResource.Type.TOPIC) || resource.isDefault();
+    return new ConfigSnapshot(resource, own, needsBroker ? anyBroker(admin) : own);
   }
 
   private static Config anyBroker(Admin admin) {

@@ -37,4 +37,10 @@ class RecordLossTest {
     assertThat(RecordLoss.of("retention.ms", "1000", "soon")).isNull();
     assertThat(RecordLoss.of("segment.bytes", "1000", "1")).isNull();
   }
+
+  @Test
+  void anUnknownLimitIsAWarning() {
+    assertThat(RecordLoss.of("retention.ms", "-1", null)).startsWith("Records may be deleted");
+    assertThat(RecordLoss.of("segment.bytes", null, "1")).isNull();
+  }
 }

@@ -1,7 +1,6 @@
 package io.millrace.cli.config;
 
 import io.millrace.admin.config.ConfigChange;
-import io.millrace.admin.config.ConfigSnapshot;
 import io.millrace.admin.plan.Plan;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Change;
@@ -30,9 +29,8 @@ abstract class ConfigCommand extends AdminCommand {
   final int alter(Admin admin, List<AlterConfigOp> operations, String verb, Object arguments) {
     boolean acts = mode.acts();
     var change =
-        ConfigChange.of(
-            Failures.call(target.toString(), () -> ConfigSnapshot.read(admin, target.resource())),
-            operations);
+        Failures.call(
+            target.toString(), () -> ConfigChange.read(admin, target.resource(), operations));
     Failures.await(target.toString(), change.apply(admin, !acts));
     Plan plan = change.plan();
     if (json.wanted()) {

@@ -59,7 +59,7 @@ class AgreementTest {
       node.commit("leaderless", "split", 0, 0);
       node.commit("leaderless", "split", 1, 0);
     }
-    ManagedNode.await(() -> node.admin.describeCluster().nodes().get().size() == 1);
+    node.awaitBrokers(1);
     top = node.json("millrace top --once --interval 1");
   }
 

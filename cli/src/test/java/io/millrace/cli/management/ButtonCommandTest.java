@@ -17,7 +17,6 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.image.TopicImage;
 import org.junit.jupiter.api.AfterAll;
@@ -152,21 +151,20 @@ class ButtonCommandTest {
 
   @Test
   void brokerSettings() throws Exception {
+    setBroker("default");
+    setBroker("1");
     try (var _ = node.addBroker()) {
-      for (String broker : List.of("1", "2", "default")) {
-        var resource =
-            new ConfigResource(ConfigResource.Type.BROKER, broker.replace("default", ""));
-        assertSameEffect(
-            "`kind`:`set-broker`,`broker`:`"
-                + broker
-                + "`,`key`:`message.max.bytes`,`value`:`2000000`",
-            () -> {},
-            () ->
-                broker.equals("2")
-                    ? run("millrace config describe broker 2")
-                    : node.image().configs().configProperties(resource));
-      }
+      node.awaitBrokers(2);
+      setBroker("2");
     }
+    node.awaitBrokers(1);
+  }
+
+  private static void setBroker(String id) throws Exception {
+    assertSameEffect(
+        "`kind`:`set-broker`,`broker`:`" + id + "`,`key`:`message.max.bytes`,`value`:`2000000`",
+        () -> {},
+        () -> run("millrace config describe broker " + id));
   }
 
   @ParameterizedTest

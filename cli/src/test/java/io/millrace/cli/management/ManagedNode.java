@@ -88,6 +88,10 @@ final class ManagedNode implements AutoCloseable {
             "127.0.0.1:" + node.ports().get(new ListenerName("CONTROLLER"))));
   }
 
+  void awaitBrokers(int count) throws Exception {
+    await(() -> admin.describeCluster().nodes().get().size() == count);
+  }
+
   private Node start(int id, Map<String, String> role) throws Exception {
     Map<String, String> settings = new HashMap<>(role);
     settings.put("node.id", "" + id);

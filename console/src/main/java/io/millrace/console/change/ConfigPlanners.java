@@ -5,7 +5,6 @@ import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.config.ConfigChange;
-import io.millrace.admin.config.ConfigSnapshot;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.console.access.AuditNotes;
@@ -53,8 +52,7 @@ final class ConfigPlanners {
       throw CallFailure.badRequest("The key must be the name of a setting");
     }
     AlterConfigOp operation = ConfigChange.operation(key, request.path("value").asText(null));
-    ConfigSnapshot snapshot = ConfigSnapshot.read(clients.admin(), resource);
-    var change = ConfigChange.of(snapshot, List.of(operation));
+    var change = ConfigChange.read(clients.admin(), resource, List.of(operation));
     return change
         .plan()
         .blockedBy(Validation.error(() -> apply(visitor, change, true)))

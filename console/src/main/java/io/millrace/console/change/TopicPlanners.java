@@ -152,7 +152,8 @@ final class TopicPlanners {
       return "An internal topic cannot be emptied";
     }
     String policy =
-        ConfigSnapshot.read(clients.admin(), new ConfigResource(ConfigResource.Type.TOPIC, topic))
+        ConfigSnapshot.read(
+                clients.admin(), new ConfigResource(ConfigResource.Type.TOPIC, topic), false)
             .effective(TopicConfig.CLEANUP_POLICY_CONFIG);
     return TopicConfig.CLEANUP_POLICY_COMPACT.equals(policy)
         ? "A compacted topic can be emptied only if its cleanup.policy includes delete"

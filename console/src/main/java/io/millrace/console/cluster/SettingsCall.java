@@ -64,7 +64,7 @@ final class SettingsCall {
   private Settings settings(ConfigResource resource) throws CallFailure {
     ConfigSnapshot snapshot;
     try {
-      snapshot = ConfigSnapshot.read(clients.admin(), resource);
+      snapshot = ConfigSnapshot.read(clients.admin(), resource, true);
     } catch (ApiException e) {
       throw new CallFailure(502, "The settings cannot be read: " + e.getMessage());
     }
