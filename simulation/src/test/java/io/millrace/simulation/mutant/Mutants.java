@@ -15,6 +15,7 @@ final class Mutants {
           "stores a repeated batch again",
           "forgets producers at a start",
           "tiering counts twice what is both local and remote",
+          "tiering joins segments of replicas that compacted differently",
           "tiering compacts by transactions whose markers are only local",
           "tiering misses aborts whose markers lie in later segments",
           "a connection keeps a right that was taken");

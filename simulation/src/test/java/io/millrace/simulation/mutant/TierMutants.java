@@ -127,7 +127,7 @@ final class TierMutants {
         of(
             "joins segments of replicas that compacted differently",
             MOVES,
-            1,
+            5,
             "StoreHoldsPastState",
             in("tiering.lead.Copies", "prefixStart").calls("copiedBelow", "localStartOffset")),
         of(
