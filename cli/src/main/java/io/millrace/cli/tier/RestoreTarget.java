@@ -2,6 +2,7 @@ package io.millrace.cli.tier;
 
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Deadline;
 import io.millrace.tiering.store.StoreSettings;
 import java.time.Duration;
 import java.util.HashMap;
@@ -98,8 +99,10 @@ record RestoreTarget(Admin admin, String clusterId) {
             "the leader of " + partition + " does not take up its remote segments",
             "check that the brokers' tier.store names this store, and run this command again");
       }
+      Deadline.current().renew();
       LockSupport.parkNanos(PAUSE.toNanos());
     }
+    Deadline.current().renew();
     if (offset(partition, OffsetSpec.earliest()) < stored.start()) {
       Failures.await(
           "partition " + partition,
