@@ -28,9 +28,9 @@ import picocli.CommandLine.ParseResult;
     description = "Measures Millrace against Apache Kafka on this machine.",
     footer = {
       "",
-      "Both brokers run side by side, take turns (A, B, A, B), and get the same pre-encoded"
-          + " requests. CPU, memory and context switches are read from /proc. A run during which"
-          + " other programs took much of the machine is no result."
+      "The brokers run in turns (A, B, A, B) and get the same pre-encoded requests. CPU,"
+          + " memory and context switches are read from /proc. A run is discarded if other"
+          + " programs used too much CPU."
     })
 public final class Main implements Callable<Integer> {
   private static final int FAILED = 1;

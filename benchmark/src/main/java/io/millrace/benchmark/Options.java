@@ -25,23 +25,20 @@ public final class Options {
       names = "--rows",
       split = ",",
       paramLabel = "ROW",
-      description =
-          "Only these rows, by name or beginning of it (--list shows them; default: all but"
-              + " failover).")
+      description = "Only these rows, by name or prefix (see --list; default: all but failover).")
   List<String> rows = new ArrayList<>();
 
-  @Option(names = "--list", description = "List the rows and end.")
+  @Option(names = "--list", description = "List the rows and exit.")
   boolean list;
 
   @Option(
       names = "--runs",
       paramLabel = "N",
       description =
-          "Runs of each row on each broker that count; long rows get fewer (default: 3, with"
-              + " --quick 2).")
+          "Measured runs per row and broker; long rows get fewer (default: 3, with --quick 2).")
   @Nullable Integer runs;
 
-  @Option(names = "--quick", description = "Small loads: a look, not a result.")
+  @Option(names = "--quick", description = "Use small loads, for a rough estimate.")
   boolean quick;
 
   @Option(
@@ -53,7 +50,7 @@ public final class Options {
 
   @Option(
       names = "--no-floor",
-      description = "Without the trivial program that moves the same bytes.")
+      description = "Skip the baseline program that only transfers the same bytes.")
   boolean noFloor;
 
   @Option(
@@ -93,8 +90,7 @@ public final class Options {
       defaultValue = "10",
       paramLabel = "PERCENT",
       description =
-          "How much of the machine other work may take in a run that counts (default:"
-              + " ${DEFAULT-VALUE}).")
+          "Maximum CPU share of other programs during a valid run (default: ${DEFAULT-VALUE}).")
   double maxNoisePercent;
 
   @Option(
@@ -114,7 +110,7 @@ public final class Options {
   @Option(
       names = "--html",
       paramLabel = "FILE",
-      description = "Write a page with plots, too; it needs nothing but a browser.")
+      description = "Also write a self-contained HTML page with plots.")
   @Nullable Path html;
 
   @Option(names = "--json", description = "As --format json.")

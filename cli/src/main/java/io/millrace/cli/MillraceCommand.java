@@ -15,8 +15,9 @@ import picocli.CommandLine.Spec;
     description = "A distributed event streaming platform that speaks Apache Kafka's protocol.",
     footer = {
       "",
-      "Exit status: 0 done, 1 failed, 2 wrong usage or configuration, 3 no node answered.",
-      "JVM options: MILLRACE_OPTS. Log levels: -Dlog.level=DEBUG there."
+      "Exit status: 0 success, 1 failure, 2 invalid usage or configuration, 3 no node"
+          + " responded.",
+      "Set JVM options in MILLRACE_OPTS, such as -Dlog.level=DEBUG."
     })
 final class MillraceCommand implements Runnable {
   @Spec CommandSpec spec = CommandSpec.create();

@@ -35,7 +35,8 @@ public final class OperateCommands {
 
   /// `millrace partition`.
   public static CommandLine partition(Console console) {
-    return CommandGroup.of("partition", "Move replicas and leaders, and watch them move.")
+    return CommandGroup.of(
+            "partition", "Reassign partitions, elect leaders, and show their status.")
         .addSubcommand(new PartitionReassign(console))
         .addSubcommand(new PartitionMove(console))
         .addSubcommand(new PartitionBalance(console))
@@ -49,7 +50,7 @@ public final class OperateCommands {
     return CommandGroup.of("broker", "List, cordon, drain and remove brokers.")
         .addSubcommand(new BrokerList(console))
         .addSubcommand(new BrokerDrain(console))
-        .addSubcommand("cordon", cordon(console, true, "Give a broker no new replicas."))
+        .addSubcommand("cordon", cordon(console, true, "Stop placing new replicas on a broker."))
         .addSubcommand("uncordon", cordon(console, false, "Let a broker take replicas again."))
         .addSubcommand(new BrokerRemove(console));
   }

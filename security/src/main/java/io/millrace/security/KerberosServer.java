@@ -46,7 +46,7 @@ final class KerberosServer implements SaslServer {
                         Map.of(),
                         callbacks));
       } catch (CompletionException e) {
-        throw new SaslException("The node cannot use its key table", e.getCause());
+        throw new SaslException("The node cannot use its keytab", e.getCause());
       }
     }
     return begun().evaluateResponse(token);

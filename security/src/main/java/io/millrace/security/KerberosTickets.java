@@ -33,7 +33,7 @@ final class KerberosTickets {
     List<AppConfigurationEntry> jaas = callbacks.jaas(mechanism);
     if (jaas.isEmpty()) {
       throw new ConfigException(
-          "gssapi.sasl.jaas.config must name the node's key table, behind the listener's prefix");
+          "gssapi.sasl.jaas.config must name the node's keytab, and needs the listener's prefix");
     }
     Subject node = logIn(jaas);
     KerberosName principal =

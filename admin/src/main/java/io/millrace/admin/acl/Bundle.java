@@ -43,7 +43,8 @@ public enum Bundle {
   public void requireRights(ResourceType type) {
     if (rights(type).isEmpty()) {
       throw new InvalidInput(
-          "a " + AclWords.word(this) + " needs no right on a " + AclWords.word(type), example());
+          "a " + AclWords.word(this) + " needs no permission on a " + AclWords.word(type),
+          example());
     }
   }
 

@@ -22,7 +22,7 @@ public final class CallFailure extends Exception {
   }
 
   public static CallFailure forbidden(String missingRight) {
-    return new CallFailure(403, "You need the right " + missingRight);
+    return new CallFailure(403, "You need the permission " + missingRight);
   }
 
   /// Where the result would look whole without that partition.

@@ -28,15 +28,16 @@ import picocli.CommandLine.Parameters;
 final class AclAdd extends AdminCommand {
   private final AclPermissionType permission;
 
-  @Parameters(index = "0", paramLabel = "USER", description = "Its name; '*' for all users.")
+  @Parameters(index = "0", paramLabel = "USER", description = "The principal; '*' for all users.")
   String user = "";
 
   @Parameters(
       index = "1",
       paramLabel = "OPERATION",
       description = {
-        "read, write, create, delete, alter, describe, all, …; several by comma.",
-        "allow: also producer or consumer, which are all rights that such a client needs."
+        "Comma-separated: read, write, create, delete, alter, describe, all, ….",
+        "allow also accepts producer or consumer, for all permissions that such a client"
+            + " needs."
       })
   String operations = "";
 
@@ -44,7 +45,7 @@ final class AclAdd extends AdminCommand {
       index = "2..*",
       arity = "1..*",
       paramLabel = "RESOURCE",
-      description = "topic NAME, group NAME, transactional-id NAME or cluster; also several.")
+      description = "One or more of: topic NAME, group NAME, transactional-id NAME, cluster.")
   List<String> resources = List.of();
 
   @Option(

@@ -33,26 +33,23 @@ import picocli.CommandLine.Parameters;
     })
 final class AclCheck extends AdminCommand {
 
-  @Parameters(index = "0", paramLabel = "USER", description = "Its name.")
+  @Parameters(index = "0", paramLabel = "USER", description = "The principal.")
   String user = "";
 
   @Parameters(
       index = "1",
       paramLabel = "OPERATION",
-      description = "read, write, …, producer or consumer; several by comma.")
+      description = "Comma-separated: read, write, …, producer or consumer.")
   String operations = "";
 
   @Parameters(
       index = "2..*",
       arity = "1..*",
       paramLabel = "RESOURCE",
-      description = "topic NAME, group NAME, transactional-id NAME or cluster; also several.")
+      description = "One or more of: topic NAME, group NAME, transactional-id NAME, cluster.")
   List<String> resources = List.of();
 
-  @Option(
-      names = "--host",
-      paramLabel = "ADDRESS",
-      description = "The address from which the user comes.")
+  @Option(names = "--host", paramLabel = "ADDRESS", description = "The client's IP address.")
   String host = AclWords.ANYWHERE;
 
   AclCheck(Console console) {

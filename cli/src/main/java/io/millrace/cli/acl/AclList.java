@@ -21,26 +21,26 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     description = {
-      "List ACLs, as words that allow and deny take: all, or what concerns some names.",
-      "ACLs for prefixes of a name, for all names and for all users concern it, too."
+      "List ACLs, in the syntax of allow and deny.",
+      "Filters also match prefixed and wildcard ACLs."
     })
 final class AclList extends AdminCommand {
   @Option(
       names = {"-t", "--topic"},
       paramLabel = "NAME",
-      description = "What concerns this topic. Repeatable.")
+      description = "Only ACLs that apply to this topic. Repeatable.")
   List<String> topics = List.of();
 
   @Option(
       names = {"-g", "--group"},
       paramLabel = "NAME",
-      description = "What concerns this group. Repeatable.")
+      description = "Only ACLs that apply to this group. Repeatable.")
   List<String> groups = List.of();
 
   @Option(
       names = {"-u", "--user"},
       paramLabel = "NAME",
-      description = "What concerns this user. Repeatable.")
+      description = "Only ACLs that apply to this user. Repeatable.")
   List<String> users = List.of();
 
   AclList(Console console) {

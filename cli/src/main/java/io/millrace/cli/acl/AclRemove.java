@@ -28,7 +28,10 @@ import picocli.CommandLine.Parameters;
 final class AclRemove extends AdminCommand {
   private static final String ALL = "all";
 
-  @Parameters(index = "0", paramLabel = "USER", description = "Whose; '*' for those of all users.")
+  @Parameters(
+      index = "0",
+      paramLabel = "USER",
+      description = "The principal; '*' for the wildcard principal.")
   String user = "";
 
   @Parameters(

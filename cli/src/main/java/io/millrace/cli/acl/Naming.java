@@ -12,7 +12,7 @@ final class Naming {
 
   @Option(
       names = "--prefix",
-      description = "Names are only the start: all that begin so. The same as 'NAME*' in quotes.")
+      description = "Treat names as prefixes. The same as 'NAME*' in quotes.")
   boolean prefix;
 
   @Option(

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     name = "drain",
     description = {
       "Cordon a broker and move all its replicas and leaders to others.",
-      "Shows what would move; --execute does it."
+      "Prints the plan; --execute applies it."
     })
 public final class BrokerDrain extends PlannedCommand {
   @Parameters(paramLabel = "ID", description = "The broker.")

@@ -16,12 +16,12 @@ import picocli.CommandLine.Parameters;
 /// `millrace broker remove`.
 @Command(
     name = "remove",
-    description = "Forget a broker that is stopped for good and holds no replica any more.")
+    description = "Unregister a broker that is permanently stopped and has no replicas.")
 public final class BrokerRemove extends AdminCommand {
   @Parameters(paramLabel = "ID", description = "The broker.")
   int id;
 
-  @Option(names = "--force", description = "Even if it runs or partitions count on it.")
+  @Option(names = "--force", description = "Even if it is running or still has replicas.")
   boolean force;
 
   public BrokerRemove(Console console) {

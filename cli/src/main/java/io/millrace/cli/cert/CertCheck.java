@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
     name = "check",
     mixinStandardHelpOptions = true,
     description = {
-      "Tell when the certificates of listeners end, and whether their names fit.",
-      "Exit status 1 where one ends soon or clients would refuse it."
+      "Check the expiry and host names of listener certificates.",
+      "Exits with 1 if one expires soon or clients would reject it."
     })
 final class CertCheck implements Callable<Integer> {
   private final Console console;
@@ -32,25 +32,25 @@ final class CertCheck implements Callable<Integer> {
   @Parameters(
       arity = "0..*",
       paramLabel = "HOST:PORT",
-      description = "Listeners with TLS, as clients name them.")
+      description = "TLS listeners, by the addresses that clients use.")
   List<String> listeners = List.of();
 
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
-      description = "Judge the certificates that a node's configuration names; it need not run.")
+      description = "Check the certificates in a node's configuration; the node need not run.")
   @Nullable Path config;
 
   @Option(
       names = "--ca",
       paramLabel = "FILE",
-      description = "What clients trust; without it nobody asks who has signed.")
+      description = "The CA certificates that clients trust; without it the issuer is not checked.")
   @Nullable Path authority;
 
   @Option(
       names = "--days",
       paramLabel = "DAYS",
-      description = "How many days a certificate must be good for (default: 30).")
+      description = "Minimum remaining validity in days (default: 30).")
   int days = 30;
 
   @Mixin JsonOption json = new JsonOption();
@@ -104,7 +104,8 @@ final class CertCheck implements Callable<Integer> {
   private List<String> problems(String host, boolean fits, Facts facts) {
     List<String> problems = new ArrayList<>();
     if (facts.daysLeft() < days) {
-      problems.add(facts.daysLeft() < 0 ? "it is over" : "it ends in less than " + days + " days");
+      problems.add(
+          facts.daysLeft() < 0 ? "it has expired" : "it expires in less than " + days + " days");
     }
     if (facts.from().isAfter(Instant.now())) {
       problems.add("it is not valid before " + facts.from());

@@ -10,7 +10,7 @@ public final class CertCommands {
 
   /// `millrace cert`.
   public static CommandLine commandLine(Console console) {
-    return CommandGroup.of("cert", "Make certificates without a PKI, and judge those in use.")
+    return CommandGroup.of("cert", "Create certificates without a PKI, and check those in use.")
         .addSubcommand(new CertCreate(console))
         .addSubcommand(new CertShow(console))
         .addSubcommand(new CertCheck(console));

@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
     name = "create",
     mixinStandardHelpOptions = true,
     description = {
-      "Make a key and a certificate, signed by the authority in the same directory.",
-      "The first call makes the authority, too: ca.pem is what nodes and clients trust.",
+      "Create a key and a certificate, signed by the CA in the same directory.",
+      "The first call also creates the CA: nodes and clients must trust ca.pem.",
       "ca-key.pem can sign a certificate for any name: keep it off the nodes."
     })
 final class CertCreate implements Callable<Integer> {
@@ -35,29 +35,26 @@ final class CertCreate implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "Of the node or client; the file is NAME.pem, ACLs know it as User:CN=NAME.")
+      description = "The node or client. The file is NAME.pem, and the principal User:CN=NAME.")
   String name = "";
 
   @Parameters(
       index = "1..*",
       arity = "0..*",
       paramLabel = "HOST",
-      description = "For a node: the names and addresses at which others reach it.")
+      description = "For a node: its host names and IP addresses.")
   List<String> hosts = List.of();
 
   @Option(
       names = {"-d", "--dir"},
       paramLabel = "DIR",
-      description = "Where the authority and its certificates lie (default: certs).")
+      description = "The directory of the CA and its certificates (default: certs).")
   Path directory = Path.of("certs");
 
-  @Option(
-      names = "--days",
-      paramLabel = "DAYS",
-      description = "How long the certificate is good (default: 825).")
+  @Option(names = "--days", paramLabel = "DAYS", description = "Validity in days (default: 825).")
   int days = 825;
 
-  @Option(names = "--replace", description = "Make it anew where NAME.pem exists.")
+  @Option(names = "--replace", description = "Replace an existing NAME.pem.")
   boolean replace;
 
   @Mixin JsonOption json = new JsonOption();

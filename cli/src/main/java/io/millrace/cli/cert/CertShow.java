@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "show",
     mixinStandardHelpOptions = true,
-    description = "Show the certificates in PEM files: names, issuer, end. Keys are not shown.")
+    description =
+        "Show names, issuer and expiry of the certificates in PEM files. Keys are not shown.")
 final class CertShow implements Callable<Integer> {
   private final Console console;
 

@@ -6,10 +6,10 @@ import picocli.CommandLine.Option;
 /// Whether a command that can lose something acts. These have always acted at once; newer ones wait
 /// for `--execute`, which is therefore taken here, too.
 public final class Change {
-  @Option(names = "--dry-run", description = "Show what would be changed, change nothing.")
+  @Option(names = "--dry-run", description = "Print the plan without applying it.")
   boolean dryRun;
 
-  @Option(names = "--execute", description = "Do it. This is what happens without --dry-run, too.")
+  @Option(names = "--execute", description = "Apply the change (default).")
   boolean execute;
 
   public boolean acts() {

@@ -32,31 +32,30 @@ public final class ClientOptions {
   @Option(
       names = {"-b", "--bootstrap-server"},
       paramLabel = "HOST:PORT,...",
-      description = {
-        "Where the cluster is (default: $MILLRACE_BOOTSTRAP, else the profile in use, else"
-            + " 127.0.0.1:9092)."
-      })
+      description =
+          "Bootstrap servers (default: $MILLRACE_BOOTSTRAP, else the default profile, else"
+              + " 127.0.0.1:9092).")
   String bootstrap = "";
 
   @Option(
       names = "--profile",
       paramLabel = "NAME",
-      description = "A cluster that `millrace profile set` has named.")
+      description = "A profile created with `millrace profile set`.")
   @Nullable String profile;
 
   @Option(
       names = "--command-config",
       paramLabel = "FILE",
       description = {
-        "Properties of Kafka's clients, e.g. security.protocol.",
-        "Commands find those of a running `millrace dev --secure` by themselves."
+        "A file of Kafka client properties, e.g. security.protocol.",
+        "Those of a running `millrace dev --secure` are found automatically."
       })
   @Nullable Path file;
 
   @Option(
       names = "-X",
       paramLabel = "KEY=VALUE",
-      description = "A property of Kafka's clients; wins over the file. Repeatable.")
+      description = "A Kafka client property; overrides the file. Repeatable.")
   Map<String, String> properties = Map.of();
 
   @Option(

@@ -110,7 +110,7 @@ public final class Failures {
           "a replication factor needs that many running brokers";
       case TimeoutException _ -> "see what is wrong: millrace health; --timeout waits longer";
       case AuthenticationException _ -> "give credentials by --command-config FILE";
-      case AuthorizationException _ -> "ask for the right, or use other credentials";
+      case AuthorizationException _ -> "ask for the missing ACL, or use other credentials";
       case UnsupportedVersionException _ -> "the cluster does not offer this yet";
       case ConfigException _ -> "check -X and --command-config";
       default -> "";

@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
     name = "cluster",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Run a local cluster of real processes, and play faults on it.")
+    description = "Run a local cluster of real processes, and inject faults.")
 public final class ClusterCommands implements Runnable {
   @Spec CommandSpec spec = CommandSpec.create();
 

@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
     name = "restart",
     mixinStandardHelpOptions = true,
     description = {
-      "Start a node again and wait until it serves; one that still runs is ended cleanly first.",
-      "Where most nodes are down nothing serves: then until it listens."
+      "Restart a node and wait until it is ready. A running node is shut down cleanly" + " first.",
+      "If most nodes are down, waits only until it listens."
     })
 final class ClusterRestart implements Callable<Integer> {
   private final Console console;
@@ -35,7 +35,7 @@ final class ClusterRestart implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description = "How long to wait, for the end and for the start (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait for shutdown and for startup (default: ${DEFAULT-VALUE}).")
   int timeoutSeconds;
 
   @Mixin JsonOption json = new JsonOption();

@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
     name = "start",
     mixinStandardHelpOptions = true,
     description = {
-      "Start a local cluster of detached processes and wait until they answer.",
-      "An empty or new directory is taken; a cluster that lies there is started again, on its"
-          + " ports. Nodes that run already are left alone."
+      "Start a local cluster of background processes and wait until it is ready.",
+      "An existing cluster in the directory restarts on its previous ports. Running nodes"
+          + " are left alone."
     })
 final class ClusterStart implements Callable<Integer> {
   private final Console console;

@@ -24,9 +24,9 @@ import picocli.CommandLine.Option;
     name = "status",
     mixinStandardHelpOptions = true,
     description = {
-      "Show how a cluster is: controller, brokers, leaders, what lacks replicas or a leader.",
-      "With --dir also which processes of a local cluster run, are paused or are down.",
-      "Exit status without --dir: 1 where somebody cannot write or read, 3 where nobody answers."
+      "Show the controller, brokers, and offline or under-replicated partitions.",
+      "With --dir, also shows whether each local process is running, paused or down.",
+      "Exit status without --dir: 1 if the cluster is unhealthy, 3 if no broker responds."
     })
 final class ClusterStatus implements Callable<Integer> {
   private static final int PROBE_TIMEOUT_MS = 500;

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "stop",
     mixinStandardHelpOptions = true,
-    description = "End all nodes cleanly, or one; they can be started again.")
+    description = "Shut down one or all nodes cleanly; they can be restarted.")
 final class ClusterStop implements Callable<Integer> {
   private final Console console;
 
@@ -42,7 +42,7 @@ final class ClusterStop implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "30",
-      description = "After this a node is killed (default: ${DEFAULT-VALUE}).")
+      description = "Kill a node that takes longer to stop (default: ${DEFAULT-VALUE}).")
   int timeoutSeconds;
 
   @Mixin JsonOption json = new JsonOption();

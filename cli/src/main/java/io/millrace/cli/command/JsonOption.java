@@ -4,7 +4,7 @@ import picocli.CommandLine.Option;
 
 /// The `--json` switch that every command with a result has.
 public final class JsonOption {
-  @Option(names = "--json", description = "Print the result as JSON, one object a line.")
+  @Option(names = "--json", description = "Print the result as JSON, one object per line.")
   boolean json;
 
   /// Whether the result goes to a program.

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "completion",
     mixinStandardHelpOptions = true,
-    description = "Print the script by which a shell completes commands and options.")
+    description = "Print a shell completion script.")
 public final class CompletionCommand implements Callable<Integer> {
   /// picocli's script serves both shells, but zsh needs its own completion system first.
   private static final String ZSH_FIRST =

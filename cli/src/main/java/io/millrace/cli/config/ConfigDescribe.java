@@ -17,11 +17,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `millrace config describe`.
-@Command(name = "describe", description = "Show settings: those that were set, or all.")
+@Command(name = "describe", description = "Show overridden settings, or all settings.")
 public final class ConfigDescribe extends AdminCommand {
   @Mixin ConfigTarget target = new ConfigTarget();
 
-  @Option(names = "--all", description = "Defaults too.")
+  @Option(names = "--all", description = "Include defaults.")
   boolean all;
 
   public ConfigDescribe(Console console) {

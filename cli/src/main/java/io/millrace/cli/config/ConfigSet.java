@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// `millrace config set`.
-@Command(name = "set", description = "Change settings; the others stay.")
+@Command(name = "set", description = "Change the given settings.")
 public final class ConfigSet extends ConfigCommand {
 
   @Parameters(

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
     name = "demo",
     mixinStandardHelpOptions = true,
     description = {
-      "The order-events story: three brokers, orders that flow, nodes that die, nothing lost.",
-      "Ends with status 1 where an acknowledged order is missing, comes twice or out of order."
+      "Send orders through three brokers while nodes fail, and verify that none is lost.",
+      "Exits with 1 if an acknowledged order is missing, duplicated or out of order."
     })
 public final class DemoCommand implements Callable<Integer> {
   private static final int EXAMPLES = 5;
@@ -46,14 +46,14 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = {"-d", "--dir"},
       paramLabel = "DIR",
-      description = "Where the cluster lies; kept afterwards (default: a temporary directory).")
+      description = "The cluster's directory; kept afterwards (default: a temporary directory).")
   @Nullable Path directory;
 
   @Option(
       names = "--orders-per-second",
       paramLabel = "N",
       defaultValue = "100",
-      description = "Of each of the three partitions (default: ${DEFAULT-VALUE}).")
+      description = "For each of the three partitions (default: ${DEFAULT-VALUE}).")
   int ordersPerSecond;
 
   @Option(
@@ -65,7 +65,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--html",
       paramLabel = "FILE",
-      description = "Write a page with plots, too; it needs nothing but a browser.")
+      description = "Also write a self-contained HTML page with plots.")
   @Nullable Path html;
 
   @Mixin JsonOption json = new JsonOption();

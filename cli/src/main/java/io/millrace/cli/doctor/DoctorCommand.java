@@ -23,11 +23,11 @@ import picocli.CommandLine.Parameters;
     name = "doctor",
     mixinStandardHelpOptions = true,
     description = {
-      "Say what is in a stopped node's data directories, Kafka's or Millrace's, whether it is"
-          + " sound, and what the next start would do.",
-      "Reads every batch and compares its checksum; writes nothing.",
-      "Exit status: 0 sound, or mended by the next start alone; 1 damage, a start that would be"
-          + " refused, or a node that is running."
+      "Check the log directories of a stopped Kafka or Millrace node, and predict its next"
+          + " start.",
+      "Verifies the checksum of every batch; writes nothing.",
+      "Exit status: 0 intact, or recovered by the next start; 1 corruption, a start that"
+          + " would fail, or a running node."
     })
 public final class DoctorCommand implements Callable<Integer> {
   private final Console console;

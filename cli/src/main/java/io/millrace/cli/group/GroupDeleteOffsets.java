@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `millrace group delete-offsets`.
-@Command(name = "delete-offsets", description = "Forget what a group has committed for topics.")
+@Command(name = "delete-offsets", description = "Delete a group's committed offsets for topics.")
 public final class GroupDeleteOffsets extends AdminCommand {
   @Parameters(paramLabel = "GROUP", description = "The group.")
   String group = "";

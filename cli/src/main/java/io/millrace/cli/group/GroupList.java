@@ -14,7 +14,7 @@ import org.apache.kafka.clients.admin.GroupListing;
 import picocli.CommandLine.Command;
 
 /// `millrace group list`.
-@Command(name = "list", description = "List groups of every kind.")
+@Command(name = "list", description = "List groups of all types.")
 public final class GroupList extends AdminCommand {
   public GroupList(Console console) {
     super(console);

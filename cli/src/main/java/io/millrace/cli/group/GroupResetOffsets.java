@@ -57,7 +57,7 @@ public final class GroupResetOffsets extends AdminCommand {
     @Option(names = "--to-earliest", description = "The oldest record.")
     boolean earliest;
 
-    @Option(names = "--to-latest", description = "The end.")
+    @Option(names = "--to-latest", description = "The latest offset.")
     boolean latest;
 
     @Option(names = "--to-offset", paramLabel = "N", description = "This offset.")
@@ -72,7 +72,7 @@ public final class GroupResetOffsets extends AdminCommand {
     @Option(
         names = "--shift-by",
         paramLabel = "N",
-        description = "Forward by N records, backward where N is negative.")
+        description = "Forward by N offsets, or backward if N is negative.")
     @Nullable Long shift;
 
     OffsetTarget parse() {

@@ -24,15 +24,16 @@ import picocli.CommandLine.Option;
     name = "health",
     mixinStandardHelpOptions = true,
     description = {
-      "Tell whether everybody can write and read; if not, why, where and what to do.",
-      "Exit status: 0 yes, 1 no, 3 nobody answers. Warnings do not count; see --strict."
+      "Check that all partitions are available, and show problems with their remedies.",
+      "Exit status: 0 healthy, 1 unhealthy, 3 no broker responds. Warnings do not count;"
+          + " see --strict."
     })
 public final class HealthCommand implements Callable<Integer> {
   private static final long PAUSE_MS = 1_000;
 
   private final Console console;
 
-  @Option(names = "--watch", description = "Go on looking, and tell what changes, until Ctrl-C.")
+  @Option(names = "--watch", description = "Print changes until Ctrl-C.")
   boolean watch;
 
   @Option(
@@ -40,12 +41,13 @@ public final class HealthCommand implements Callable<Integer> {
       arity = "0..1",
       fallbackValue = "60",
       paramLabel = "SECONDS",
-      description = "Wait until the cluster is healthy, at most so long (default: 60).")
+      description = "Wait up to this long for a healthy cluster (default: 60).")
   @Nullable Integer waitSeconds;
 
   @Option(
       names = "--strict",
-      description = "Healthy means, too: every broker and voter there, every replica in sync.")
+      description =
+          "Also require all brokers and voters to respond, and all replicas to be in sync.")
   boolean strict;
 
   @Mixin ClientOptions client = new ClientOptions();

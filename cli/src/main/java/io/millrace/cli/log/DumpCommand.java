@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
     name = "dump",
     mixinStandardHelpOptions = true,
     description = {
-      "Print what segment, index and checkpoint files hold, and check every batch's checksum.",
-      "Reads only; a node may be running on them. Fails where damage is found."
+      "Print segment, index and checkpoint files, and verify every batch's checksum.",
+      "Read-only, so the node may be running. Fails if it finds corruption."
     })
 final class DumpCommand implements Callable<Integer> {
   private static final List<String> KINDS =
@@ -32,10 +32,7 @@ final class DumpCommand implements Callable<Integer> {
 
   private final Console console;
 
-  @Parameters(
-      arity = "1..*",
-      paramLabel = "PATH",
-      description = "Files, or directories of partitions whose files are meant.")
+  @Parameters(arity = "1..*", paramLabel = "PATH", description = "Files or partition directories.")
   List<Path> paths = List.of();
 
   @Option(
@@ -54,7 +51,7 @@ final class DumpCommand implements Callable<Integer> {
       names = {"-n", "--max-batches"},
       paramLabel = "N",
       defaultValue = "9223372036854775807",
-      description = "Print at most so many batches of a file.")
+      description = "Maximum number of batches per file.")
   long maxBatches;
 
   @Mixin JsonOption json = new JsonOption();

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Run one node for development on 127.0.0.1, reachable from this machine only.",
-      "Data is kept between runs; the start says where."
+      "Data is kept between runs."
     })
 public final class DevCommand implements Callable<Integer>, PlainStart.Options {
   /// The controller listens this far above the node's port, as in `cluster start`.
@@ -41,33 +41,29 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
       names = {"-p", "--port"},
       paramLabel = "PORT",
       description =
-          "Where clients connect; the controller is 100 above, the console 200 (default: 9092).")
+          "The client port; the controller uses PORT+100, the console PORT+200 (default: 9092).")
   int port = 9092;
 
   @Option(
       names = {"-d", "--dir"},
       paramLabel = "DIR",
-      description = "Where data lies (default: ~/.local/share/millrace/dev).")
+      description = "The data directory (default: ~/.local/share/millrace/dev).")
   @Nullable Path dir;
 
-  @Option(
-      names = "--set",
-      paramLabel = "KEY=VALUE",
-      description = "A property in Kafka's words. Repeatable.")
+  @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A broker property. Repeatable.")
   List<String> assignments = new ArrayList<>();
 
   @Option(
       names = "--secure",
       description = {
-        "With TLS, passwords and rights, and settings for clients to paste.",
-        "Its data lies in a directory of its own (default: ~/.local/share/millrace/dev-secure)."
+        "Enable TLS, passwords and ACLs, and print client settings.",
+        "Uses a separate data directory (default: ~/.local/share/millrace/dev-secure)."
       })
   boolean secure;
 
   @Option(
       names = "--tier",
-      description =
-          "With tiered storage in the folder DIR-tier, and commands that show it at work.")
+      description = "Enable tiered storage in the folder DIR-tier, and print example commands.")
   boolean tier;
 
   public DevCommand(Console console) {

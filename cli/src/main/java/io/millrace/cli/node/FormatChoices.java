@@ -15,7 +15,7 @@ public final class FormatChoices implements PlainStart.Options {
   @Option(
       names = {"-t", "--cluster-id"},
       paramLabel = "ID",
-      description = "First start: the cluster to format for; needed where others belong to it.")
+      description = "First start: the cluster id to format with; required with several nodes.")
   @Nullable String clusterId;
 
   @Option(
@@ -33,19 +33,18 @@ public final class FormatChoices implements PlainStart.Options {
   @Option(
       names = {"-I", "--initial-controllers"},
       paramLabel = "ID@HOST:PORT:DIRECTORY,...",
-      description = "First start: the voters of a new quorum; the same words on each of them.")
+      description = "First start: the voters of a new quorum; use the same value on each.")
   @Nullable String initialControllers;
 
   @Option(
       names = {"-N", "--no-initial-controllers"},
-      description = "First start: join a quorum that exists, as an observer.")
+      description = "First start: join an existing quorum as an observer.")
   boolean noInitialControllers;
 
   @Option(
       names = {"-S", "--add-scram"},
       paramLabel = "MECHANISM=[name=USER,password-file=FILE]",
-      description =
-          "First start: a user of the new cluster, so that somebody can sign in. Repeatable.")
+      description = "First start: a SCRAM user to create. Repeatable.")
   List<String> users = new ArrayList<>();
 
   @Override

@@ -178,7 +178,7 @@ final class SecureDev {
         "      ./millrace user add alice" + at,
         "      ./millrace acl allow alice producer topic greetings" + at,
         "",
-        "Clients sign in as " + USER + ". Two files have their settings, with the password.",
+        "Clients authenticate as " + USER + ". These files hold their settings and password.",
         "Java:",
         "  var settings = new Properties();",
         "  settings.load(new FileReader(\"" + clientFile() + "\"));",

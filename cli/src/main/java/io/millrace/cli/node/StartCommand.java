@@ -23,8 +23,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Run a node from a Kafka-style properties file, in the foreground, until SIGTERM.",
-      "An empty data directory is formatted where the configuration names no other node;"
-          + " otherwise --cluster-id says which cluster it belongs to."
+      "A standalone node formats an empty data directory; other nodes need --cluster-id."
     })
 public final class StartCommand implements Callable<Integer>, PlainStart.Options {
 
@@ -33,18 +32,18 @@ public final class StartCommand implements Callable<Integer>, PlainStart.Options
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
-      description = "Kafka's server.properties, as it is.")
+      description = "A Kafka server.properties file.")
   @Nullable Path config;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "A property; wins over the file. Repeatable.")
+      description = "A property; overrides the file. Repeatable.")
   List<String> assignments = new ArrayList<>();
 
   @Option(
       names = "--check",
-      description = "Read and judge the configuration, say what it means, and start nothing.")
+      description = "Validate and summarize the configuration without starting.")
   boolean check;
 
   @Mixin FormatChoices format = new FormatChoices();

@@ -24,9 +24,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "balance",
     description = {
-      "Even out replicas, bytes, leaders and what is written to them over the brokers and racks,",
-      "and empty disks that are too full.",
-      "Shows what would move, and why; --execute does it."
+      "Balance replicas, bytes, leaders and write traffic across brokers and racks, and"
+          + " relieve full disks.",
+      "Prints the plan with reasons; --execute applies it."
     })
 public final class PartitionBalance extends PlannedCommand {
   @Option(
@@ -42,13 +42,10 @@ public final class PartitionBalance extends PlannedCommand {
       names = "--sample",
       paramLabel = "SECONDS",
       description =
-          "Watch for so long what is written to each partition; 0 leaves traffic out (default: ${DEFAULT-VALUE}).")
+          "How long to sample write traffic; 0 ignores traffic (default: ${DEFAULT-VALUE}).")
   int sampleSeconds = 3;
 
-  @Option(
-      names = "--no-disk",
-      description =
-          "Do not move replicas because of bytes: neither off full disks nor to even out.")
+  @Option(names = "--no-disk", description = "Ignore partition sizes and full disks.")
   boolean noDisk;
 
   @Mixin DiskMark disks = new DiskMark();

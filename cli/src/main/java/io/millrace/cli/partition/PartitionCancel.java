@@ -18,12 +18,12 @@ import picocli.CommandLine.Parameters;
 /// `millrace partition cancel`.
 @Command(
     name = "cancel",
-    description = "Stop reassignments: the former replicas stay. Throttles are lifted.")
+    description = "Cancel reassignments: restore the previous replicas and remove throttles.")
 public final class PartitionCancel extends AdminCommand {
   @Parameters(
       arity = "0..*",
       paramLabel = "TOPIC[:N]",
-      description = "A topic, or one partition (default: all that run).")
+      description = "A topic, or one partition (default: all running reassignments).")
   List<String> partitions = List.of();
 
   public PartitionCancel(Console console) {

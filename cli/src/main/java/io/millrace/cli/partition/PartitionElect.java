@@ -22,9 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `millrace partition elect`.
-@Command(
-    name = "elect",
-    description = "Make the preferred replica the leader, where it is in sync and is not yet.")
+@Command(name = "elect", description = "Elect preferred leaders that are in sync.")
 public final class PartitionElect extends AdminCommand {
   @Parameters(
       arity = "0..*",
@@ -35,9 +33,9 @@ public final class PartitionElect extends AdminCommand {
   @Option(
       names = "--unclean",
       description =
-          "Of partitions without a leader, make any replica that is there the leader. Records that"
-              + " only the lost replicas have are lost for good. If the logs of all replicas"
-              + " are missing, the partition starts again empty.")
+          "Elect any available replica of partitions without a leader. Records that only other"
+              + " replicas have are permanently lost. If the logs of all replicas are missing, the"
+              + " partition restarts empty.")
   boolean unclean;
 
   public PartitionElect(Console console) {

@@ -22,18 +22,10 @@ public final class PartitionMove extends PlannedCommand {
   @Parameters(arity = "1..*", paramLabel = "TOPIC[:N]", description = "A topic, or one partition.")
   List<String> partitions = List.of();
 
-  @Option(
-      names = "--from",
-      required = true,
-      paramLabel = "ID",
-      description = "The broker that gives its replicas away.")
+  @Option(names = "--from", required = true, paramLabel = "ID", description = "The source broker.")
   int from;
 
-  @Option(
-      names = "--to",
-      required = true,
-      paramLabel = "ID",
-      description = "The broker that takes the replicas.")
+  @Option(names = "--to", required = true, paramLabel = "ID", description = "The target broker.")
   int to;
 
   public PartitionMove(Console console) {

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reassign",
     description = {
-      "Give partitions the replicas that you name, the preferred leader first.",
-      "More or fewer than now changes the replication factor."
+      "Assign replicas to partitions; the first is the preferred leader.",
+      "A different number of replicas changes the replication factor."
     })
 public final class PartitionReassign extends PlannedCommand {
   @Parameters(arity = "0..*", paramLabel = "TOPIC[:N]", description = "A topic, or one partition.")

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 /// `millrace partition status`.
 @Command(
     name = "status",
-    description = "Show what is being reassigned, and which partitions lack replicas or a leader.")
+    description = "Show running reassignments, and offline or under-replicated partitions.")
 public final class PartitionStatus extends AdminCommand {
   @Option(names = "--all", description = "Show healthy partitions, too.")
   boolean all;

@@ -10,7 +10,7 @@ public final class ProfileCommands {
 
   /// `millrace profile`.
   public static CommandLine commandLine(Console console) {
-    return CommandGroup.of("profile", "Give clusters names, and choose the one that is meant.")
+    return CommandGroup.of("profile", "Manage named connection settings.")
         .addSubcommand(new ProfileSet(console))
         .addSubcommand(new ProfileUse(console))
         .addSubcommand(new ProfileList(console))

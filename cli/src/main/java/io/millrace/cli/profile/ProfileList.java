@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "list",
     mixinStandardHelpOptions = true,
-    description = "List the profiles; a star marks the one that is used.")
+    description = "List the profiles; an asterisk marks the default.")
 final class ProfileList implements Callable<Integer> {
   private final Console console;
 

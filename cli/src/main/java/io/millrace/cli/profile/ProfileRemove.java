@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "remove",
     mixinStandardHelpOptions = true,
-    description = "Forget a profile. The cluster does not notice.")
+    description = "Delete a profile. The cluster is not affected.")
 final class ProfileRemove implements Callable<Integer> {
   private final Console console;
 

@@ -18,35 +18,35 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "set",
     mixinStandardHelpOptions = true,
-    description = "Make a profile, or replace one.")
+    description = "Create or replace a profile.")
 final class ProfileSet implements Callable<Integer> {
   private static final Pattern SERVERS = Pattern.compile("[^,\\s]+:\\d+(,[^,\\s]+:\\d+)*");
 
   private final Console console;
 
-  @Parameters(paramLabel = "NAME", description = "How the cluster is called.")
+  @Parameters(paramLabel = "NAME", description = "The profile's name.")
   String name = "";
 
   @Option(
       names = {"-b", "--bootstrap-server"},
       required = true,
       paramLabel = "HOST:PORT,...",
-      description = "Where it is.")
+      description = "Bootstrap servers.")
   String bootstrap = "";
 
   @Option(
       names = "--command-config",
       paramLabel = "FILE",
-      description = "Properties of Kafka's clients, e.g. security.protocol.")
+      description = "A file of Kafka client properties, e.g. security.protocol.")
   @Nullable Path file;
 
   @Option(
       names = "-X",
       paramLabel = "KEY=VALUE",
-      description = "A property of Kafka's clients; wins over the file. Repeatable.")
+      description = "A Kafka client property; overrides the file. Repeatable.")
   Map<String, String> properties = new LinkedHashMap<>();
 
-  @Option(names = "--use", description = "All commands mean this cluster from now on.")
+  @Option(names = "--use", description = "Make it the default profile.")
   boolean use;
 
   ProfileSet(Console console) {

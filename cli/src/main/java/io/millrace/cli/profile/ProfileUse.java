@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "use",
     mixinStandardHelpOptions = true,
-    description = "All commands mean this cluster from now on; without a name, none of them.")
+    description = "Set the default profile; without a name, clear it.")
 final class ProfileUse implements Callable<Integer> {
   private final Console console;
 

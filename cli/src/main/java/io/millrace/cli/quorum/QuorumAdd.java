@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "add",
     description = {
-      "Make a controller that observes the quorum a voter.",
-      "Start it first (with --no-initial-controllers), so that it has caught up."
+      "Promote a controller from observer to voter.",
+      "Start it first with --no-initial-controllers, and let it catch up."
     })
 public final class QuorumAdd extends AdminCommand {
   private static final long LOOK_MS = 100;
@@ -41,13 +41,13 @@ public final class QuorumAdd extends AdminCommand {
       names = "--endpoint",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "Where the other voters reach it.")
+      description = "Its address for the other voters.")
   String endpoint = "";
 
   @Option(
       names = "--listener",
       paramLabel = "NAME",
-      description = "The controller listener (default: the one of the leader).")
+      description = "The controller listener (default: the leader's).")
   @Nullable String listener;
 
   public QuorumAdd(Console console) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 /// `millrace quorum describe`.
 @Command(
     name = "describe",
-    description = "Show who leads the metadata quorum, its voters and observers, and their lags.")
+    description = "Show the metadata quorum's leader, voters and observers, with their lag.")
 public final class QuorumDescribe extends AdminCommand {
   public QuorumDescribe(Console console) {
     super(console);

@@ -17,9 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "remove",
     description = {
-      "Take a voter out of the quorum, dead or alive.",
-      "A controller that still runs and joins by itself (controller.quorum.auto.join.enable) must"
-          + " be stopped first."
+      "Remove a running or stopped voter from the quorum.",
+      "Stop it first if it has controller.quorum.auto.join.enable=true."
     })
 public final class QuorumRemove extends AdminCommand {
   @Parameters(paramLabel = "ID", description = "The voter's node id.")
@@ -28,7 +27,7 @@ public final class QuorumRemove extends AdminCommand {
   @Option(
       names = "--directory",
       paramLabel = "UUID",
-      description = "Its directory id, where a node has voted with several disks.")
+      description = "Its directory id, if several voters have this node id.")
   String directory = "";
 
   public QuorumRemove(Console console) {

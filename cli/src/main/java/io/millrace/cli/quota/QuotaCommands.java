@@ -10,7 +10,7 @@ public final class QuotaCommands {
 
   /// `millrace quota`.
   public static CommandLine commandLine(Console console) {
-    return CommandGroup.of("quota", "List, set and delete limits of what clients use.")
+    return CommandGroup.of("quota", "List, set and delete client quotas.")
         .addSubcommand(new QuotaList(console))
         .addSubcommand(new QuotaSet(console))
         .addSubcommand(new QuotaDelete(console));

@@ -20,12 +20,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `millrace quota delete`.
-@Command(name = "delete", description = "Take quotas away: all that somebody has, or some.")
+@Command(name = "delete", description = "Delete some or all quotas of a user, client or address.")
 final class QuotaDelete extends AdminCommand {
   @Parameters(
       arity = "1..*",
       paramLabel = "WORD",
-      description = "Whose, as for set; then the names of quotas (default: all).")
+      description = "The entity, as for set; then the quota names (default: all).")
   List<String> words = List.of();
 
   @Mixin Change change = new Change();

@@ -18,14 +18,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// `millrace quota list`.
-@Command(
-    name = "list",
-    description = "List quotas, as words that set takes: all, or those of some.")
+@Command(name = "list", description = "List quotas, in the syntax of set.")
 final class QuotaList extends AdminCommand {
   @Parameters(
       arity = "0..*",
       paramLabel = "WHO",
-      description = "user NAME, client ID or ip ADDRESS: what has this name in it.")
+      description = "Filter by user NAME, client ID or ip ADDRESS.")
   List<String> words = List.of();
 
   QuotaList(Console console) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "set",
     description = {
-      "Limit what a client uses of each broker; its other quotas stay.",
+      "Set per-broker quotas; other quotas of the entity are unchanged.",
       "Users and clients: producer_byte_rate, consumer_byte_rate, request_percentage,"
           + " controller_mutation_rate. Addresses: connection_creation_rate."
     })
@@ -27,7 +27,7 @@ final class QuotaSet extends AdminCommand {
       arity = "1..*",
       paramLabel = "WORD",
       description = {
-        "For whom: user NAME, client ID, both, or ip ADDRESS; default in place of a name.",
+        "The entity: user NAME, client ID, both, or ip ADDRESS; a name may be default.",
         "Then the quotas: KEY=VALUE, for example producer_byte_rate=10MB."
       })
   List<String> words = List.of();

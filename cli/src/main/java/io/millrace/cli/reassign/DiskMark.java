@@ -10,7 +10,7 @@ public final class DiskMark {
       names = "--full-percent",
       paramLabel = "PERCENT",
       description = {
-        "A disk that is fuller is too full, and none is filled up to there",
+        "Disk usage above which a disk counts as full; moves stay below it",
         "(default: ${DEFAULT-VALUE}; 100 for no limit)."
       })
   private int percent = Goals.DEFAULT_FULL_PERCENT;

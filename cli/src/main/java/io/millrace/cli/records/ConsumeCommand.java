@@ -42,18 +42,18 @@ import picocli.CommandLine.Parameters;
     name = "consume",
     mixinStandardHelpOptions = true,
     description = {
-      "Print the records of topics, one a line, until Ctrl-C or until an option ends it.",
-      "With --group, goes on where the group was, and commits what was printed."
+      "Print records, one per line, until Ctrl-C or a given limit.",
+      "With --group, resumes at the committed offsets and commits the printed records."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  millrace consume orders                                  what comes from now on",
+      "  millrace consume orders                                  new records",
       "  millrace consume orders -o -5 -e                         the last 5 of each partition",
       "  millrace consume orders -o @2026-12-21T10:00 --until 11:00",
       "  millrace consume orders -o -1h --key 4711                one key, of the last hour",
       "  millrace consume orders --from-beginning -e --grep '(?i)refund'",
       "  millrace consume orders -f '%%T{iso} %%p %%o %%k %%v\\n'     time, partition, offset, key, value",
-      "  millrace consume orders --from-beginning -e --json       all of it, as `produce -i dump` reads"
+      "  millrace consume orders --from-beginning -e --json       a dump for `produce -i dump`"
     })
 public final class ConsumeCommand implements Callable<Integer> {
   /// A rebalance waits for the session of a killed member, which lasts 45 s by default.
@@ -69,7 +69,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Option(
       names = {"-g", "--group"},
       paramLabel = "ID",
-      description = "Consume as a member of this group (default: alone, without a group).")
+      description = "Consume as a member of this group (default: no group).")
   @Nullable String group;
 
   @Option(
@@ -84,10 +84,9 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Option(
       names = {"-f", "--format"},
       paramLabel = "FORMAT",
-      description = {
-        "What to print of each record: %%t topic, %%p partition, %%o offset, %%k key, %%v value,"
-            + " %%h headers, %%T time in ms, %%K and %%V lengths; %%k{hex}, %%v{base64}, %%T{iso}."
-      })
+      description =
+          "The output format: %%t topic, %%p partition, %%o offset, %%k key, %%v value, %%h"
+              + " headers, %%T time in ms, %%K and %%V lengths; %%k{hex}, %%v{base64}, %%T{iso}.")
   @Nullable String format;
 
   @Option(

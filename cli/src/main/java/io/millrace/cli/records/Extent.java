@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 final class Extent {
   @Option(
       names = "--from-beginning",
-      description = "Begin at the oldest record; of a group, only where it has committed nothing.")
+      description = "Start at the oldest record, unless the group has a committed offset.")
   boolean fromBeginning;
 
   @Option(
@@ -25,36 +25,35 @@ final class Extent {
   @Option(
       names = {"-o", "--offset"},
       paramLabel = "WHERE",
-      description = {
-        "Begin at an offset, at the last N of each partition (-N), at beginning or end, or at a time:"
-            + " @2026-12-21T10:00, @10:00, -2h. FROM:TO and @FROM:TO end there, too. Not with"
-            + " --group."
-      })
+      description =
+          "Start at an offset, at the last N of each partition (-N), at beginning or end, or at"
+              + " a time: @2026-12-21T10:00, @10:00, -2h. FROM:TO and @FROM:TO select a range. Not"
+              + " with --group.")
   @Nullable String offset;
 
   @Option(
       names = "--until",
       paramLabel = "WHERE",
-      description = {
-        "End before this time or offset. Without --offset, reading begins at the oldest record."
-      })
+      description =
+          "Stop before this time or offset. Without --offset, starts at the oldest record.")
   @Nullable String until;
 
   @Option(
       names = {"-n", "--max-messages"},
       paramLabel = "N",
-      description = "End after so many records.")
+      description = "Exit after this many records.")
   @Nullable Long maxMessages;
 
   @Option(
       names = {"-e", "--exit-at-end"},
-      description = "End where the topics ended when this command began.")
+      description = "Exit at the end offsets as of the command's start.")
   boolean exitAtEnd;
 
   @Option(
       names = "--idle-timeout",
       paramLabel = "SECONDS",
-      description = "End when no record came for so long; fails if --max-messages is not reached.")
+      description =
+          "Exit after this long without a record; fails if --max-messages is not reached.")
   @Nullable Double idleSeconds;
 
   private Mark from = new Mark.BeforeEnd(0);

@@ -66,15 +66,14 @@ final class InputOptions {
   @Option(
       names = "--key-field",
       paramLabel = "NAME",
-      description = {
-        "The key is this field of each JSON object, or this column of the table. JSON is one object"
-            + " a line, or one array of objects."
-      })
+      description =
+          "Take the key from this JSON field or CSV column. JSON input is one object per line,"
+              + " or one array of objects.")
   @Nullable String keyField;
 
   @Option(
       names = "--key-optional",
-      description = "Records that have no such key are written without one, not refused.")
+      description = "Accept records that lack the key, and write them with a null key.")
   boolean keyOptional;
 
   @Option(
@@ -85,22 +84,22 @@ final class InputOptions {
   @Option(
       names = "--null",
       paramLabel = "TEXT",
-      description = "A key or value that is TEXT is null: a record without key, a tombstone.")
+      description = "Treat a key or value equal to TEXT as null; a null value is a tombstone.")
   @Nullable String nullText;
 
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
       description = {
-        "The input's encoding, e.g. windows-1252 (default: UTF-8, or what its byte order mark says).",
-        "binary: bytes as they are."
+        "The input's encoding, e.g. windows-1252 (default: by byte order mark, else UTF-8).",
+        "binary sends the bytes unchanged."
       })
   @Nullable String encoding;
 
   @Option(
       names = "--delimiter",
       paramLabel = "CHAR",
-      description = "What separates the cells of a table (default: as the table does).")
+      description = "The CSV delimiter (default: detected).")
   @Nullable String delimiter;
 
   private @Nullable Template template;

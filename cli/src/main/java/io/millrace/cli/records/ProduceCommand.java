@@ -36,9 +36,9 @@ import picocli.CommandLine.Parameters;
     name = "produce",
     mixinStandardHelpOptions = true,
     description = {
-      "Write records from a file or standard input, one a line, to a topic.",
-      "Input that can hardly be meant so is refused before the first record, with its line.",
-      "Ends with success only if every record was acknowledged."
+      "Write records from a file or standard input to a topic, one per line.",
+      "Input is validated before sending; an error names the line.",
+      "Succeeds only if every record was acknowledged."
     },
     footerHeading = "%nExamples:%n",
     footer = {

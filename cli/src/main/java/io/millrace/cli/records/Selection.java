@@ -17,7 +17,7 @@ final class Selection {
   @Option(
       names = "--grep",
       paramLabel = "REGEX",
-      description = "Only records in whose value this is found; (?i) ignores case.")
+      description = "Only records whose value matches this regular expression; (?i) ignores case.")
   @Nullable String grep;
 
   private byte @Nullable [] keyBytes;

@@ -32,15 +32,15 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Run whole clusters in virtual time, under faults, and check every promise.",
-      "With --seed: one run with its story.",
-      "With --seeds, --minutes or --virtual-days: many, on all cores, until the first is reached.",
-      "The same seed and options give the same run, on every machine."
+      "Simulate clusters under faults in virtual time, and check their guarantees.",
+      "With --seed: one run with its event trace.",
+      "With --seeds, --minutes or --virtual-days: runs on all cores until a limit is" + " reached.",
+      "The same seed and options give the same run on every machine."
     },
     footer = {
       "",
-      "An exploration ends with a table of what it covered and a line of totals.",
-      "Exit status: 0 nothing failed, 1 something did, 2 wrong usage."
+      "An exploration ends with a coverage table and totals.",
+      "Exit status: 0 all runs passed, 1 a run failed, 2 invalid usage."
     })
 final class SimCommand implements Callable<Integer> {
 
@@ -52,19 +52,22 @@ final class SimCommand implements Callable<Integer> {
   private final Console console;
   private final Supplier<SeedRunner> runners;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Replay this seed and tell its story.")
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "Replay this seed and print its events.")
   @Nullable Long seed;
 
-  @Option(names = "--seeds", paramLabel = "K", description = "Explore so many seeds.")
+  @Option(names = "--seeds", paramLabel = "K", description = "Number of seeds to explore.")
   @Nullable Long seeds;
 
-  @Option(names = "--minutes", paramLabel = "M", description = "Explore for so many minutes.")
+  @Option(names = "--minutes", paramLabel = "M", description = "Explore for this many minutes.")
   @Nullable Double minutes;
 
   @Option(
       names = "--virtual-days",
       paramLabel = "D",
-      description = "Explore until the runs together have lasted so many virtual days.")
+      description = "Explore until the runs total this many virtual days.")
   @Nullable Double virtualDays;
 
   @Option(
@@ -103,7 +106,10 @@ final class SimCommand implements Callable<Integer> {
       })
   @Nullable String workloads;
 
-  @Option(names = "--seconds", paramLabel = "S", description = "Virtual seconds of chaos.")
+  @Option(
+      names = "--seconds",
+      paramLabel = "S",
+      description = "Virtual seconds of fault injection.")
   @Nullable Integer seconds;
 
   @Option(
@@ -122,7 +128,7 @@ final class SimCommand implements Callable<Integer> {
       description = "Where failing runs are written (default: ${DEFAULT-VALUE}).")
   Path save = Path.of("simulation-failures");
 
-  @Option(names = "--no-shrink", description = "Leave failing runs as long as they are.")
+  @Option(names = "--no-shrink", description = "Do not shrink failing runs.")
   boolean noShrink;
 
   @Mixin JsonOption json = new JsonOption();

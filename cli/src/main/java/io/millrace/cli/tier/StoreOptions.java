@@ -31,7 +31,7 @@ final class StoreOptions {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "A tier.* setting; wins over the file. Repeatable.")
+      description = "A tier.* setting; overrides the file. Repeatable.")
   List<String> assignments = new ArrayList<>();
 
   /// @throws CommandFailure if they name no store

@@ -9,7 +9,7 @@ public final class TierCommands {
   private TierCommands() {}
 
   public static CommandLine commandLine(Console console) {
-    return CommandGroup.of("tier", "Show, verify and restore what lies in remote storage.")
+    return CommandGroup.of("tier", "Inspect, verify and restore tiered storage.")
         .addSubcommand(new TierStatus(console))
         .addSubcommand(new TierVerify(console))
         .addSubcommand(new TierRestore(console));

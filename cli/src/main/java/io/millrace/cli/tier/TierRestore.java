@@ -34,8 +34,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "restore",
     description = {
-      "Bring the topics of a lost cluster back from its store, with settings and offsets.",
-      "The new cluster runs with the same tier.store. It takes the topics over and fences their former owner, unless --drill is given."
+      "Restore a lost cluster's topics from its store, with settings and offsets.",
+      "The new cluster needs the same tier.store. It takes ownership and fences the former"
+          + " owner, unless --drill is given."
     })
 final class TierRestore extends AdminCommand {
 
@@ -50,7 +51,7 @@ final class TierRestore extends AdminCommand {
   @Option(
       names = "--topic-config",
       paramLabel = "KEY=VALUE",
-      description = "Wins over the stored setting, e.g. retention.ms=-1. Repeatable.")
+      description = "Overrides a stored setting, e.g. retention.ms=-1. Repeatable.")
   Map<String, String> overrides = new LinkedHashMap<>();
 
   @Option(

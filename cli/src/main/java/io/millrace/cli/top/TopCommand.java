@@ -32,11 +32,10 @@ import picocli.CommandLine.Option;
     name = "top",
     mixinStandardHelpOptions = true,
     description = {
-      "Show what the cluster does right now: troubles, brokers, the busiest topics, the slowest"
-          + " groups.",
-      "Keys: q quits, 1 2 3 or the arrows choose a part, / filters it by name, s sorts it.",
+      "Show a live view of problems, brokers, busy topics and lagging groups.",
+      "Keys: q quits, 1 2 3 or the arrows select a table, / filters it by name, s sorts it.",
       "out/s is counted by the brokers; against Apache Kafka it is estimated from commits.",
-      "reads/s is what groups commit. Without a terminal one page is printed."
+      "reads/s is derived from commits. Without a terminal one page is printed."
     })
 public final class TopCommand implements Callable<Integer> {
   private static final int LONGEST_SECONDS = 3_600;
@@ -47,10 +46,10 @@ public final class TopCommand implements Callable<Integer> {
       names = "--interval",
       paramLabel = "SECONDS",
       defaultValue = "2",
-      description = "Time between two looks (default: ${DEFAULT-VALUE}).")
+      description = "The refresh interval (default: ${DEFAULT-VALUE}).")
   int intervalSeconds;
 
-  @Option(names = "--once", description = "Print one page, or with --json one object, and end.")
+  @Option(names = "--once", description = "Print one page, or with --json one object, and exit.")
   boolean once;
 
   @Mixin ClientOptions client = new ClientOptions();

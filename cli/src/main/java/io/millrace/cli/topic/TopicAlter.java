@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "alter",
     description = {
-      "Give a topic more partitions; settings are changed by `config set topic NAME`.",
-      "Keys may go to other partitions from then on."
+      "Add partitions to a topic. For settings, use `config set topic NAME`.",
+      "Keys may then map to other partitions."
     })
 public final class TopicAlter extends AdminCommand {
   @Parameters(paramLabel = "NAME", description = "The topic.")
@@ -27,7 +27,7 @@ public final class TopicAlter extends AdminCommand {
       names = {"-p", "--partitions"},
       required = true,
       paramLabel = "N",
-      description = "How many partitions it shall have.")
+      description = "The new partition count.")
   int partitions;
 
   public TopicAlter(Console console) {

@@ -26,7 +26,7 @@ public final class TopicCreate extends AdminCommand {
   @Option(
       names = {"-p", "--partitions"},
       paramLabel = "N",
-      description = "Partitions of each (default: the cluster's num.partitions).")
+      description = "The partition count (default: the cluster's num.partitions).")
   @Nullable Integer partitions;
 
   @Option(
@@ -41,10 +41,10 @@ public final class TopicCreate extends AdminCommand {
       description = "A setting, e.g. retention.ms=86400000. Repeatable.")
   Map<String, String> config = new LinkedHashMap<>();
 
-  @Option(names = "--if-not-exists", description = "Existing topics are left as they are.")
+  @Option(names = "--if-not-exists", description = "Skip topics that already exist.")
   boolean ifNotExists;
 
-  @Option(names = "--validate-only", description = "Check, create nothing.")
+  @Option(names = "--validate-only", description = "Validate without creating.")
   boolean validateOnly;
 
   public TopicCreate(Console console) {

@@ -24,7 +24,7 @@ public final class TopicDelete extends AdminCommand {
   @Parameters(arity = "1..*", paramLabel = "NAME", description = "The topics.")
   List<String> names = List.of();
 
-  @Option(names = "--if-exists", description = "Topics that do not exist are no failure.")
+  @Option(names = "--if-exists", description = "Skip topics that do not exist.")
   boolean ifExists;
 
   @Mixin Change change = new Change();

@@ -23,26 +23,26 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     description = {
-      "List topics, one a line: partitions, replicas, and the size of one copy.",
-      "Where a program reads the output, only the names."
+      "List topics with partitions, replication factor and size without replication.",
+      "Prints only names if the output is not a terminal."
     })
 public final class TopicList extends AdminCommand {
   private static final int WATCHED_SECONDS = 2;
 
-  @Option(names = "--internal", description = "Internal topics too.")
+  @Option(names = "--internal", description = "Include internal topics.")
   boolean internal;
 
-  @Option(names = "--names", description = "Only the names, in a terminal too.")
+  @Option(names = "--names", description = "Print only names, even on a terminal.")
   boolean onlyNames;
 
   @Option(
       names = {"-l", "--long"},
-      description = "Partitions, replicas and size, for a program too.")
+      description = "Print all columns, even without a terminal.")
   boolean detailed;
 
   @Option(
       names = "--rate",
-      description = "Watch for two seconds, and tell how many bytes a second each topic takes in.")
+      description = "Sample for two seconds, and show each topic's incoming bytes per second.")
   boolean rate;
 
   public TopicList(Console console) {

@@ -33,13 +33,13 @@ public final class TopicSendBack extends AdminCommand {
   @Option(
       names = "--to",
       paramLabel = "TOPIC",
-      description = "Send all of them there, whatever their headers say.")
+      description = "The target topic; overrides the records' headers.")
   @Nullable String to;
 
   @Option(
       names = "--query",
       paramLabel = "TEXT",
-      description = "Only those that a search in the web console finds, e.g. 'p:3 amount>100'.")
+      description = "A filter in the console's search syntax, e.g. 'p:3 amount>100'.")
   String query = "";
 
   @Option(names = "--execute", description = "Write them; otherwise they are only counted.")

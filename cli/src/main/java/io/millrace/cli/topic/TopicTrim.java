@@ -47,13 +47,13 @@ public final class TopicTrim extends AdminCommand {
     @Option(
         names = {"-o", "--to-offset"},
         paramLabel = "N",
-        description = "This offset becomes the first; -1 for the end, which deletes all.")
+        description = "The new log start offset; -1 deletes all records.")
     @Nullable Long offset;
 
     @Option(
         names = "--to-time",
         paramLabel = "TIME",
-        description = "What is older goes, e.g. 2026-12-21T10:00 or -2d.")
+        description = "Delete records before this time, e.g. 2026-12-21T10:00 or -2d.")
     @Nullable String time;
 
     OffsetTarget parse() {

@@ -18,14 +18,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "abort",
     description = {
-      "Abort transactions: those that hang, or the open ones of transactional ids.",
-      "The producer of an id is fenced: it gets an error and has to be started anew."
+      "Abort hanging transactions, or the open transactions of the given ids.",
+      "The producer of an id is fenced and must be restarted."
     })
 final class TxnAbort extends AdminCommand {
   @Parameters(arity = "0..*", paramLabel = "ID", description = "Transactional ids.")
   List<String> ids = List.of();
 
-  @Option(names = "--hanging", description = "Those that no coordinator will end.")
+  @Option(names = "--hanging", description = "Abort all hanging transactions.")
   boolean hanging;
 
   @Option(

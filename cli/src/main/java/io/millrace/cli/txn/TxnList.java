@@ -20,12 +20,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     description = {
-      "List transactions: those that hang first, then the open ones by their age.",
-      "One that hangs is open in a partition, and no coordinator will end it:"
-          + " read_committed consumers stand still before it."
+      "List hanging transactions, then open ones by age.",
+      "A hanging transaction is open in a partition, but no coordinator will complete it."
+          + " It blocks read_committed consumers."
     })
 final class TxnList extends AdminCommand {
-  @Option(names = "--hanging", description = "Only those that hang.")
+  @Option(names = "--hanging", description = "Only hanging transactions.")
   boolean onlyHanging;
 
   TxnList(Console console) {

@@ -28,8 +28,8 @@ final class PasswordInput {
       names = "--password-file",
       paramLabel = "FILE",
       description = {
-        "A file that begins with the password, in a line of its own; - for standard input.",
-        "Without it the command asks, or reads standard input where that is no terminal."
+        "A file with the password on its first line; - for standard input.",
+        "By default the command prompts, or reads standard input if that is not a terminal."
       })
   @Nullable String file;
 

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "add",
     description = {
-      "Add a user who authenticates with SCRAM. The command asks for the password.",
-      "A new user has no permissions where the nodes have an authorizer: millrace acl allow."
+      "Add a SCRAM user. Prompts for the password.",
+      "With an authorizer, a new user has no permissions: see millrace acl allow."
     })
 final class UserAdd extends AdminCommand {
 
@@ -37,7 +37,7 @@ final class UserAdd extends AdminCommand {
   @Option(
       names = "--iterations",
       paramLabel = "NUMBER",
-      description = "4096 (default) to 16384: more make guessing and signing in slower.")
+      description = "4096 (default) to 16384; more slow down both guessing and authentication.")
   int iterations = UserChange.ITERATIONS;
 
   @Mixin PasswordInput input = new PasswordInput();

@@ -10,7 +10,7 @@ public final class UserCommands {
 
   /// `millrace user`.
   public static CommandLine commandLine(Console console) {
-    return CommandGroup.of("user", "List, add and remove users who sign in by SCRAM.")
+    return CommandGroup.of("user", "List, add and remove SCRAM users.")
         .addSubcommand(new UserList(console))
         .addSubcommand(new UserAdd(console))
         .addSubcommand(new UserPassword(console))

@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "list",
     description = {
-      "List the users who sign in by SCRAM, and by which mechanisms.",
-      "Users of PLAIN stand in the nodes' configuration, those of certificates nowhere."
+      "List SCRAM users and their mechanisms.",
+      "PLAIN and certificate users are not listed."
     })
 final class UserList extends AdminCommand {
   UserList(Console console) {

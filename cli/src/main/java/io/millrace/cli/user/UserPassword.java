@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "password",
     description = {
-      "Give a user another password, for each mechanism that the user has.",
-      "Open connections stay until their session ends (connections.max.reauth.ms)."
+      "Change a user's password for all of the user's mechanisms.",
+      "Open connections remain until their session expires (connections.max.reauth.ms)."
     })
 final class UserPassword extends AdminCommand {
   @Parameters(paramLabel = "USER", description = "The name.")

@@ -19,9 +19,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "remove",
     description = {
-      "Take a user's credentials away: shows them, and --execute does it.",
-      "Open connections stay until their session ends (connections.max.reauth.ms).",
-      "The user's ACLs stay, too: millrace acl remove."
+      "Delete a user's credentials. Prints the plan; --execute applies it.",
+      "Open connections remain until their session expires (connections.max.reauth.ms).",
+      "The user's ACLs remain: see millrace acl remove."
     })
 final class UserRemove extends AdminCommand {
   @Parameters(paramLabel = "USER", description = "The name.")

@@ -94,7 +94,7 @@ class CertCommandsTest {
       assertThat(refused.status()).isEqualTo(1);
       assertThat(refused.out())
           .contains("\"problems\":[]")
-          .contains("it ends in less than 30 days")
+          .contains("it expires in less than 30 days")
           .contains("it is not for 127.0.0.1, but for node2.example.com");
 
       Path other = directory.resolve("other");

@@ -148,8 +148,7 @@ final class CatalogReader {
     } else if (error == Errors.TOPIC_AUTHORIZATION_FAILED && !refused) {
       refused = true;
       LOG.error(
-          "Tiered storage waits: brokers need the rights Read and Write on the topic {}",
-          Catalog.TOPIC);
+          "Tiered storage waits: brokers need Read and Write ACLs on the topic {}", Catalog.TOPIC);
     }
   }
 

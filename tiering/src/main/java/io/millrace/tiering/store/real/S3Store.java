@@ -168,7 +168,7 @@ public final class S3Store implements ObjectStore {
   private static String remedy(int status) {
     return switch (status) {
       case 301 -> ". Set " + StoreSettings.S3_REGION + " to the bucket's region";
-      case 401, 403 -> ". Check the credentials and their rights on the bucket";
+      case 401, 403 -> ". Check the credentials and their permissions on the bucket";
       case 404 -> ". Create the bucket, or correct " + StoreSettings.STORE;
       case 407 -> ". Check the user and password in HTTPS_PROXY or HTTP_PROXY";
       default -> "";
