@@ -13,6 +13,7 @@ import io.millrace.console.records.schema.RegistrySettings;
 import io.millrace.console.records.schema.SchemaDecoder;
 import io.millrace.server.config.ConsoleSettings;
 import java.io.IOException;
+import java.net.URI;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +159,29 @@ class RegistryFormatsTest {
       assertThat(failing.requests).hasSize(1);
       assertThat(registry.requests).allMatch(request -> request.endsWith("Basic bWU6c2VjcmV0"));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://schema_registry:8081, http://schema_registry:8081/,",
+    "http://u:p%40@app_registry_1/api, http://app_registry_1/api/, Basic dTpwQA==",
+    "http://[::1]:8081, http://[::1]:8081/,",
+    "http://u:p@@registry, http://registry/, Basic dTpwQA==",
+    "'https://u:p,q@registry,', https://registry/, Basic dTpwLHE=",
+    "http://u@registry, http://registry/, Basic dTo="
+  })
+  void acceptsUnderscoresAndUnescapedCredentials(String setting, URI url, String authorization) {
+    assertThat(RegistrySettings.of(Map.of(ConsoleSettings.REGISTRY, setting)))
+        .isEqualTo(new RegistrySettings(List.of(url), authorization));
+  }
+
+  @Test
+  void aTokenTakesPrecedenceOverCredentialsInTheUrl() {
+    var settings =
+        Map.of(
+            ConsoleSettings.REGISTRY, "http://u:p@registry", ConsoleSettings.REGISTRY_TOKEN, "t");
+
+    assertThat(RegistrySettings.of(settings).authorization()).isEqualTo("Bearer t");
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Where the schema registry is, and how this node signs in there.
@@ -18,18 +19,27 @@ import org.jspecify.annotations.Nullable;
 /// @param authorization the header that it wants; null for none
 public record RegistrySettings(List<URI> urls, @Nullable String authorization) {
 
+  /// Unlike [URI#getHost], this accepts host names with underscores, which containers often have.
+  private static final Pattern URL =
+      Pattern.compile("https?://([^/?#]*@)?([\\w.-]+|\\[[^/]+])(:\\d{0,5})?(/[^?#]*)?");
+
   /// Reads a node's properties.
   ///
   /// @return null where they name no registry
   /// @throws IllegalArgumentException saying which key has a value that cannot be
   public static @Nullable RegistrySettings of(Map<String, ?> properties) {
     String basic = text(properties, ConsoleSettings.REGISTRY_USER);
+    String bearer = text(properties, ConsoleSettings.REGISTRY_TOKEN);
     List<URI> urls = new ArrayList<>();
-    for (String entry : text(properties, ConsoleSettings.REGISTRY).split(",", -1)) {
+    // A password may contain commas.
+    for (String entry :
+        text(properties, ConsoleSettings.REGISTRY).split(",\\s*(?=https?://|$)", -1)) {
       if (!entry.isBlank()) {
         URI url = parse(entry.strip());
-        if (basic.isEmpty() && url.getUserInfo() != null) {
-          basic = url.getUserInfo();
+        int at = url.getAuthority().lastIndexOf('@');
+        if (basic.isEmpty() && bearer.isEmpty() && at > 0) {
+          String user = url.getAuthority().substring(0, at);
+          basic = user.contains(":") ? user : user + ":";
         }
         urls.add(URI.create(url.toString().replaceFirst("//[^/]*@", "//")));
       }
@@ -37,7 +47,6 @@ public record RegistrySettings(List<URI> urls, @Nullable String authorization) {
     if (urls.isEmpty()) {
       return null;
     }
-    String bearer = text(properties, ConsoleSettings.REGISTRY_TOKEN);
     if (!basic.isEmpty() && !basic.contains(":")) {
       throw new IllegalArgumentException(ConsoleSettings.REGISTRY_USER + " must be user:password");
     }
@@ -49,9 +58,8 @@ public record RegistrySettings(List<URI> urls, @Nullable String authorization) {
 
   private static URI parse(String text) {
     try {
-      var url = new URI(text.endsWith("/") ? text : text + "/");
-      if (text.matches("https?://[^?#]+") && url.getHost() != null) {
-        return url;
+      if (URL.matcher(text).matches()) {
+        return new URI(text.endsWith("/") ? text : text + "/");
       }
     } catch (URISyntaxException _) {
       // Its message would repeat a password.

@@ -5,13 +5,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.console.records.schema.RegisteredSchema.Reference;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// A schema registry that speaks Confluent's REST API. Thread-safe.
 final class SchemaRegistry {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final int TIMEOUT_MS = 3_000;
   private static final int MOST_BYTES = 8 << 20;
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -29,12 +26,6 @@ final class SchemaRegistry {
   private static final Set<Integer> NO_SCHEMA = Set.of(400, 403, 404, 422);
 
   private final RegistrySettings settings;
-  private final HttpClient client =
-      HttpClient.newBuilder()
-          .connectTimeout(PATIENCE)
-          .followRedirects(HttpClient.Redirect.NEVER)
-          .version(HttpClient.Version.HTTP_1_1)
-          .build();
 
   /// The index of the URL that responded last.
   private volatile int current;
@@ -115,6 +106,10 @@ final class SchemaRegistry {
       try {
         return fetch(urls.get(index).resolve(path));
       } catch (IOException e) {
+        if (Thread.interrupted()) {
+          // A cancelled search is not a failure of the registry.
+          throw new InterruptedException();
+        }
         current = (index + 1) % urls.size();
         if (attempt == urls.size()) {
           throw e;
@@ -123,23 +118,25 @@ final class SchemaRegistry {
     }
   }
 
-  private byte @Nullable [] fetch(URI url) throws IOException, InterruptedException {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(url)
-            .timeout(PATIENCE)
-            .header("Accept", "application/vnd.schemaregistry.v1+json, application/json");
+  /// `HttpClient` would reject host names with underscores, and wait forever for a stalled body.
+  private byte @Nullable [] fetch(URI url) throws IOException {
+    var http = (HttpURLConnection) url.toURL().openConnection();
+    http.setConnectTimeout(TIMEOUT_MS);
+    http.setReadTimeout(TIMEOUT_MS);
+    http.setInstanceFollowRedirects(false);
+    http.setRequestProperty("Accept", "application/vnd.schemaregistry.v1+json, application/json");
     if (settings.authorization() != null) {
-      request.header("Authorization", settings.authorization());
+      http.setRequestProperty("Authorization", settings.authorization());
     }
-    HttpResponse<InputStream> response =
-        client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
-    try (InputStream body = response.body()) {
-      if (NO_SCHEMA.contains(response.statusCode())) {
+    int status = http.getResponseCode();
+    if (status != 200) {
+      http.disconnect();
+      if (NO_SCHEMA.contains(status)) {
         return null;
       }
-      if (response.statusCode() != 200) {
-        throw new IOException("The schema registry answers with status " + response.statusCode());
-      }
+      throw new IOException("The schema registry answers with status " + status);
+    }
+    try (InputStream body = http.getInputStream()) {
       byte[] answer = body.readNBytes(MOST_BYTES + 1);
       if (answer.length > MOST_BYTES) {
         throw new IOException("The schema registry gives more than " + MOST_BYTES + " bytes");
