@@ -39,6 +39,19 @@ record MaskRule(Glob topic, Part part, Glob name, MaskKind kind) {
     return new MaskRule(new Glob(rule.group(1)), part, new Glob(name), kind);
   }
 
+  /// This rule with its path read as JSONPath or jq, such as `$.items[*].ssn`. Taken only
+  /// literally, such a path would silently mask nothing. A subscript selects all elements.
+  MaskRule withPlainPath() {
+    String path =
+        name.pattern()
+            .replaceAll("\\[['\"]([^]]*)['\"]]", ".$1")
+            .replaceAll("\\[[^]]*]", "")
+            .replaceFirst("^\\$(?=\\.)", "")
+            .replace("..", ".*")
+            .replaceFirst("^\\.", "");
+    return part == Part.HEADER ? this : new MaskRule(topic, part, new Glob(path), kind);
+  }
+
   boolean isForAll() {
     return name.pattern().isEmpty();
   }

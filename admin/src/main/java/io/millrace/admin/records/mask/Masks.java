@@ -2,6 +2,7 @@ package io.millrace.admin.records.mask;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// All masking rules of a node.
 public final class Masks {
@@ -20,6 +21,8 @@ public final class Masks {
             .map(String::strip)
             .filter(rule -> !rule.isEmpty())
             .map(MaskRule::of)
+            .flatMap(rule -> Stream.of(rule, rule.withPlainPath()))
+            .distinct()
             .toList());
   }
 

@@ -1,0 +1,43 @@
+package io.millrace.admin.records.mask;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.records.read.StoredBytes;
+import io.millrace.admin.records.value.Mask;
+import io.millrace.admin.records.value.Values;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MaskPathTest {
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "items.ssn",
+        "items[*].ssn",
+        "items[].ssn",
+        "items[0].ssn",
+        "$.items[*].ssn",
+        "$..ssn",
+        "$['items'][*]['ssn']"
+      })
+  void commonPathNotationsMaskTheField(String path) {
+    assertThat(masked(path, "{\"items\":[{\"ssn\":1,\"n\":2}]}"))
+        .isEqualTo("{\"items\":[{\"ssn\":\"••••\",\"n\":2}]}");
+  }
+
+  @Test
+  void aPathStillMatchesLiterally() {
+    assertThat(masked("user[pin]", "{\"user[pin]\":1}")).isEqualTo("{\"user[pin]\":\"••••\"}");
+    assertThat(masked("$id", "{\"$id\":1,\"id\":2}")).isEqualTo("{\"$id\":\"••••\",\"id\":2}");
+  }
+
+  private static String masked(String path, String json) {
+    Mask mask = Masks.of("t:value." + path + "=hide").in("t").value();
+    return new Values((_, _, _) -> null)
+        .read(null, StoredBytes.of(json.getBytes(UTF_8)), null, mask)
+        .text();
+  }
+}
