@@ -36,6 +36,7 @@ import io.millrace.security.SignInObserver;
 import io.millrace.server.NodeView;
 import io.millrace.server.config.ConsoleSettings;
 import io.millrace.server.config.MetricsAddress;
+import io.millrace.server.config.NodeConfig;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
@@ -90,7 +91,7 @@ public final class WebConsole implements AutoCloseable {
     MetricsAddress address =
         settings.listener().orElseThrow(() -> new IOException("no address is named for it"));
     Door door = door(node, settings, address, token);
-    RecordSettings records = recordSettings(node);
+    RecordSettings records = recordSettings(node.config());
     NodeClients clients = new NodeClients(node);
     boolean withMetrics = settings.listener().equals(node.config().metrics());
     RefusalLog refusals = new AuditedRefusals(node);
@@ -111,6 +112,23 @@ public final class WebConsole implements AutoCloseable {
     return new WebConsole(server, clients);
   }
 
+  /// Validates the settings without a running node, if the console is enabled.
+  ///
+  /// @throws IOException with the reason why [#open] would fail
+  public static void check(NodeConfig config) throws IOException {
+    Optional<MetricsAddress> address = config.console().listener();
+    if (address.isPresent()) {
+      var _ = openId(config);
+      var _ = recordSettings(config);
+      requireEncryption(
+          address.get(),
+          config.listeners().withRole(ListenerRole.BROKER).stream()
+              .anyMatch(it ->
+                  it.protocol() == SecurityProtocol.SSL
+                      || it.protocol() == SecurityProtocol.SASL_SSL));
+    }
+  }
+
   private static Door door(
       NodeView node, ConsoleSettings settings, MetricsAddress address, @Nullable Token token)
       throws IOException {
@@ -124,22 +142,25 @@ public final class WebConsole implements AutoCloseable {
       return isOpen(node) ? link : new DevAuthenticator(link, passwords);
     }
     boolean local = LOOPBACK.contains(address.host());
-    Optional<OpenIdSettings> openId = openId(node);
+    Optional<OpenIdSettings> openId = openId(node.config());
     if (local && openId.isEmpty() && node.rights().plugin().isEmpty() && isOpen(node)) {
       return new OpenDoor(settings.readOnly(), rights);
     }
-    if (!local && node.certificates().isEmpty()) {
+    requireEncryption(address, node.certificates().isPresent());
+    return openId.isPresent() ? new OpenIdDoor(openId.get(), passwords, observer) : passwords;
+  }
+
+  private static void requireEncryption(MetricsAddress address, boolean hasTls) throws IOException {
+    if (!hasTls && !LOOPBACK.contains(address.host())) {
       throw new IOException(
           "passwords would go over the network in clear text. Give a listener for clients TLS, or"
               + " serve the console on 127.0.0.1");
     }
-
-    return openId.isPresent() ? new OpenIdDoor(openId.get(), passwords, observer) : passwords;
   }
 
-  private static Optional<OpenIdSettings> openId(NodeView node) throws IOException {
+  private static Optional<OpenIdSettings> openId(NodeConfig config) throws IOException {
     try {
-      return OpenIdSettings.of(node.config().values().originals(), userClaim(node));
+      return OpenIdSettings.of(config.values().originals(), userClaim(config));
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -147,11 +168,11 @@ public final class WebConsole implements AutoCloseable {
 
   /// The claim that names users at the first listener with OAUTHBEARER: their ACLs have these
   /// names.
-  private static String userClaim(NodeView node) {
+  private static String userClaim(NodeConfig config) {
     String key = SaslConfigs.SASL_OAUTHBEARER_SUB_CLAIM_NAME;
-    for (var listener : node.config().listeners().withRole(ListenerRole.BROKER)) {
+    for (var listener : config.listeners().withRole(ListenerRole.BROKER)) {
       Map<String, Object> values =
-          node.config().values().valuesWithPrefixOverride(listener.name().configPrefix());
+          config.values().valuesWithPrefixOverride(listener.name().configPrefix());
       if (NodeCredentials.isNeeded(listener.protocol())
           && values.get(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG)
               instanceof List<?> enabled
@@ -159,7 +180,7 @@ public final class WebConsole implements AutoCloseable {
         return String.valueOf(values.getOrDefault("oauthbearer." + key, values.get(key)));
       }
     }
-    return node.config().values().getString(key);
+    return config.values().getString(key);
   }
 
   /// Whether clients need no password either.
@@ -169,9 +190,9 @@ public final class WebConsole implements AutoCloseable {
   }
 
   /// Read at the start, since a rule that hides nothing must not go unnoticed.
-  private static RecordSettings recordSettings(NodeView node) throws IOException {
+  private static RecordSettings recordSettings(NodeConfig config) throws IOException {
     try {
-      return RecordSettings.of(node.config().values().originals());
+      return RecordSettings.of(config.values().originals());
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -4,6 +4,7 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.input.NodeProperties;
+import io.millrace.console.WebConsole;
 import io.millrace.runtime.real.LocalFiles;
 import io.millrace.server.ListenerSecurity;
 import io.millrace.server.NodeStartException;
@@ -11,6 +12,7 @@ import io.millrace.server.config.InvalidConfiguration;
 import io.millrace.server.config.ModuleKeys;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.tiering.store.open.SegmentStores;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -55,7 +57,8 @@ final class ConfigurationCheck {
   private static void checkListeners(NodeConfig config) {
     try {
       ListenerSecurity.check(config);
-    } catch (NodeStartException e) {
+      WebConsole.check(config);
+    } catch (NodeStartException | IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "the node cannot start: " + e.getMessage(), "", e);
     }
   }

@@ -56,6 +56,20 @@ class ConfigurationCheckTest {
     assertThat(run.err()).contains(reason).doesNotContain("\tat ");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.1, console.masks=a:value=hidden, console.masks",
+    "127.0.0.1, console.schema.registry.url=registry:8081, console.schema.registry.url",
+    "127.0.0.1, console.openid.issuer=issuer, console.openid",
+    "0.0.0.0, console.read.only=true, clear text"
+  })
+  void consoleSettingsAreValidated(String host, String line, String reason) throws IOException {
+    CommandRun run = checkListener("PLAINTEXT", "console.listener=" + host + ":9292\n" + line);
+
+    assertThat(run.status()).isEqualTo(1);
+    assertThat(run.err()).contains(reason);
+  }
+
   @Test
   void aKeyThatDoesNotMatchItsCertificateFailsBothChecksAndTheStart() throws IOException {
     CommandRun.of("cert", "create", "node", "127.0.0.1", "--dir", directory.toString());

@@ -263,9 +263,7 @@ final class NodeConfigParser {
 
   private boolean isValid(String key, ConfigDef.ConfigKey definition, String value) {
     try {
-      // Behind a listener prefix, Kafka accepts this value in any case.
-      String text = key.endsWith(".ssl.client.auth") ? value.toLowerCase(Locale.ROOT) : value;
-      Object parsed = ConfigDef.parseType(definition.name, text, definition.type);
+      Object parsed = ConfigDef.parseType(definition.name, value, definition.type);
       if (definition.validator != null) {
         definition.validator.ensureValid(definition.name, parsed);
       }

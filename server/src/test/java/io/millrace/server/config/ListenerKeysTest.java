@@ -45,6 +45,7 @@ class ListenerKeysTest {
   @ParameterizedTest
   @CsvSource({
     "listener.name.s.ssl.client.auth, requierd",
+    "listener.name.s.ssl.client.auth, REQUIRED",
     "listener.name.s.max.connections, -1",
     "listener.name.sasl_ssl.plain.connections.max.reauth.ms, 1h",
     "listener.name.sasl_ssl.plain.sasl.server.callback.handler.class, com.example.Missing"
@@ -68,7 +69,7 @@ class ListenerKeysTest {
 
   @ParameterizedTest
   @CsvSource({
-    "listener.name.s.ssl.client.auth, REQUIRED",
+    "listener.name.s.ssl.client.auth, required",
     "listener.name.s.ssl.cipher.suites, ''",
     "listener.name.sasl_ssl.scram-sha-256.connections.max.reauth.ms, 1000"
   })
