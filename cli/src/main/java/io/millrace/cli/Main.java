@@ -4,6 +4,7 @@ import io.millrace.admin.text.InvalidInput;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.OutputType;
 import io.millrace.cli.command.Version;
 import io.millrace.cli.node.PlainStart;
 import java.util.concurrent.Callable;
@@ -20,6 +21,14 @@ public final class Main {
   public static void main(String[] args) {
     Console console = Console.system();
     int status = run(console, args);
+    // A reader such as `head` may close its pipe early, but a truncated file is a failure.
+    if (console.out().checkError() && OutputType.ofStdout() == OutputType.FILE) {
+      console.failure(
+          CommandFailure.failed(
+              "cannot write to standard output: the output is incomplete",
+              "check the free space and the quota of its file system"));
+      status = status == ExitCode.OK ? ExitCode.FAILED : status;
+    }
     console.flush();
     System.exit(status);
   }

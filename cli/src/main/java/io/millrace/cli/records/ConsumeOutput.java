@@ -1,14 +1,13 @@
 package io.millrace.cli.records;
 
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.OutputType;
 import io.millrace.runtime.real.kernel.LibC;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// The standard output of `consume`, which tells how much of it has reached the reader.
@@ -19,8 +18,6 @@ final class ConsumeOutput extends BufferedOutputStream {
 
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int STDOUT = 1;
-  private static final int S_IFMT = 0xF000;
-  private static final int S_IFIFO = 0x1000;
 
   private final Console console;
 
@@ -34,16 +31,11 @@ final class ConsumeOutput extends BufferedOutputStream {
     super(console.out(), BUFFER_BYTES);
     this.console = console;
     boolean watched =
-        watchesPipe && console.in() == System.in && LibC.supported() && stdoutIsPipe();
+        watchesPipe
+            && console.in() == System.in
+            && LibC.supported()
+            && OutputType.ofStdout() == OutputType.PIPE;
     this.pipe = watched ? new FileInputStream(FileDescriptor.out) : null;
-  }
-
-  private static boolean stdoutIsPipe() {
-    try {
-      return ((int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & S_IFMT) == S_IFIFO;
-    } catch (IOException _) {
-      return false;
-    }
   }
 
   @Override
