@@ -8,6 +8,7 @@ import io.millrace.metadata.broker.ProducerIds;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumEndpoints;
 import io.millrace.metadata.config.QuorumSettings;
+import io.millrace.metadata.config.Rack;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.controller.ActiveController;
 import io.millrace.metadata.controller.BlockedElections;
@@ -100,6 +101,8 @@ public final class QuorumNode {
   /// @param lifecycle keeps it registered
   /// @param producerIds what it gives to producers
   private record BrokerRole(BrokerLifecycle lifecycle, ProducerIds producerIds) {}
+
+  private static final long CONTROLLER_SILENCE_NANOS = 1_500_000_000L;
 
   private final World world;
   private final int nodeId;
@@ -216,6 +219,13 @@ public final class QuorumNode {
         controlLoop, channel, identity.nodeId(), id(world), endpoints, unstable(config));
   }
 
+  /// Even a busy controller responds to metadata fetches. If only the direction from it has failed,
+  /// further heartbeats would keep a broker in charge that cannot change any ISR.
+  private boolean isControllerSilent() {
+    return raft.leaderSilenceNanos() > CONTROLLER_SILENCE_NANOS
+        && !raft.client().leaderAndEpoch().isLeader(nodeId);
+  }
+
   private BrokerRole brokerRole(
       World world,
       AbstractConfig config,
@@ -223,6 +233,7 @@ public final class QuorumNode {
       QuorumEndpoints endpoints,
       long previousBrokerEpoch) {
     Map<Path, Uuid> logDirs = identity.logDirectoryIds();
+    boolean hasRegion = Rack.parse(config.getString(ServerConfigs.BROKER_RACK_CONFIG)) != null;
     BrokerLifecycle lifecycle =
         new BrokerLifecycle(
             controlLoop,
@@ -237,7 +248,8 @@ public final class QuorumNode {
                 config.getString(ServerConfigs.BROKER_RACK_CONFIG),
                 previousBrokerEpoch,
                 unstable(config)),
-            config.getInt(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG));
+            config.getInt(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG),
+            () -> hasRegion && isControllerSilent());
     return new BrokerRole(
         lifecycle,
         new ProducerIds(controlLoop, channel, identity.nodeId(), lifecycle::brokerEpoch));

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -259,6 +260,29 @@ class ReassignmentsTest {
     assertThat(shown()).isEqualTo("[1, 2, 3] adding [] removing []");
   }
 
+  @Test
+  void aReassignmentKeepsTheRegionsOfMinInSyncRacks() throws Exception {
+    unfence(2, 3, 4);
+    create(2, 4);
+    ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, TOPIC);
+    await(
+        controller.legacyAlterConfigs(
+            TestNode.context(), Map.of(topic, Map.of("min.insync.racks", "2")), false, false));
+    assertThat(image().configs().configMapForResource(topic))
+        .containsEntry("min.insync.racks", "2");
+
+    assertThat(alter(2, 3)).as("two zones").isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+    assertThat(alter(2, 1)).as("no rack").isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+    assertThat(alter(2, 99)).as("unknown").isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+    assertThat(alter(3, 4, 1)).isEqualTo(Errors.NONE);
+
+    inSync(2, 4, 3);
+    fence(2);
+    assertThat(outcome(request(null)))
+        .as("a cancellation would delete the only copy in eu")
+        .isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+  }
+
   private static AlterPartitionReassignmentsRequestData request(@Nullable List<Integer> replicas) {
     return new AlterPartitionReassignmentsRequestData()
         .setTopics(
@@ -325,6 +349,7 @@ class ReassignmentsTest {
                     .setBrokerId(id)
                     .setClusterId(node.identity().clusterId())
                     .setIncarnationId(incarnation)
+                    .setRack(id == 4 ? "us" : "eu/zone-" + id)
                     .setListeners(listeners)
                     .setFeatures(features)
                     .setLogDirs(List.of(new Uuid(1_000, id)))));

@@ -12,9 +12,11 @@ import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.ReplicaHost;
+import io.millrace.replication.region.RegionLinks;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.repair.CorruptionRepairs;
 import io.millrace.replication.report.ControllerReports;
+import io.millrace.replication.state.Reachability;
 import io.millrace.replication.state.RoleChange;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
@@ -45,6 +47,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   private final ControllerReports reports;
   private final CorruptionRepairs repairs;
   private final LogStarts logStarts;
+  private final RegionLinks links;
   private final RoleLog roles = new RoleLog();
   private volatile ClusterImage cluster = ClusterImage.EMPTY;
   private volatile TopicsImage topics = TopicsImage.EMPTY;
@@ -63,7 +66,8 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
       LongSupplier brokerEpoch,
       ControllerReports reports,
       EventLoop reportLoop,
-      Function<TopicPartition, @Nullable Partition> hosted) {
+      Function<TopicPartition, @Nullable Partition> hosted,
+      Runnable onUnreachable) {
     this.brokerId = brokerId;
     this.directories = directories;
     this.environment = environment;
@@ -76,6 +80,9 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
         new CorruptionRepairs(
             this, hosted, directories.scrubber().figures(), directories.compactor());
     directories.scrubber().listen(repairs);
+    this.links =
+        new RegionLinks(
+            this, environment.world().loops().getFirst(), () -> reportLoop.execute(onUnreachable));
     this.logStarts = new LogStarts(directories, environment.world().workers(), reportLoop);
   }
 
@@ -104,6 +111,20 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   public @Nullable RemoteLog remoteLog(Partition partition) {
     Function<Partition, RemoteLog> logs = remoteLogs;
     return logs == null ? null : logs.apply(partition);
+  }
+
+  RegionLinks links() {
+    return links;
+  }
+
+  @Override
+  public @Nullable String regionOf(int broker) {
+    return links.regionOf(broker);
+  }
+
+  @Override
+  public Reachability reachability(int broker) {
+    return links.reachability(broker);
   }
 
   CorruptionRepairs repairs() {

@@ -16,6 +16,7 @@ import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.move.DirectoryMoves;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.region.RegionLinks;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.repair.CorruptionRepairs;
 import io.millrace.replication.report.ControllerReports;
@@ -128,7 +129,8 @@ public final class Partitions implements ImageListener {
             brokerEpoch,
             reports,
             reportLoop,
-            partition -> table.partition(partition));
+            partition -> table.partition(partition),
+            () -> table.partitions().forEach(Partition::onBrokers));
     this.fetchers = new ReplicaFetchers(services);
     this.placements = new PlacementReports(brokerId, reports);
     this.missing = new MissingReplicas(brokerId, directories, placements);
@@ -174,6 +176,21 @@ public final class Partitions implements ImageListener {
   /// How many fetches of this broker's followers another broker has answered. Any thread.
   public long fetchesAnsweredBy(int broker) {
     return fetchers.answered(broker);
+  }
+
+  /// The round trip to a broker that this one has fetched from; -1 if unknown. Any thread.
+  public long roundTripNanosTo(int broker) {
+    return fetchers.roundTripNanos(broker);
+  }
+
+  public RegionLinks regionLinks() {
+    return services.links();
+  }
+
+  /// Whether this broker has lost both another region and the controller. Its partitions probably
+  /// have other leaders by now. Any thread.
+  public boolean isCutOff() {
+    return !regionLinks().unreachable().isEmpty() && !services.hearsOfMetadata();
   }
 
   /// Repairs corrupt batches of the replicas here. Any thread.
@@ -249,6 +266,9 @@ public final class Partitions implements ImageListener {
 
   private void takeOver(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
     services.onImage(image);
+    if (delta.clusterDelta() != null) {
+      services.links().onBrokers(image.cluster());
+    }
     lastImage = image;
     apply(delta, image);
     if (delta.clusterDelta() != null) {
@@ -457,6 +477,7 @@ public final class Partitions implements ImageListener {
     metadataLoop.execute(fetchers::close);
     services.roles().during(() -> table.partitions().forEach(Partition::stopServing));
     moves.close();
+    services.links().close();
     services.repairs().close();
   }
 

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
@@ -81,6 +82,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private final Uuid firstIncarnation;
   private BrokerIdentity identity;
   private final long intervalMs;
+  private final BooleanSupplier controllerUnreachable;
   private final List<Runnable> onRegistration = new ArrayList<>();
   private final List<Runnable> onCaughtUp = new ArrayList<>();
   private final List<Runnable> onUnfenced = new ArrayList<>();
@@ -107,8 +109,15 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private @Nullable Timer patience;
 
   /// @param loop a connection loop
+  /// @param controllerUnreachable whether a missing response means a failed link, not a busy
+  ///   controller. The broker then lets its session expire
   public BrokerLifecycle(
-      EventLoop loop, ControllerChannel controller, BrokerIdentity identity, int intervalMs) {
+      EventLoop loop,
+      ControllerChannel controller,
+      BrokerIdentity identity,
+      int intervalMs,
+      BooleanSupplier controllerUnreachable) {
+    this.controllerUnreachable = controllerUnreachable;
     this.loop = loop;
     this.controller = controller;
     this.identity = identity;
@@ -324,7 +333,9 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private void sayThatItLives() {
     keepAlive = null;
     if (inFlight && state != BrokerState.SHUTTING_DOWN) {
-      controller.send(heartbeat(), ApiKeys.BROKER_HEARTBEAT.latestVersion(), loop, IGNORED);
+      if (!controllerUnreachable.getAsBoolean()) {
+        controller.send(heartbeat(), ApiKeys.BROKER_HEARTBEAT.latestVersion(), loop, IGNORED);
+      }
       keepAliveLater();
     }
   }

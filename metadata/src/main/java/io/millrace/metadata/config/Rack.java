@@ -1,5 +1,6 @@
 package io.millrace.metadata.config;
 
+import java.util.function.IntFunction;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
@@ -30,5 +31,21 @@ public record Rack(String region, String zone) {
   /// The region of a broker; null if it has none or is not registered.
   public static @Nullable String regionOfBroker(@Nullable BrokerRegistration broker) {
     return broker == null ? null : regionOf(broker.rack().orElse(null));
+  }
+
+  /// The number of regions that these brokers are in. Allocates nothing.
+  public static int countRegions(int[] brokers, IntFunction<@Nullable String> regionOf) {
+    int count = 0;
+    for (int i = 0; i < brokers.length; i++) {
+      String region = regionOf.apply(brokers[i]);
+      if (region != null) {
+        int first = 0;
+        while (first < i && !region.equals(regionOf.apply(brokers[first]))) {
+          first++;
+        }
+        count += first == i ? 1 : 0;
+      }
+    }
+    return count;
   }
 }

@@ -32,6 +32,7 @@ import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.controller.EligibleLeaders;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.QuorumFeatures;
+import org.apache.kafka.controller.RegionReassignments;
 import org.apache.kafka.controller.metrics.QuorumControllerMetrics;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerHeartbeatReply;
@@ -83,6 +84,7 @@ public final class ControllerHost implements AutoCloseable {
   private ControllerHost(
       int nodeId,
       QuorumController controller,
+      Map<String, ?> staticProperties,
       RunningClock clock,
       EventLoop loop,
       KafkaTime time,
@@ -95,7 +97,8 @@ public final class ControllerHost implements AutoCloseable {
         new Reassignments(
             controller,
             (context, partitions) ->
-                EligibleLeaders.forgetStrangers(controller, context, partitions));
+                EligibleLeaders.forgetStrangers(controller, context, partitions),
+            new RegionReassignments(controller, staticProperties)::alter);
     this.clock = clock;
     this.loop = loop;
     this.time = time;
@@ -169,6 +172,7 @@ public final class ControllerHost implements AutoCloseable {
           new ControllerHost(
               identity.nodeId(),
               builder.build(),
+              config.originals(),
               clock,
               world.loops().getFirst(),
               time,

@@ -57,6 +57,7 @@ public final class Reassignments {
 
   private final Controller controller;
   private final StrangersInElr strangers;
+  private final Alteration alteration;
 
   /// The end of the request before, whatever it came to.
   private final AtomicReference<CompletableFuture<?>> last =
@@ -69,8 +70,20 @@ public final class Reassignments {
         ControllerRequestContext context, Collection<TopicPartition> partitions);
   }
 
+  /// Applies a request in the controller.
+  @FunctionalInterface
+  interface Alteration {
+    CompletableFuture<AlterPartitionReassignmentsResponseData> alter(
+        ControllerRequestContext context, AlterPartitionReassignmentsRequestData request);
+  }
+
   /// @param strangers those of the same controller
   public Reassignments(Controller controller, StrangersInElr strangers) {
+    this(controller, strangers, controller::alterPartitionReassignments);
+  }
+
+  Reassignments(Controller controller, StrangersInElr strangers, Alteration alteration) {
+    this.alteration = alteration;
     this.controller = controller;
     this.strangers = strangers;
   }
@@ -156,15 +169,15 @@ public final class Reassignments {
     }
     return strangers
         .forget(context, partitions)
-        .thenCompose(_ -> controller.alterPartitionReassignments(context, request));
+        .thenCompose(_ -> alteration.alter(context, request));
   }
 
   private CompletableFuture<AlterPartitionReassignmentsResponseData> cancelAndAlter(
       ControllerRequestContext context,
       AlterPartitionReassignmentsRequestData request,
       Set<TopicPartition> misread) {
-    return controller
-        .alterPartitionReassignments(context, cancellation(request, misread))
+    return alteration
+        .alter(context, cancellation(request, misread))
         .thenCompose(answer -> {
           Map<TopicPartition, ReassignablePartitionResponse> refused = refused(answer);
           return start(context, without(request, refused.keySet()))

@@ -16,7 +16,7 @@ final class FollowWatch {
   private static final long WORTH_A_LINE_NANOS = 5_000_000_000L;
 
   private final Clock clock;
-  private @Nullable Long heardNanos;
+  private volatile @Nullable Long heardNanos;
   private volatile boolean lags;
 
   FollowWatch(Clock clock) {
@@ -54,6 +54,12 @@ final class FollowWatch {
           (now - heardNanos) / 1_000_000,
           highWatermark.orElse(0));
     }
+  }
+
+  /// Any thread.
+  long silentNanos() {
+    Long heard = heardNanos;
+    return heard == null ? 0 : clock.nanos() - heard;
   }
 
   /// Any thread.

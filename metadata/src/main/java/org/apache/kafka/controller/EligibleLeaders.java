@@ -149,7 +149,7 @@ public final class EligibleLeaders {
     return records;
   }
 
-  private static @Nullable PartitionRegistration registration(
+  static @Nullable PartitionRegistration registration(
       ReplicationControlManager replication, TopicPartition partition) {
     Uuid topic = replication.getTopicId(partition.topic());
     return topic == null ? null : replication.getPartition(topic, partition.partition());

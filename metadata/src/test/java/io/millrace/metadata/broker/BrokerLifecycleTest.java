@@ -44,7 +44,8 @@ class BrokerLifecycleTest {
               "rack-a",
               5,
               false),
-          2000);
+          2000,
+          () -> false);
 
   @Test
   void waitsForAnImageBeforeItRegisters() {

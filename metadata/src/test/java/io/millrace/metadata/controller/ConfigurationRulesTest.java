@@ -55,4 +55,15 @@ class ConfigurationRulesTest {
     assertThatThrownBy(() -> rules.validate(TOPIC, changed("no.such.setting", "1"), OLD))
         .isInstanceOf(InvalidConfigurationException.class);
   }
+
+  @Test
+  void validatesRegionSettings() {
+    rules.validate(
+        TOPIC, Map.of("min.insync.racks", "2", "preferred.leader.region", "eu"), Map.of());
+
+    assertThatCode(() -> rules.validate(TOPIC, Map.of("min.insync.racks", "0"), Map.of()))
+        .hasMessageContaining("at least 1");
+    assertThatCode(() -> rules.validate(TOPIC, Map.of("preferred.leader.region", "eu/a"), Map.of()))
+        .hasMessageContaining("must be a region");
+  }
 }

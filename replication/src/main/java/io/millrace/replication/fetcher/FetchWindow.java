@@ -72,6 +72,10 @@ final class FetchWindow {
     }
   }
 
+  long roundTripNanos() {
+    return roundTripNanos;
+  }
+
   void onRecords(long nowNanos) {
     hadRecords = true;
     lastRecordsNanos = nowNanos;

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -60,7 +59,7 @@ final class ReplicaFetcher {
   private final FetcherHost host;
   private final int source;
   private final EventLoop loop;
-  private final LongAdder answered;
+  private final FetchMetrics metrics;
   private final ReplicationSettings settings;
   private final FetcherSession session;
   private final Map<FollowedPartition.Key, FollowedPartition> followed = new LinkedHashMap<>();
@@ -84,9 +83,8 @@ final class ReplicaFetcher {
   private boolean closed;
 
   /// @param source the broker that leads
-  /// @param answered counts fetches
-  ReplicaFetcher(FetcherHost host, int source, EventLoop loop, LongAdder answered) {
-    this.answered = answered;
+  ReplicaFetcher(FetcherHost host, int source, EventLoop loop, FetchMetrics metrics) {
+    this.metrics = metrics;
     this.host = host;
     this.source = source;
     this.loop = loop;
@@ -310,7 +308,7 @@ final class ReplicaFetcher {
           public void onResponse(short version, ByteBuffer body) {
             if (to == connection) {
               underWay--;
-              answered.increment();
+              metrics.responses.increment();
               onFetched(number, sent, body);
             }
           }
@@ -386,6 +384,7 @@ final class ReplicaFetcher {
         boolean pipelined = reader.heldNanos() >= 0;
         if (pipelined) {
           window.onResponse(sent, reader.heldNanos(), bytes, receivedNanos);
+          metrics.roundTripNanos = window.roundTripNanos();
         }
         if (session.onAnswer(reader.sessionId(), pipelined)) {
           startOver();

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
 
 /// Which fetcher fetches which followed partition: `num.replica.fetchers` for every broker that
 /// leads some; others for the partitions that ask for fsync, which wait for their group commits and
@@ -35,8 +34,8 @@ public final class ReplicaFetchers {
   /// Fetchers from brokers that may lead next, for [#begin] to connect.
   private final Set<ReplicaFetcher> prepared = new LinkedHashSet<>();
 
-  /// Answered fetches by the broker that was asked; read by anybody.
-  private final Map<Integer, LongAdder> answered = new ConcurrentHashMap<>();
+  /// By the broker that was asked; read by anybody.
+  private final Map<Integer, FetchMetrics> metrics = new ConcurrentHashMap<>();
 
   private boolean closed;
 
@@ -128,13 +127,19 @@ public final class ReplicaFetchers {
         loops.get(
             Math.floorMod(lane.broker + lane.index + (lane.catchingUp ? 1 : 0), loops.size()));
     return new ReplicaFetcher(
-        host, lane.broker, loop, answered.computeIfAbsent(lane.broker, _ -> new LongAdder()));
+        host, lane.broker, loop, metrics.computeIfAbsent(lane.broker, _ -> new FetchMetrics()));
   }
 
   /// How many fetches a broker has answered since this process started. Any thread.
   public long answered(int broker) {
-    LongAdder count = answered.get(broker);
-    return count == null ? 0 : count.sum();
+    FetchMetrics known = metrics.get(broker);
+    return known == null ? 0 : known.responses.sum();
+  }
+
+  /// The round trip to a broker; -1 if unknown. Any thread.
+  public long roundTripNanos(int broker) {
+    FetchMetrics known = metrics.get(broker);
+    return known == null ? -1 : known.roundTripNanos;
   }
 
   /// No partition is fetched any more; nothing is handed over after what is under way now.

@@ -137,7 +137,7 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
     if (leader == null) {
       return false;
     }
-    if (replica.underMinInSync()) {
+    if (replica.underMinInSync() || leader.isCutOff()) {
       leader.refusedProducers().add(bytes, position, length, replica.host.nanos());
       return true;
     }
@@ -178,6 +178,17 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
   }
 
   private String notEnoughReplicas() {
+    if (!replica.racks.isMet(replica.state)) {
+      return "The in-sync replicas of "
+          + replica.id.topicPartition()
+          + " are in "
+          + replica.racks.inSync(replica.state)
+          + " region(s) by broker.rack, and min.insync.racks requires "
+          + replica.racks.required(replica.state);
+    }
+    if (replica.leader() instanceof LeaderReplica leader && leader.isCutOff()) {
+      return "This broker has lost contact with the controller and with an in-sync replica";
+    }
     return replica.underMinInSync()
         ? "The size of the current ISR ("
             + replica.state.isr().length

@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.LeaderState;
+import io.millrace.replication.state.Reachability;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -194,6 +195,7 @@ final class LeaderReplica implements ReplicaRole {
   /// Without this a follower that is nearly there could be left behind by every append.
   private boolean isAboutToJoin(FollowerProgress follower, long end, long now) {
     return !follower.isSilentSinceRemoval()
+        && hasStableLink(follower)
         && follower.isCaughtUp(end, now, maxLagNanos)
         && mayJoinIsr(follower.brokerId(), follower.brokerEpoch());
   }
@@ -229,6 +231,30 @@ final class LeaderReplica implements ReplicaRole {
     return host.mayJoinIsr(broker, brokerEpoch) && !host.isDirectoryOffline(replica.id, broker);
   }
 
+  /// A link that keeps failing would stall writes after each join. Waiting gains nothing while they
+  /// are refused anyway.
+  private boolean hasStableLink(FollowerProgress follower) {
+    return host.reachability(follower.brokerId()) == Reachability.REACHABLE
+        || replica.underMinInSync();
+  }
+
+  private boolean isUnreachable(FollowerProgress follower) {
+    return host.reachability(follower.brokerId()) == Reachability.UNREACHABLE
+        && replica.state.isInSync(follower.brokerId())
+        // A follower that sends no heartbeats is silent until it learns of this leader.
+        && !isNew();
+  }
+
+  /// Whether an in-sync follower is unreachable, and so is the controller that could remove it.
+  boolean isCutOff() {
+    for (FollowerProgress follower : followers) {
+      if (isUnreachable(follower)) {
+        return !host.hearsOfMetadata();
+      }
+    }
+    return false;
+  }
+
   private boolean inMaximalIsr(int broker) {
     IsrProposal proposed = pending;
     return replica.state.isInSync(broker) || (proposed != null && proposed.contains(broker));
@@ -239,14 +265,19 @@ final class LeaderReplica implements ReplicaRole {
         && !replica.state.isInSync(follower.brokerId())
         && follower.logEndOffset() >= replica.highWatermark()
         && follower.logEndOffset() >= epochStart
+        && hasStableLink(follower)
         && follower.logStartOffset() >= replica.log.logStartOffset()
         && mayJoinIsr(follower.brokerId(), follower.brokerEpoch())) {
+      List<IsrProposal.Member> members = isrMembers(follower.brokerId(), List.of());
+      if (!replica.racks.allowsJoin(replica.state, follower.brokerId(), members)) {
+        return;
+      }
       LOG.debug(
           "{}: {} has caught up at {} and is to join",
           replica,
           follower.brokerId(),
           follower.logEndOffset());
-      propose(isrMembers(follower.brokerId(), List.of()));
+      propose(members);
     }
   }
 
@@ -270,7 +301,7 @@ final class LeaderReplica implements ReplicaRole {
   }
 
   /// Time has passed: proposes to go on without followers that have not kept up for
-  /// `replica.lag.time.max.ms`.
+  /// `replica.lag.time.max.ms`, and without unreachable ones if that lets writes resume.
   void onTick() {
     maybeRecover();
     maybeRemoveOffline();
@@ -280,13 +311,20 @@ final class LeaderReplica implements ReplicaRole {
     long now = host.nanos();
     long end = replica.log.logEndOffset();
     List<Integer> lagging = new ArrayList<>();
+    List<Integer> unreachable = new ArrayList<>();
     for (FollowerProgress follower : followers) {
       if (replica.state.isInSync(follower.brokerId())
           && !follower.isCaughtUp(end, now, maxLagNanos)) {
         lagging.add(follower.brokerId());
+      } else if (isUnreachable(follower)) {
+        unreachable.add(follower.brokerId());
       }
     }
-    if (!lagging.isEmpty()) {
+    int remaining = replica.state.isr().length - lagging.size() - unreachable.size();
+    if (remaining >= replica.effectiveMinInSyncReplicas()) {
+      lagging.addAll(unreachable);
+    }
+    if (!lagging.isEmpty() && replica.racks.allowsShrink(replica.state, lagging)) {
       LOG.debug("{}: {} lag behind and are to leave", replica, lagging);
       replica.laggedInEpoch = replica.state.partitionEpoch();
       propose(isrMembers(NOBODY, lagging));

@@ -33,6 +33,7 @@ final class Replica {
   PartitionLog log;
 
   final ReplicaHost host;
+  final MinInSyncRacks racks;
   final AckQueue acks = new AckQueue();
   final Watchers watchers = new Watchers();
   final Traffic traffic = new Traffic();
@@ -100,6 +101,7 @@ final class Replica {
     this.brokerId = brokerId;
     this.log = log;
     this.host = host;
+    this.racks = new MinInSyncRacks(host);
     this.durableLogStart = log.logStartOffset();
     this.highWatermark =
         Math.max(log.localStartOffset(), Math.min(checkpointedHighWatermark, log.logEndOffset()));
@@ -201,7 +203,7 @@ final class Replica {
   }
 
   boolean underMinInSync() {
-    return state.isr().length < effectiveMinInSyncReplicas();
+    return state.isr().length < effectiveMinInSyncReplicas() || !racks.isMet(state);
   }
 
   /// Whether the topic asks for fsync before any acknowledgement.
@@ -355,6 +357,7 @@ final class Replica {
         state.replicas().length,
         state.isr().length,
         effectiveMinInSyncReplicas(),
+        !racks.isMet(state),
         usable ? log.logStartOffset() : -1,
         usable ? log.logEndOffset() : -1,
         highWatermark,

@@ -5,6 +5,7 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.remote.RemoteLog;
+import io.millrace.replication.state.Reachability;
 import io.millrace.replication.state.RoleChange;
 import java.io.IOException;
 import org.apache.kafka.common.TopicIdPartition;
@@ -36,6 +37,16 @@ public interface ReplicaHost {
   /// Whether this broker still hears of the metadata log, so that it would soon know if it led no
   /// more. May be called under a guard.
   boolean hearsOfMetadata();
+
+  /// A broker's region, or null. May be called under a guard.
+  default @Nullable String regionOf(int brokerId) {
+    return null;
+  }
+
+  /// May be called under a guard.
+  default Reachability reachability(int brokerId) {
+    return Reachability.REACHABLE;
+  }
 
   /// The replica's role is another one now. The host writes that into the node's log.
   void onRoleChange(RoleChange change);

@@ -29,6 +29,7 @@ final class RoleTransitions {
   /// Under the guard.
   private void take(TopicSettings settings) {
     replica.minInSyncReplicas(settings.minInSyncReplicas());
+    replica.racks.configure(settings.minInSyncRacks());
     replica.throttledAsLeader = settings.throttledLeaders().includes(replica.id.partition());
     replica.throttledAsFollower = settings.throttledFollowers().includes(replica.id.partition());
   }

@@ -8,17 +8,40 @@ import org.apache.kafka.metadata.Replicas;
 ///
 /// @param leader broker id, -1 for none
 /// @param isr broker ids, ascending order not promised
+/// @param adding the replicas that a reassignment adds
+/// @param removing the replicas that it removes when it completes
 public record LeaderState(
     int leader,
     int leaderEpoch,
     int partitionEpoch,
     int[] replicas,
     int[] isr,
-    boolean recovering) {
+    boolean recovering,
+    int[] adding,
+    int[] removing) {
 
   /// Of a partition that the metadata has not spoken of yet.
   public static final LeaderState UNKNOWN =
       new LeaderState(-1, -1, -1, new int[0], new int[0], false);
+
+  /// Without a reassignment.
+  public LeaderState(
+      int leader,
+      int leaderEpoch,
+      int partitionEpoch,
+      int[] replicas,
+      int[] isr,
+      boolean recovering) {
+    this(
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        replicas,
+        isr,
+        recovering,
+        Replicas.NONE,
+        Replicas.NONE);
+  }
 
   public static LeaderState of(PartitionRegistration registration) {
     return new LeaderState(
@@ -27,7 +50,9 @@ public record LeaderState(
         registration.partitionEpoch,
         registration.replicas.clone(),
         registration.isr.clone(),
-        registration.leaderRecoveryState == LeaderRecoveryState.RECOVERING);
+        registration.leaderRecoveryState == LeaderRecoveryState.RECOVERING,
+        registration.addingReplicas,
+        registration.removingReplicas);
   }
 
   public boolean isInSync(int broker) {

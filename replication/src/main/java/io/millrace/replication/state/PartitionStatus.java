@@ -12,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 /// @param replicas how many are assigned
 /// @param inSync how many are in the ISR
 /// @param minInSync the effective `min.insync.replicas`
+/// @param underMinRacks whether the ISR spans fewer regions than `min.insync.racks`
 /// @param bytes on disk
 /// @param traffic since this broker hosts it
 /// @param followerLags records that each follower lacks, by broker id; those never heard of lack
@@ -24,6 +25,7 @@ public record PartitionStatus(
     int replicas,
     int inSync,
     int minInSync,
+    boolean underMinRacks,
     long logStartOffset,
     long logEndOffset,
     long highWatermark,
@@ -38,7 +40,7 @@ public record PartitionStatus(
 
   /// Whether `acks=all` is refused.
   public boolean isUnderMinIsr() {
-    return leads && inSync < minInSync;
+    return leads && (inSync < minInSync || underMinRacks);
   }
 
   public boolean isAtMinIsr() {

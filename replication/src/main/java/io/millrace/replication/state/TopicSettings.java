@@ -13,11 +13,12 @@ public record TopicSettings(
     LogConfig log,
     int minInSyncReplicas,
     ThrottledReplicas throttledLeaders,
-    ThrottledReplicas throttledFollowers) {
+    ThrottledReplicas throttledFollowers,
+    int minInSyncRacks) {
 
-  /// With nothing throttled.
+  /// With nothing throttled, and no regions required.
   public TopicSettings(LogConfig log, int minInSyncReplicas) {
-    this(log, minInSyncReplicas, ThrottledReplicas.NONE, ThrottledReplicas.NONE);
+    this(log, minInSyncReplicas, ThrottledReplicas.NONE, ThrottledReplicas.NONE, 1);
   }
 
   /// Where effective settings come from. Thread-safe.

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -41,7 +40,7 @@ class ReplicaFetcherTest {
   ReplicaFetcherTest() throws IOException {
     broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
     fetcher =
-        new ReplicaFetcher(new Host(), LEADER, broker.node.loops().getFirst(), new LongAdder());
+        new ReplicaFetcher(new Host(), LEADER, broker.node.loops().getFirst(), new FetchMetrics());
   }
 
   @Test

@@ -54,7 +54,7 @@ class ThrottledReplicationTest {
         .partition()
         .apply(
             new LeaderState(LEADER, 1, 1, replicas, isr, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1, throttled, ThrottledReplicas.NONE));
+            new TopicSettings(LogConfig.DEFAULTS, 1, throttled, ThrottledReplicas.NONE, 1));
     ByteBuffer batch =
         MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1_000L, null, new byte[100]))
             .buffer();

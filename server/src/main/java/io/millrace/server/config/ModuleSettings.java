@@ -4,6 +4,7 @@ import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
+import io.millrace.metadata.config.RegionSettings;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.quota.Usage;
 import io.millrace.network.request.gate.ConnectionGate;
@@ -133,7 +134,9 @@ public final class ModuleSettings {
             ? Integer.parseInt(minIsr)
             : config.values().getInt(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG),
         throttled(topic, QuotaConfig.LEADER_REPLICATION_THROTTLED_REPLICAS_CONFIG, nodeId),
-        throttled(topic, QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_REPLICAS_CONFIG, nodeId));
+        throttled(topic, QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_REPLICAS_CONFIG, nodeId),
+        RegionSettings.of(topic, config.clusterProperties(), config.staticProperties())
+            .minInSyncRacks());
   }
 
   private static ThrottledReplicas throttled(Properties topic, String key, int nodeId) {

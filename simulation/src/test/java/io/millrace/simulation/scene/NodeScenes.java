@@ -59,7 +59,8 @@ public final class NodeScenes {
                 null,
                 -1,
                 false),
-            500);
+            500,
+            () -> false);
     MetadataDelta delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
     MetadataProvenance provenance = new MetadataProvenance(EPOCH, 1, 0, true);
     broker.start();

@@ -2,6 +2,7 @@ package io.millrace.server.api.data;
 
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
+import io.millrace.replication.region.RegionLinks;
 import io.millrace.replication.session.FetchPartition;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -41,6 +42,15 @@ public final class ClusterTopics {
   /// Throttled followers have been sent so much.
   void countThrottled(long bytes) {
     partitions.quotas().leader().record(bytes);
+  }
+
+  RegionLinks regionLinks() {
+    return partitions.regionLinks();
+  }
+
+  /// See [Partitions#isCutOff].
+  boolean isCutOff() {
+    return partitions.isCutOff();
   }
 
   public MetadataImage image() {

@@ -7,6 +7,7 @@ import io.millrace.network.request.wire.WireReader;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.security.Authorization;
 import java.util.function.IntSupplier;
+import org.apache.kafka.common.acl.AclOperation;
 
 /// Fetch, versions 4 to 18, with incremental sessions (KIP-227) and long polling: records leave as
 /// slices of the log's files, never touched here.
@@ -35,6 +36,10 @@ public final class FetchHandler implements WireHandler {
     request.maxBytes = Math.min(request.maxBytes, maxFetchBytes.getAsInt());
     if (request.fromFollower()) {
       header.markFollowerFetch();
+      if (topics.regionLinks().isActive()
+          && authorization.allowsOnCluster(header.caller(), AclOperation.CLUSTER_ACTION)) {
+        topics.regionLinks().onFetch(request.replicaId);
+      }
     } else {
       // What is more than a quota's whole window would be withheld again and again.
       request.maxBytes = Math.min(request.maxBytes, connection.throttle().mostFetchedBytes());

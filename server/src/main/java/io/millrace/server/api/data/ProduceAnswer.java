@@ -41,6 +41,8 @@ final class ProduceAnswer extends Answer implements AckWaiter {
   /// Tag of a partition.
   private static final int CURRENT_LEADER = 0;
 
+  private static final int CUT_OFF_CHECK_MS = 500;
+
   private final WireConnection connection;
   private final ConnectionData home;
   private final ClusterTopics topics;
@@ -207,25 +209,53 @@ final class ProduceAnswer extends Answer implements AckWaiter {
       }
     }
     if (waiting == 0) {
-      connection.responses().ready(this);
+      respond();
     } else {
       waited = true;
-      timeout =
-          connection
-              .loop()
-              .schedule(
-                  Math.max(0, timeoutMs) * 1_000_000L,
-                  () -> connection.context().step(this::onTimeout));
+      waitFor(Math.max(0, timeoutMs));
     }
+  }
+
+  /// Across regions, the wait also ends when this broker is cut off.
+  private void waitFor(int remainingMs) {
+    int ms =
+        topics.regionLinks().isActive() ? Math.min(remainingMs, CUT_OFF_CHECK_MS) : remainingMs;
+    timeout =
+        connection
+            .loop()
+            .schedule(
+                ms * 1_000_000L,
+                () -> {
+                  if (ms == remainingMs || topics.isCutOff()) {
+                    connection.context().step(this::onTimeout);
+                  } else {
+                    waitFor(remainingMs - ms);
+                  }
+                });
+  }
+
+  /// A broker that is cut off has stale metadata. Closing the connection makes the producer ask
+  /// another broker for the leader.
+  private void respond() {
+    boolean disconnect = topics.isCutOff() && hasErrors();
+    connection.responses().ready(this);
+    if (disconnect) {
+      connection.close();
+    }
+  }
+
+  private boolean hasErrors() {
+    for (int row = 0; row < rowCount; row++) {
+      if (errors[row] != Errors.NONE) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// acks=0 has no answer; the only way to tell the producer of an error is to hang up.
   private void finishUnanswered() {
-    boolean failed = false;
-    for (int row = 0; row < rowCount; row++) {
-      failed |= errors[row] != Errors.NONE;
-    }
-    if (failed) {
+    if (hasErrors()) {
       connection.close();
     }
     home.giveBack(this);
@@ -265,7 +295,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     complete(row, error);
     if (--waiting == 0) {
       cancelTimeout();
-      connection.responses().ready(this);
+      respond();
     }
   }
 
@@ -280,7 +310,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
       }
     }
     waiting = 0;
-    connection.responses().ready(this);
+    respond();
   }
 
   private void stopWaiting(int row) {

@@ -7,6 +7,7 @@ import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.server.metrics.Lookback;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -14,7 +15,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
 /// How often this broker fetches from those that it follows: Kafka's `MinFetchRate`. One that has
-/// fallen silent shows as 0.
+/// fallen silent shows as 0. Also the state of the links to those brokers.
 public final class Fetchers {
 
   private final Partitions partitions;
@@ -50,5 +51,25 @@ public final class Fetchers {
             "Answered fetches a second from the leader that answers least, over the last minute or"
                 + " two.")
         .sample(least / base.secondsUntil(now), "clientid", "Replica");
+    writeLinks(out, answered.keySet());
+  }
+
+  private void writeLinks(MetricSink out, Set<Integer> leaders) {
+    var roundTrips =
+        out.family(
+            "millrace_broker_round_trip_seconds",
+            Kind.GAUGE,
+            "Round-trip time to a broker that this one fetches from, without the time a fetch waits there.");
+    for (int leader : leaders) {
+      long nanos = partitions.roundTripNanosTo(leader);
+      if (nanos >= 0) {
+        roundTrips.sample(nanos / 1e9, "broker", Integer.toString(leader));
+      }
+    }
+    out.family(
+            "millrace_unreachable_brokers",
+            Kind.GAUGE,
+            "Unfenced brokers in other regions that do not reach this one.")
+        .sample(partitions.regionLinks().unreachable().size());
   }
 }

@@ -288,4 +288,21 @@ class ConfigHandlersTest {
         .extracting(response -> Errors.forCode(response.errorCode()))
         .containsExactly(Errors.INVALID_REQUEST, Errors.NONE);
   }
+
+  @Test
+  void describesRegionSettingsOnlyWhereTheyAreSet() {
+    assertThat(describe(Type.TOPIC, "events").configs())
+        .extracting(DescribeConfigsResourceResult::name)
+        .doesNotContain("min.insync.racks", "preferred.leader.region");
+
+    cluster.withConfig(Type.BROKER, "", "min.insync.racks", "2");
+    cluster.withConfig(Type.TOPIC, "events", "preferred.leader.region", "eu");
+
+    DescribeConfigsResult topic = describe(Type.TOPIC, "events");
+    assertThat(setting(topic, "min.insync.racks").value()).isEqualTo("2");
+    assertThat(sources(setting(topic, "min.insync.racks")))
+        .containsExactly(ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
+    assertThat(setting(topic, "preferred.leader.region").value()).isEqualTo("eu");
+    assertThat(setting(describe(Type.BROKER, ""), "min.insync.racks").value()).isEqualTo("2");
+  }
 }

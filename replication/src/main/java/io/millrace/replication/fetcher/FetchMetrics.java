@@ -1,0 +1,11 @@
+package io.millrace.replication.fetcher;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/// Measurements of all fetchers from one broker. Any thread.
+final class FetchMetrics {
+  final LongAdder responses = new LongAdder();
+
+  /// The latest estimate of a [FetchWindow]; -1 before the first pipelined response.
+  volatile long roundTripNanos = -1;
+}
