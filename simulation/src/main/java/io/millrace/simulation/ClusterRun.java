@@ -31,6 +31,7 @@ import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.cluster.SlowIsNotDead;
 import io.millrace.simulation.cluster.SyncedSurvives;
 import io.millrace.simulation.cluster.WallClocks;
+import io.millrace.simulation.replica.CommittedInRegions;
 import io.millrace.simulation.replica.ReplicaProbe;
 import io.millrace.simulation.rewrite.CoverageMark;
 import io.millrace.simulation.rewrite.CoverageMarks;
@@ -78,6 +79,7 @@ public final class ClusterRun {
   private final ElectionOperator elections;
   private final FaultInjector injector;
   private final ReplicaProbe probe = new ReplicaProbe();
+  private final CommittedInRegions regions;
   private final WallClocks clocks;
   private final ImagesAgree images = new ImagesAgree();
   private final SlowIsNotDead slow = new SlowIsNotDead();
@@ -99,6 +101,7 @@ public final class ClusterRun {
   private ClusterRun(long seed, Scenario scenario) {
     this.world = VirtualWorld.builder(seed).loops(2).build();
     this.scenario = scenario;
+    this.regions = new CommittedInRegions(scenario);
     this.content = new MinimumContent(scenario);
     this.timeline = new Timeline(world::nanos);
     this.leaders = new LeaderStory(timeline);
@@ -159,8 +162,16 @@ public final class ClusterRun {
     }
 
     @Override
+    public boolean mayDisconnectProducers() {
+      return scenario.spansRegions() && !scenario.possibleFaults().isEmpty();
+    }
+
+    @Override
     public boolean isCalm() {
-      return chaos && cluster.hasQuickDisks() && scenario.possibleFaults().isEmpty();
+      return chaos
+          && cluster.hasQuickDisks()
+          && !scenario.spansRegions()
+          && scenario.possibleFaults().isEmpty();
     }
   }
 
@@ -320,6 +331,9 @@ public final class ClusterRun {
     glance();
     MetadataImage image = cluster.image();
     if (image != null) {
+      if (scenario.spansRegions()) {
+        regions.check(cluster.nodes(), image);
+      }
       probe.look(cluster.nodes(), image, world.nanos());
       if (!chaos && cluster.allReady() && !cluster.isLed()) {
         elections.look(image);

@@ -31,11 +31,16 @@ public final class SteadyCluster {
 
   /// @param properties of every node, beside those of any cluster
   public SteadyCluster(long seed, int nodes, Map<String, String> properties) {
+    this(seed, "nodes=" + nodes, properties);
+  }
+
+  /// @param layout nodes and regions, as [Scenario#parse] takes them
+  public SteadyCluster(long seed, String layout, Map<String, String> properties) {
     world = VirtualWorld.builder(seed).loops(2).build();
     cluster =
         new SimulatedCluster(
             world,
-            Scenario.parse("nodes=" + nodes + " faults=none"),
+            Scenario.parse(layout + " faults=none"),
             new Timeline(world::nanos),
             _ -> false,
             properties);

@@ -80,6 +80,13 @@ final class SimCommand implements Callable<Integer> {
   @Nullable Integer nodes;
 
   @Option(
+      names = "--regions",
+      paramLabel = "N",
+      description =
+          "1, or 3 with long links between them (explored: both, unless --nodes is given).")
+  @Nullable Integer regions;
+
+  @Option(
       names = "--durability",
       paramLabel = "D",
       completionCandidates = Choices.Durabilities.class,
@@ -178,6 +185,7 @@ final class SimCommand implements Callable<Integer> {
   private Scenario scenario() {
     List<String> words = new ArrayList<>();
     add(words, "nodes", nodes);
+    add(words, "regions", regions);
     add(words, "durability", durability);
     add(words, "faults", faults);
     add(words, "workloads", workloads);
@@ -235,7 +243,11 @@ final class SimCommand implements Callable<Integer> {
     Explorer explorer =
         new Explorer(
             new ScenarioMatrix(
-                scenario(), nodes == null, durability == null, faults == null, workloads == null),
+                scenario(),
+                nodes == null && regions == null,
+                durability == null,
+                faults == null,
+                workloads == null),
             runners);
     try (var _ = Progress.show(console, () -> explorer.totals().progress())) {
       explorer.explore(start, limits, jobs, this::onFailure);

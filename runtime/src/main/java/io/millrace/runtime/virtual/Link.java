@@ -20,6 +20,7 @@ public final class Link {
 
   private long minNanos;
   private long maxNanos;
+  private long distanceNanos;
   private double lossRate;
   private long bytesPerSecond = Long.MAX_VALUE;
   private int minWindowBytes;
@@ -40,6 +41,12 @@ public final class Link {
   public Link latency(long fromNanos, long toNanos) {
     minNanos = fromNanos;
     maxNanos = toNanos;
+    return this;
+  }
+
+  /// A fixed delay that is added to the latency, and stays when faults end.
+  public Link distance(long nanos) {
+    distanceNanos = nanos;
     return this;
   }
 
@@ -88,7 +95,7 @@ public final class Link {
     held.clear();
     for (Load load : loads) {
       long wait = random.nextLong(2 * RETRANSMIT_NANOS);
-      lateUntilNanos = Math.max(lateUntilNanos, scheduler.now() + wait + maxNanos);
+      lateUntilNanos = Math.max(lateUntilNanos, scheduler.now() + wait + maxNanos + distanceNanos);
       scheduler.at(scheduler.now() + wait, null, "again", () -> carry(load.bytes, load.arrival));
     }
     return this;
@@ -137,7 +144,7 @@ public final class Link {
       held.add(load);
       return;
     }
-    long delay = random.nextLong(minNanos, maxNanos + 1);
+    long delay = distanceNanos + random.nextLong(minNanos, maxNanos + 1);
     long again = RETRANSMIT_NANOS;
     for (int i = 0; i < MOST_LOSSES_IN_A_ROW && lost(); i++) {
       delay += again;

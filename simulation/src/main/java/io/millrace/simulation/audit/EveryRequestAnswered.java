@@ -40,6 +40,12 @@ public final class EveryRequestAnswered {
       return 0;
     }
 
+    /// Whether faults may cut a broker off from another region and from the controller. It then
+    /// disconnects the producers whose writes fail.
+    default boolean mayDisconnectProducers() {
+      return false;
+    }
+
     /// Whether nothing happens to any node or link, as far as the run knows.
     default boolean isCalm() {
       return false;
@@ -128,6 +134,7 @@ public final class EveryRequestAnswered {
     private long calledNanos;
     private long lastAnswerNanos;
     private boolean mayBeClosed;
+    private boolean hasProduced;
 
     /// The lag of the node's clock at its last answer, if that had a throttle time.
     private OptionalLong throttledAtLagNanos = OptionalLong.empty();
@@ -143,6 +150,7 @@ public final class EveryRequestAnswered {
     public void called() {
       calledNanos = nanos.getAsLong();
       mayBeClosed = false;
+      hasProduced = false;
       throttledAtLagNanos = OptionalLong.empty();
     }
 
@@ -153,6 +161,7 @@ public final class EveryRequestAnswered {
 
     /// The request is on its way.
     public void sent(ApiKeys api, ApiMessage request) {
+      hasProduced |= api == ApiKeys.PRODUCE;
       open.add(new Asked(api, request, nanos.getAsLong(), interruptions.getAsInt()));
     }
 
@@ -204,7 +213,9 @@ public final class EveryRequestAnswered {
     /// happened to the node or the connection since that was there.
     public void closed() {
       Asked first = open.peek();
-      if (first != null && !mayBeClosed) {
+      boolean redirected =
+          hasProduced && calledNanos < healedNanos && reach.mayDisconnectProducers();
+      if (first != null && !mayBeClosed && !redirected) {
         judge(first, calledNanos, "has closed the connection instead of answering");
       }
       open.clear();

@@ -88,6 +88,9 @@ public final class SimulatedCluster {
     SimulatedNode node =
         new SimulatedNode(world, name(lastId), lastId, properties, format, timeline, misfortune);
     nodes.add(node);
+    if (scenario.spansRegions()) {
+      separateRegions(node);
+    }
     if (!hasQuickDisks()) {
       node.syncNanos(SLOW_SYNC_NANOS);
     }
@@ -96,6 +99,18 @@ public final class SimulatedCluster {
       node.machine().disk().faults().syncsVolumeFrom(3);
     }
     return node;
+  }
+
+  /// Round trips of 10 to 120 ms by seed, so that several fetch responses are in flight.
+  private void separateRegions(SimulatedNode added) {
+    long[] oneWayMs = {5, 60, 20};
+    long nanos = oneWayMs[Math.floorMod(world.seed(), oneWayMs.length)] * 1_000_000L;
+    for (SimulatedNode other : nodes) {
+      if (!scenario.regionOf(other.id()).equals(scenario.regionOf(added.id()))) {
+        world.network().link(added.name(), other.name()).distance(nanos).minWindow(1 << 20);
+        world.network().link(other.name(), added.name()).distance(nanos).minWindow(1 << 20);
+      }
+    }
   }
 
   /// Makes one more node, a broker and no controller, under an id that nobody had.
@@ -184,6 +199,10 @@ public final class SimulatedCluster {
     String minInSync = Integer.toString(scenario.minInSyncReplicas());
     properties.put("default.replication.factor", replicas);
     properties.put("min.insync.replicas", minInSync);
+    if (scenario.spansRegions()) {
+      properties.put("broker.rack", scenario.regionOf(id));
+      properties.put("min.insync.racks", Integer.toString(scenario.minInSyncRacks()));
+    }
     properties.put("offsets.topic.replication.factor", replicas);
     properties.put("offsets.topic.num.partitions", "3");
     properties.put("transaction.state.log.replication.factor", replicas);

@@ -13,7 +13,8 @@ import java.util.SplittableRandom;
 /// of fault the other.
 ///
 /// @param base what holds for all
-/// @param nodesVary whether one seed in eight has 1 node, another 5, and the others 3
+/// @param nodesVary whether one seed in eight has 1 node, another 5, and the others 3; and one
+///   cluster in four spans three regions
 /// @param durabilityVaries whether half of the seeds have the one durability
 /// @param faultsVary whether one seed in four has one kind of fault only, and another the long
 ///   ones, too
@@ -45,8 +46,10 @@ public record ScenarioMatrix(
     int faults = random.nextInt(4);
     FaultKind alone = FaultKind.values()[random.nextInt(FaultKind.values().length)];
     EnumSet<Workload> working = workloads(random);
+    boolean spansRegions = random.nextInt(4) == 0 && nodes > 1;
 
     Scenario scenario = nodesVary ? base.withNodes(nodes) : base;
+    scenario = nodesVary && spansRegions ? scenario.withRegions(3) : scenario;
     scenario = durabilityVaries ? scenario.withDurability(durability) : scenario;
     scenario = workloadsVary ? scenario.withWorkloads(working) : scenario;
     if (faultsVary && faults == 0) {

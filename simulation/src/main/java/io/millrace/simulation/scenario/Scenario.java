@@ -13,13 +13,15 @@ import java.util.TreeSet;
 /// @param faults kinds that may be drawn; those that the configuration never survives are left out
 /// @param workloads the clients
 /// @param without numbers of the faults that are left out
+/// @param regions 1, or 3 with long links between them and `min.insync.racks=2`
 public record Scenario(
     int nodes,
     Durability durability,
     int seconds,
     Set<FaultKind> faults,
     Set<Workload> workloads,
-    Set<Integer> without) {
+    Set<Integer> without,
+    int regions) {
 
   /// Three nodes, everything that usually goes wrong, every kind of client but those who administer
   /// or write in transactions, who are asked for by name or with `all`, as long faults are: seeds
@@ -39,7 +41,8 @@ public record Scenario(
                   Workload.STRANGER,
                   Workload.QUOTAS,
                   Workload.TIERED)),
-          Set.of());
+          Set.of(),
+          1);
 
   /// Of chaos, a virtual day: what a run remembers of every record grows with it. There are no more
   /// faults than seconds.
@@ -123,28 +126,45 @@ public record Scenario(
     return Collections.unmodifiableSet(possible);
   }
 
+  public boolean spansRegions() {
+    return regions > 1 && nodes > 1;
+  }
+
+  public int minInSyncRacks() {
+    return spansRegions() ? 2 : 1;
+  }
+
+  /// Brokers are assigned to the regions in turn.
+  public String regionOf(int broker) {
+    return "region-" + (broker - 1) % regions;
+  }
+
+  public Scenario withRegions(int count) {
+    return new Scenario(nodes, durability, seconds, faults, workloads, without, count);
+  }
+
   public Scenario withNodes(int count) {
-    return new Scenario(count, durability, seconds, faults, workloads, without);
+    return new Scenario(count, durability, seconds, faults, workloads, without, regions);
   }
 
   public Scenario withDurability(Durability other) {
-    return new Scenario(nodes, other, seconds, faults, workloads, without);
+    return new Scenario(nodes, other, seconds, faults, workloads, without, regions);
   }
 
   public Scenario withSeconds(int other) {
-    return new Scenario(nodes, durability, other, faults, workloads, without);
+    return new Scenario(nodes, durability, other, faults, workloads, without, regions);
   }
 
   public Scenario withFaults(Set<FaultKind> kinds) {
-    return new Scenario(nodes, durability, seconds, kinds, workloads, without);
+    return new Scenario(nodes, durability, seconds, kinds, workloads, without, regions);
   }
 
   public Scenario withWorkloads(Set<Workload> kinds) {
-    return new Scenario(nodes, durability, seconds, faults, kinds, without);
+    return new Scenario(nodes, durability, seconds, faults, kinds, without, regions);
   }
 
   public Scenario withoutFaults(Set<Integer> numbers) {
-    return new Scenario(nodes, durability, seconds, faults, workloads, numbers);
+    return new Scenario(nodes, durability, seconds, faults, workloads, numbers, regions);
   }
 
   /// As [#parse] takes it.
@@ -161,6 +181,7 @@ public record Scenario(
                 ? "all"
                 : faults.equals(FaultKind.usual()) ? "usual" : Words.list(faults),
             workloads.size() == Workload.values().length ? "all" : Words.list(workloads));
+    text += regions > 1 ? " regions=" + regions : "";
     return without.isEmpty() ? text : text + " without=" + Words.list(without);
   }
 
@@ -186,6 +207,12 @@ public record Scenario(
             case "1", "3", "5" -> withNodes(Integer.parseInt(value));
             default ->
                 throw new IllegalArgumentException("nodes: '" + value + "' is none of 1, 3, 5");
+          };
+      case "regions" ->
+          switch (value) {
+            case "1", "3" -> withRegions(Integer.parseInt(value));
+            default ->
+                throw new IllegalArgumentException("regions: '" + value + "' is neither 1 nor 3");
           };
       case "durability" -> withDurability(Words.one(Durability.class, value));
       case "seconds" -> withSeconds(Words.number(key, value, 1, MOST_SECONDS));

@@ -25,6 +25,7 @@ final class Mutants {
   static List<Mutant> all() {
     return Stream.of(
             ReplicationMutants.all(),
+            RegionMutants.all(),
             LogMutants.all(),
             JournalMutants.all(),
             ControlMutants.all(),

@@ -10,7 +10,7 @@ final class SceneMutants {
 
   private SceneMutants() {}
 
-  private static Mutant of(String name, String scene, Edit... edits) {
+  static Mutant of(String name, String scene, Edit... edits) {
     return new Mutant(name, Garden.SCENE + scene, 1, Set.of("Scene"), List.of(edits));
   }
 

@@ -7,6 +7,7 @@ import io.millrace.log.epoch.EpochEnd;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
+import io.millrace.replication.follower.FollowerPosition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
@@ -15,10 +16,14 @@ import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.AlterPartitionResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// Situations of one replica, broker 1, that hears of the others what a scene tells it.
 public final class ReplicaScenes {
@@ -37,8 +42,13 @@ public final class ReplicaScenes {
     return new TopicSettings(LogConfig.DEFAULTS, minInSync);
   }
 
-  private static void fetches(Partition partition, int follower, long offset) {
+  static void fetches(Partition partition, int follower, long offset) {
+    fetches(partition, follower, offset, -1);
+  }
+
+  private static void fetches(Partition partition, int follower, long offset, long sentOffset) {
     ReadRequest request = new ReadRequest();
+    request.sentOffset = sentOffset;
     request.replicaId = follower;
     request.fetchOffset = offset;
     request.followerLogStart = 0;
@@ -140,6 +150,59 @@ public final class ReplicaScenes {
     partition.apply(led(OTHER, 5, 1, OTHER), settings(1));
     stage.step(() -> partition.cut(5, new CutPoint.Diverged(12, 3, new EpochEnd(2, 20))));
     check(partition.logEndOffset() == 10, "is cut at " + partition.logEndOffset());
+  }
+
+  /// Pipelining, P1.
+  public static void recordsInFlightAreNotCommitted() {
+    Stage stage = new Stage(LogConfig.DEFAULTS);
+    stage.fill(10, 1);
+    Partition partition = stage.partition(0);
+    partition.apply(led(HERE, 2, 1, HERE, OTHER), settings(2));
+
+    fetches(partition, OTHER, 4, 10);
+
+    check(partition.highWatermark() == 4, "commits up to " + partition.highWatermark());
+  }
+
+  /// Pipelining, P2. The log itself accepts a gap, because compaction leaves gaps.
+  public static void aResponseAfterADiscardedOneIsNotAppended() {
+    Partition partition = new Stage(LogConfig.DEFAULTS).partition(0);
+    partition.apply(led(OTHER, 2, 1, HERE, OTHER), settings(1));
+
+    receives(partition, 0);
+    receives(partition, 2);
+
+    check(partition.logEndOffset() == 1, "the log ends at " + partition.logEndOffset());
+  }
+
+  /// A follower of a synced topic receives while it syncs.
+  public static void unsyncedRecordsAreNotAcknowledged() {
+    LogConfig synced = LogConfig.of(Map.of("flush.messages", "1"));
+    Stage stage = new Stage(synced);
+    Partition partition = stage.partition(0);
+    partition.apply(led(OTHER, 2, 1, HERE, OTHER), new TopicSettings(synced, 1));
+    FollowerPosition position = new FollowerPosition();
+
+    stage.step(() -> receives(partition, 0));
+    stage.flush();
+    stage.step(() -> {
+      receives(partition, 1);
+      partition.position(2, position);
+    });
+
+    check(partition.logEndOffset() == 2, "the log ends at " + partition.logEndOffset());
+    check(position.fetchOffset == 1, "acknowledges up to " + position.fetchOffset);
+  }
+
+  /// One record of leader epoch 2.
+  private static void receives(Partition partition, long offset) {
+    ByteBuffer records =
+        Stage.direct(
+            MemoryRecords.withRecords(
+                offset, Compression.NONE, 2, new SimpleRecord(Stage.START_MS, new byte[1])));
+    FetchedPartition fetched = new FetchedPartition();
+    fetched.recordsLength = records.limit();
+    partition.onFetched(2, offset, fetched, records);
   }
 
   static final Uuid TOPIC = new Uuid(3, 4);

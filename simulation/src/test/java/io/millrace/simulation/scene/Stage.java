@@ -33,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -60,6 +61,9 @@ final class Stage {
 
   /// Who carries what a partition tells the controller; nobody where it is null.
   @Nullable ControllerReports reports;
+
+  /// By broker id.
+  Map<Integer, String> regions = Map.of();
 
   /// A step on the node's loop.
   @FunctionalInterface
@@ -243,6 +247,12 @@ final class Stage {
 
   /// Hosts the replica, and believes every other broker alive.
   private final class Host implements ReplicaHost {
+
+    @Override
+    public @Nullable String regionOf(int brokerId) {
+      return regions.get(brokerId);
+    }
+
     @Override
     public ReplicationSettings settings() {
       return ReplicationSettings.DEFAULTS;

@@ -33,6 +33,7 @@ public final class SteadyClient {
   private final ClusterClient cluster;
   private final TopicPartition partition;
   private final ArrayDeque<Integer> waiting = new ArrayDeque<>();
+  private int timeoutMs = TIMEOUT_MS;
   private int inFlight;
   private int made;
   private boolean refreshing;
@@ -49,6 +50,11 @@ public final class SteadyClient {
     this.clock = world.clock();
     this.cluster = new ClusterClient(world, loop, "steady-" + partition, bootstrap, patienceMs);
     this.partition = new TopicPartition(topic, partition);
+  }
+
+  /// How long a broker may wait for replication.
+  public void timeoutMs(int ms) {
+    timeoutMs = ms;
   }
 
   public void start() {
@@ -106,7 +112,7 @@ public final class SteadyClient {
             ApiKeys.PRODUCE,
             Requests.produce(cluster, partition, record(number))
                 .setAcks((short) -1)
-                .setTimeoutMs(TIMEOUT_MS),
+                .setTimeoutMs(timeoutMs),
             answer -> {
               inFlight--;
               onAnswer(leader, number, answer instanceof ProduceResponseData data ? data : null);

@@ -1,0 +1,93 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.Stage.check;
+
+import io.millrace.log.config.LogConfig;
+import io.millrace.replication.limits.ThrottledReplicas;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.state.IsrProposal;
+import io.millrace.replication.state.LeaderState;
+import io.millrace.replication.state.TopicSettings;
+import java.util.Map;
+
+/// Broker 1 leads ten records with `min.insync.racks=2`. Broker 5 has no rack.
+public final class RackScenes {
+
+  private static final int[] ALL = {1, 2, 3, 4, 5};
+  private static final TopicSettings SETTINGS =
+      new TopicSettings(LogConfig.DEFAULTS, 2, ThrottledReplicas.NONE, ThrottledReplicas.NONE, 2);
+
+  private final Stage stage = new Stage(LogConfig.DEFAULTS);
+  private final Partition partition;
+  private int partitionEpoch;
+
+  private RackScenes() {
+    stage.regions = Map.of(1, "eu", 2, "eu", 3, "us", 4, "ap");
+    stage.fill(10, 1);
+    partition = stage.partition(0);
+  }
+
+  private void inSync(int... isr) {
+    partition.apply(new LeaderState(1, 2, ++partitionEpoch, ALL, isr, false), SETTINGS);
+  }
+
+  /// Broker 2 replaces broker 3.
+  private void reassigning(int... isr) {
+    partition.apply(
+        new LeaderState(
+            1,
+            2,
+            ++partitionEpoch,
+            new int[] {1, 2, 4, 3},
+            isr,
+            false,
+            new int[] {2},
+            new int[] {3}),
+        SETTINGS);
+  }
+
+  private void catchUp(int... followers) {
+    for (int follower : followers) {
+      ReplicaScenes.fetches(partition, follower, 10);
+    }
+  }
+
+  public static void oneRegionCommitsNothing() {
+    RackScenes scene = new RackScenes();
+    scene.inSync(1, 2, 5);
+    scene.catchUp(2, 5, 3);
+    check(scene.partition.highWatermark() == 0, "commits with one region in the ISR");
+    check(scene.partition.status().isUnderMinIsr(), "the metrics do not show it");
+
+    scene.inSync(1, 2, 5, 3);
+    check(scene.partition.highWatermark() == 10, "does not commit with two regions");
+  }
+
+  public static void theLastOtherRegionStaysInTheIsr() {
+    RackScenes scene = new RackScenes();
+    scene.inSync(1, 2, 3, 4);
+    scene.catchUp(2);
+    scene.stage.pass(31 * Stage.SECOND);
+    scene.partition.onTick();
+    check(scene.partition.proposal() == null, "leaves no electable replica outside its region");
+
+    scene.catchUp(4);
+    scene.partition.onTick();
+    check(
+        scene.partition.proposal() instanceof IsrProposal next && !next.contains(3),
+        "keeps a lagging replica that it does not need");
+  }
+
+  public static void aReassignmentWaitsForASecondRegion() {
+    RackScenes scene = new RackScenes();
+    scene.reassigning(1, 3);
+    scene.catchUp(2, 3);
+    check(scene.partition.proposal() == null, "deletes the only copy outside its region");
+
+    scene.reassigning(1, 3, 4);
+    scene.catchUp(4, 2);
+    check(
+        scene.partition.proposal() instanceof IsrProposal next && next.contains(2),
+        "does not complete the reassignment");
+  }
+}
