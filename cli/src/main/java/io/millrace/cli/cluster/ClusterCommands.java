@@ -23,18 +23,36 @@ public final class ClusterCommands implements Runnable {
     return new CommandLine(new ClusterCommands())
         .addSubcommand(new ClusterStart(console))
         .addSubcommand(new ClusterStatus(console))
-        .addSubcommand("kill", signal(console, ClusterSignal.Fault.KILL, "Kill a node (SIGKILL)."))
         .addSubcommand(
-            "pause", signal(console, ClusterSignal.Fault.PAUSE, "Freeze a node (SIGSTOP)."))
+            "kill", signal(console, ClusterSignal.Fault.KILL, "Kill a node or region (SIGKILL)."))
         .addSubcommand(
-            "resume", signal(console, ClusterSignal.Fault.RESUME, "Unfreeze a node (SIGCONT)."))
+            "pause",
+            signal(console, ClusterSignal.Fault.PAUSE, "Freeze a node or region (SIGSTOP)."))
+        .addSubcommand(
+            "resume",
+            signal(console, ClusterSignal.Fault.RESUME, "Unfreeze a node or region (SIGCONT)."))
+        .addSubcommand(
+            "cut",
+            described(
+                new ClusterCut(console, ClusterCut.Action.CUT),
+                "Cut off a region, or cut the link between two."))
+        .addSubcommand(
+            "heal",
+            described(
+                new ClusterCut(console, ClusterCut.Action.HEAL),
+                "Restore links between regions (default: all)."))
+        .addSubcommand(new ClusterProxy())
         .addSubcommand(new ClusterRestart(console))
         .addSubcommand(new ClusterStop(console));
   }
 
   private static CommandLine signal(
       Console console, ClusterSignal.Fault fault, String description) {
-    var command = new CommandLine(new ClusterSignal(console, fault));
+    return described(new ClusterSignal(console, fault), description);
+  }
+
+  private static CommandLine described(Object handler, String description) {
+    var command = new CommandLine(handler);
     command.getCommandSpec().usageMessage().description(description);
     return command;
   }

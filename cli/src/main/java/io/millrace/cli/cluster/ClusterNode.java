@@ -69,11 +69,11 @@ record ClusterNode(int id, Ports ports, Path dir, List<String> formatOptions, Os
         new OsProcess(integer(json, "pid"), required(json, "started").toString()));
   }
 
-  private static int integer(Map<?, ?> json, String key) {
+  static int integer(Map<?, ?> json, String key) {
     return Math.toIntExact(((Number) required(json, key)).longValue());
   }
 
-  private static Object required(Map<?, ?> json, String key) {
+  static Object required(Map<?, ?> json, String key) {
     Object value = json.get(key);
     if (value == null) {
       throw new IllegalArgumentException("no " + key);

@@ -36,7 +36,7 @@ final class ClusterPlan {
               formatOptions,
               new OsProcess(0, "")));
     }
-    return new ClusterState(directory, List.copyOf(planned));
+    return new ClusterState(directory, List.copyOf(planned), Regions.NONE);
   }
 
   /// The same words for every node: the cluster's id and all of its first voters.
@@ -76,6 +76,9 @@ final class ClusterPlan {
     if (nodes >= REPLICATED_NODES) {
       properties.put("default.replication.factor", "3");
       properties.put("min.insync.replicas", "2");
+    }
+    if (cluster.regions().exist()) {
+      properties.put("broker.rack", cluster.regions().rack(node.id()));
     }
     properties.putAll(overrides(node, assignments));
     return properties;

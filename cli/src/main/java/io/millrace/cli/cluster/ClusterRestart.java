@@ -1,8 +1,8 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Json;
 import io.millrace.cli.command.JsonOption;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,12 +24,7 @@ final class ClusterRestart implements Callable<Integer> {
 
   @Mixin DirectoryOption directory = new DirectoryOption();
 
-  @Option(
-      names = {"-i", "--node"},
-      required = true,
-      paramLabel = "ID",
-      description = "The node's id.")
-  int id;
+  @Mixin NodeSelection selection = new NodeSelection();
 
   @Option(
       names = "--timeout",
@@ -47,22 +42,28 @@ final class ClusterRestart implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ClusterState cluster = ClusterState.load(directory.absolute());
-    ClusterNode node = cluster.node(id);
-    if (!Shutdown.run(console, List.of(node), timeoutSeconds).isEmpty()) {
-      console.note("node " + id + " did not end within " + timeoutSeconds + " s and was killed");
+    List<ClusterNode> nodes = selection.in(cluster);
+    for (ClusterNode killed : Shutdown.run(console, nodes, timeoutSeconds)) {
+      console.note(
+          "node " + killed.id() + " did not end within " + timeoutSeconds + " s and was killed");
     }
     var startup = new Startup(console, timeoutSeconds);
-    ClusterNode running = startup.run(cluster, List.of(node)).node(id);
+    List<ClusterNode> started = selection.in(startup.run(cluster, nodes));
     if (json.wanted()) {
-      Map<String, Object> result = new LinkedHashMap<>(running.describe());
+      Map<String, Object> result =
+          selection.region == null
+              ? cluster.describe(started.getFirst())
+              : Json.object("nodes", started.stream().map(cluster::describe).toList());
       result.put("startup_s", startup.seconds());
       console.json(result);
-    } else {
+      return 0;
+    }
+    for (ClusterNode running : started) {
       console.line(
           String.format(
               Locale.ROOT,
               "node %d  pid %d  %s%s",
-              id,
+              running.id(),
               running.process().pid(),
               running.address(),
               startup.seconds() > 0

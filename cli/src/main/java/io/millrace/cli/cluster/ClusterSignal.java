@@ -4,13 +4,13 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.command.JsonOption;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
-/// `millrace cluster kill|pause|resume`: a fault, or its end, at one node. Returns once the
+/// `millrace cluster kill|pause|resume`: a fault, or its end, at a node or region. Returns once the
 /// operating system shows its effect.
 @Command(mixinStandardHelpOptions = true)
 final class ClusterSignal implements Callable<Integer> {
@@ -38,12 +38,7 @@ final class ClusterSignal implements Callable<Integer> {
 
   @Mixin DirectoryOption directory = new DirectoryOption();
 
-  @Option(
-      names = {"-i", "--node"},
-      required = true,
-      paramLabel = "ID",
-      description = "The node's id.")
-  int id;
+  @Mixin NodeSelection selection = new NodeSelection();
 
   @Mixin JsonOption json = new JsonOption();
 
@@ -55,18 +50,28 @@ final class ClusterSignal implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ClusterState cluster = ClusterState.load(directory.absolute());
-    ClusterNode node = cluster.node(id);
-    if (!node.process().isAlive()) {
+    List<ClusterNode> nodes =
+        selection.in(cluster).stream().filter(node -> node.process().isAlive()).toList();
+    if (nodes.isEmpty()) {
       throw CommandFailure.failed(
-          "node " + id + " does not run",
-          "start it: millrace cluster restart --dir " + cluster.directory() + " --node " + id);
+          selection.name() + " does not run",
+          "start it: millrace cluster restart --dir "
+              + cluster.directory()
+              + " --"
+              + selection.name());
     }
-    node.process().signal(fault.signal);
-    awaitEffect(node);
+    nodes.forEach(node -> node.process().signal(fault.signal));
+    for (ClusterNode node : nodes) {
+      awaitEffect(node);
+    }
     if (json.wanted()) {
-      console.json(Json.object(fault.done, id));
+      List<Integer> ids = nodes.stream().map(ClusterNode::id).toList();
+      console.json(Json.object(fault.done, selection.region == null ? ids.getFirst() : ids));
     } else {
-      console.line("node " + id + " " + fault.done + " (pid " + node.process().pid() + ")");
+      for (ClusterNode node : nodes) {
+        console.line(
+            "node " + node.id() + " " + fault.done + " (pid " + node.process().pid() + ")");
+      }
     }
     return 0;
   }
@@ -76,7 +81,7 @@ final class ClusterSignal implements Callable<Integer> {
     while (node.process().state() != fault.effect) {
       if (System.nanoTime() - deadline > 0) {
         throw CommandFailure.failed(
-            "node " + id + " shows no effect of SIG" + fault.signal,
+            "node " + node.id() + " shows no effect of SIG" + fault.signal,
             "see: ps " + node.process().pid());
       }
       TimeUnit.MILLISECONDS.sleep(2);

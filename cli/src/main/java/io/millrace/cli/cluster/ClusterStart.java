@@ -30,10 +30,11 @@ final class ClusterStart implements Callable<Integer> {
   @Option(
       names = {"-n", "--nodes"},
       paramLabel = "N",
-      description = "How many nodes (default: 1, or as many as the directory has).")
+      description = "How many nodes (default: 1, one per region, or as many as the directory has).")
   @Nullable Integer nodes;
 
   @Mixin DirectoryOption directory = new DirectoryOption();
+  @Mixin RegionOptions regions = new RegionOptions();
 
   @Option(
       names = "--base-port",
@@ -63,7 +64,7 @@ final class ClusterStart implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     boolean exists = ClusterState.exists(directory.absolute());
     ClusterState cluster = exists ? again() : create();
     List<ClusterNode> toStart =
@@ -82,18 +83,20 @@ final class ClusterStart implements Callable<Integer> {
       }
       cluster = ClusterState.update(cluster.directory(), ClusterState::founded);
     }
-    report(cluster, startup.seconds());
+    ClusterProxy.ensureRunning(cluster);
+    report(ClusterState.load(cluster.directory()), startup.seconds());
     return 0;
   }
 
   private ClusterState create() {
-    int count = nodes == null ? 1 : nodes;
+    int count = nodes == null ? Math.max(1, regions.names.size()) : nodes;
     if (count < 1) {
       throw CommandFailure.usage("--nodes " + count, "allowed: 1 or more");
     }
     ClusterPlan.requireEmpty(directory.absolute());
     List<Ports> ports = basePort == null ? Ports.free(count) : Ports.from(basePort, count);
-    ClusterState cluster = ClusterPlan.fresh(directory.absolute(), ports);
+    ClusterState cluster =
+        ClusterPlan.fresh(directory.absolute(), ports).withRegions(regions.plan(ports));
     for (ClusterNode node : cluster.nodes()) {
       Map<String, String> properties = ClusterPlan.properties(cluster, node, assignments);
       ClusterPlan.write(cluster.propertiesFile(node), properties);
@@ -104,6 +107,7 @@ final class ClusterStart implements Callable<Integer> {
 
   private ClusterState again() {
     ClusterState cluster = ClusterState.load(directory.absolute());
+    regions.requireSameAs(cluster.regions());
     if (nodes != null && nodes != cluster.nodes().size()) {
       throw CommandFailure.usage(
           "the cluster in " + cluster.directory() + " has " + cluster.nodes().size() + " nodes",
@@ -137,9 +141,12 @@ final class ClusterStart implements Callable<Integer> {
   private void report(ClusterState cluster, double seconds) {
     if (json.wanted()) {
       Map<String, Object> result = new LinkedHashMap<>();
-      result.put("nodes", cluster.nodes().stream().map(ClusterNode::describe).toList());
+      result.put("nodes", cluster.nodes().stream().map(cluster::describe).toList());
       result.put("bootstrap", cluster.bootstrap());
       result.put("startup_s", seconds);
+      if (cluster.regions().exist()) {
+        result.putAll(cluster.regions().describe());
+      }
       console.json(result);
       return;
     }
@@ -147,11 +154,15 @@ final class ClusterStart implements Callable<Integer> {
       console.line(
           String.format(
               Locale.ROOT,
-              "node %d  pid %d  %s  %s",
+              "node %d  pid %d  %s  %s%s",
               node.id(),
               node.process().pid(),
               node.address(),
-              node.dir()));
+              node.dir(),
+              cluster.regions().exist() ? "  region " + cluster.regions().of(node.id()) : ""));
+    }
+    if (cluster.regions().exist()) {
+      console.line(cluster.regions().summary());
     }
     console.line("bootstrap " + cluster.bootstrap());
     if (seconds > 0) {

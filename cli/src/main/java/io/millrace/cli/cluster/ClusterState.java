@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 ///
 /// @param directory the cluster's directory, absolute
 /// @param nodes by ascending id
-record ClusterState(Path directory, List<ClusterNode> nodes) {
+record ClusterState(Path directory, List<ClusterNode> nodes, Regions regions) {
   private static final String FILE = "cluster.json";
   private static final String LOCK = "cluster.lock";
   private static final int FORMAT = 1;
@@ -53,7 +53,12 @@ record ClusterState(Path directory, List<ClusterNode> nodes) {
       for (Object entry : entries) {
         nodes.add(ClusterNode.fromJson((Map<?, ?>) entry));
       }
-      return new ClusterState(directory, List.copyOf(nodes));
+      return new ClusterState(
+          directory,
+          List.copyOf(nodes),
+          json.get("regions") instanceof Map<?, ?> regions
+              ? Regions.fromJson(regions)
+              : Regions.NONE);
     } catch (IOException | IllegalArgumentException | ClassCastException e) {
       throw CommandFailure.failed(
           file + " cannot be read: " + e.getMessage(),
@@ -66,6 +71,9 @@ record ClusterState(Path directory, List<ClusterNode> nodes) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("format", FORMAT);
     json.put("nodes", nodes.stream().map(ClusterNode::toJson).toList());
+    if (regions.exist()) {
+      json.put("regions", regions.toJson());
+    }
     try {
       Path next = directory.resolve(FILE + ".tmp");
       Files.writeString(next, Json.write(json) + "\n");
@@ -111,12 +119,32 @@ record ClusterState(Path directory, List<ClusterNode> nodes) {
 
   ClusterState withNode(ClusterNode changed) {
     return new ClusterState(
-        directory, nodes.stream().map(node -> node.id() == changed.id() ? changed : node).toList());
+        directory,
+        nodes.stream().map(node -> node.id() == changed.id() ? changed : node).toList(),
+        regions);
+  }
+
+  ClusterState withRegions(Regions changed) {
+    return new ClusterState(directory, nodes, changed);
+  }
+
+  List<ClusterNode> nodesIn(String region) {
+    regions.require(region);
+    return nodes.stream().filter(node -> regions.of(node.id()).equals(region)).toList();
+  }
+
+  /// A node for `--json`, with its region if it has one.
+  Map<String, Object> describe(ClusterNode node) {
+    Map<String, Object> json = node.describe();
+    if (regions.exist()) {
+      json.put("region", regions.of(node.id()));
+    }
+    return json;
   }
 
   /// All nodes have started, and so has their quorum.
   ClusterState founded() {
-    return new ClusterState(directory, nodes.stream().map(ClusterNode::founded).toList());
+    return new ClusterState(directory, nodes.stream().map(ClusterNode::founded).toList(), regions);
   }
 
   /// All nodes' addresses, as clients take them.
@@ -132,11 +160,23 @@ record ClusterState(Path directory, List<ClusterNode> nodes) {
     return directory.resolve("node-" + node.id() + ".out");
   }
 
+  Path proxyOutputFile() {
+    return directory.resolve("proxy.out");
+  }
+
+  Path proxyStatusFile() {
+    return directory.resolve("proxy.status");
+  }
+
   /// Every file of ours besides the data.
   List<Path> ownFiles() {
     List<Path> files = new ArrayList<>();
     nodes.forEach(node -> files.add(propertiesFile(node)));
     nodes.forEach(node -> files.add(outputFile(node)));
+    if (regions.exist()) {
+      files.add(proxyOutputFile());
+      files.add(proxyStatusFile());
+    }
     files.add(directory.resolve(FILE));
     files.add(directory.resolve(LOCK));
     return files;

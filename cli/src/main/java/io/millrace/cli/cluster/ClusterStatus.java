@@ -69,7 +69,7 @@ final class ClusterStatus implements Callable<Integer> {
         controller = answer.controller();
         answering.add(node.address());
       }
-      Map<String, Object> line = node.describe();
+      Map<String, Object> line = cluster.describe(node);
       line.put("state", state(process, answer != null));
       NodeFigures figures = answer == null ? null : NodeFigures.of(node);
       if (figures != null) {
@@ -81,6 +81,12 @@ final class ClusterStatus implements Callable<Integer> {
     result.put("nodes", nodes);
     result.put("bootstrap", cluster.bootstrap());
     result.put("controller", controller);
+    if (cluster.regions().exist()) {
+      result.putAll(cluster.regions().describe());
+      if (!json.wanted()) {
+        console.line(cluster.regions().summary());
+      }
+    }
     report(result, nodes, answering.isEmpty() ? null : tryHealth(answering));
     return ExitCode.OK;
   }

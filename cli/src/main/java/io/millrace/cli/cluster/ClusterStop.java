@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,17 +22,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "stop",
     mixinStandardHelpOptions = true,
-    description = "Shut down one or all nodes cleanly; they can be restarted.")
+    description = "Stop all nodes cleanly, or one node or region; they can be started again.")
 final class ClusterStop implements Callable<Integer> {
   private final Console console;
 
   @Mixin DirectoryOption directory = new DirectoryOption();
 
-  @Option(
-      names = {"-i", "--node"},
-      paramLabel = "ID",
-      description = "Only this node (default: all).")
-  @Nullable Integer id;
+  @Mixin NodeSelection selection = new NodeSelection();
 
   @Option(names = "--wipe", description = "Then delete the cluster's data and files.")
   boolean wipe;
@@ -54,11 +49,15 @@ final class ClusterStop implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ClusterState cluster = ClusterState.load(directory.absolute());
-    if (wipe && id != null) {
-      throw CommandFailure.usage("--wipe deletes the whole cluster", "leave out --node or --wipe");
+    if (wipe && !selection.isEmpty()) {
+      throw CommandFailure.usage(
+          "--wipe deletes the whole cluster", "leave out --node and --region, or --wipe");
     }
-    List<ClusterNode> nodes = id == null ? cluster.nodes() : List.of(cluster.node(id));
+    List<ClusterNode> nodes = selection.isEmpty() ? cluster.nodes() : selection.in(cluster);
     List<ClusterNode> killed = Shutdown.run(console, nodes, timeoutSeconds);
+    if (cluster.nodes().stream().noneMatch(node -> node.process().isAlive())) {
+      ClusterProxy.stop(cluster);
+    }
     if (wipe) {
       delete(cluster);
     }
@@ -73,7 +72,10 @@ final class ClusterStop implements Callable<Integer> {
       result.put("wiped", wipe);
       console.json(result);
     } else {
-      console.line((id == null ? "" : "node " + id + " ") + "stopped" + (wipe ? " and wiped" : ""));
+      console.line(
+          (selection.isEmpty() ? "" : selection.name() + " ")
+              + "stopped"
+              + (wipe ? " and wiped" : ""));
     }
     return killed.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }

@@ -7,10 +7,10 @@ import picocli.CommandLine.Option;
 final class DirectoryOption {
   @Option(
       names = {"-d", "--dir"},
-      required = true,
       paramLabel = "DIR",
-      description = "The cluster's directory: data, output, cluster.json.")
-  Path dir = Path.of("");
+      description =
+          "The cluster's directory: data, output, cluster.json (default: ./millrace-cluster).")
+  Path dir = Path.of("millrace-cluster");
 
   Path absolute() {
     return dir.toAbsolutePath().normalize();

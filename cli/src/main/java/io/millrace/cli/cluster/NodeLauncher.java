@@ -16,25 +16,45 @@ final class NodeLauncher {
 
   /// Starts `millrace start` for a node of the cluster; does not wait.
   static OsProcess start(ClusterState cluster, ClusterNode node) {
+    List<String> arguments =
+        new ArrayList<>(List.of("start", "-c", cluster.propertiesFile(node).toString()));
+    arguments.addAll(node.formatOptions());
+    Regions regions = cluster.regions();
+    List<String> jvmOptions =
+        regions.exist() ? List.of(regions.routesFrom(node.id()).toJvmOption()) : List.of();
+    return start(cluster, "node " + node.id(), jvmOptions, arguments, cluster.outputFile(node));
+  }
+
+  /// Starts the [ClusterProxy]; does not wait.
+  static OsProcess startProxy(ClusterState cluster) {
+    List<String> arguments = List.of("cluster", "proxy", "--dir", cluster.directory().toString());
+    return start(cluster, "the proxy", List.of(), arguments, cluster.proxyOutputFile());
+  }
+
+  private static OsProcess start(
+      ClusterState cluster,
+      String name,
+      List<String> jvmOptions,
+      List<String> arguments,
+      Path output) {
     List<String> command = new ArrayList<>(ownSession());
     command.addAll(millrace());
-    command.add("start");
-    command.add("-c");
-    command.add(cluster.propertiesFile(node).toString());
-    command.addAll(node.formatOptions());
-    File output = cluster.outputFile(node).toFile();
+    command.addAll(arguments);
     var builder =
         new ProcessBuilder(command)
             .directory(cluster.directory().toFile())
             .redirectInput(new File("/dev/null"))
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(output))
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
             .redirectErrorStream(true);
     // What is built is what this process runs: a node must not wait for Maven.
     builder.environment().put("MILLRACE_SKIP_BUILD", "1");
+    for (String option : jvmOptions) {
+      builder.environment().merge("JDK_JAVA_OPTIONS", option, (set, added) -> set + " " + added);
+    }
     try {
       return OsProcess.of(builder.start().pid());
     } catch (IOException e) {
-      throw CommandFailure.failed("cannot start node " + node.id() + ": " + e.getMessage(), "");
+      throw CommandFailure.failed("cannot start " + name + ": " + e.getMessage(), "");
     }
   }
 

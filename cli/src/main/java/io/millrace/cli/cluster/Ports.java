@@ -53,6 +53,17 @@ record Ports(int client, int controller, int metrics) {
     }
   }
 
+  /// Free ports that none of these nodes will listen on.
+  static List<Integer> freeExcept(int count, List<Ports> nodes) {
+    try {
+      List<Integer> free = new ArrayList<>(FreePorts.choose(count + 3 * nodes.size()));
+      nodes.forEach(node -> free.removeAll(List.of(node.client, node.controller, node.metrics)));
+      return free.subList(0, count);
+    } catch (IOException e) {
+      throw CommandFailure.failed("no free ports: " + e.getMessage(), "start fewer nodes");
+    }
+  }
+
   /// Whether nobody listens on `port` of the loopback address.
   static boolean isFree(int port) {
     try (var socket = new ServerSocket()) {

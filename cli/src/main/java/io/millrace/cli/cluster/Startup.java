@@ -50,6 +50,7 @@ final class Startup {
           .map(ClusterNode::process)
           .filter(OsProcess::isAlive)
           .forEach(process -> process.signal("KILL"));
+      ClusterProxy.stop(ClusterState.load(cluster.directory()));
       throw e;
     }
   }
@@ -66,6 +67,7 @@ final class Startup {
         started.add(running);
         current = ClusterState.update(cluster.directory(), state -> state.withNode(running));
       }
+      ClusterProxy.ensureRunning(current);
       for (ClusterNode node : started) {
         await(current, node, started.stream().map(ClusterNode::id).toList());
       }
@@ -92,6 +94,12 @@ final class Startup {
       List<Integer> down = cluster.down();
       if (2 * down.size() < cluster.nodes().size()) {
         waitsFor = missing(answer, started);
+        if (passedMs > GRACE_MS
+            && cluster.regions().hasCutLink(node.id())
+            && Ports.accepts(node.ports().controller())) {
+          console.note("node " + node.id() + " is running, but a link of its region is cut");
+          return;
+        }
       } else {
         waitsFor = "a majority of the nodes; down are " + down;
         if (passedMs > GRACE_MS && Ports.accepts(node.ports().controller())) {

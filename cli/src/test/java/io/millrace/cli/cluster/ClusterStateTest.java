@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class ClusterStateTest {
   @TempDir Path directory = Path.of("");
@@ -121,5 +124,42 @@ class ClusterStateTest {
     ClusterPlan.write(file, properties);
 
     assertThat(NodeProperties.read(file)).isEqualTo(properties);
+  }
+
+  @Test
+  void storesRegionsAndRoutesOnlyTrafficBetweenThem() {
+    List<Ports> ports = Ports.from(9092, 4);
+    Regions regions =
+        Regions.plan(List.of("eu", "us", "ap"), 60, ports)
+            .withCuts(List.of(Regions.link("us", "eu")));
+    ClusterState cluster = ClusterPlan.fresh(directory, ports).withRegions(regions);
+    cluster.save();
+
+    assertThat(ClusterState.load(directory)).isEqualTo(cluster);
+    assertThat(cluster.nodesIn("eu")).extracting(ClusterNode::id).containsExactly(1, 4);
+    assertThat(ClusterPlan.properties(cluster, cluster.node(4), List.of()))
+        .containsEntry("broker.rack", "eu/zone-2");
+    assertThat(regions.routesFrom(1).proxyPorts()).containsOnlyKeys(9093, 9193, 9094, 9194);
+    assertThat(regions.routes())
+        .filteredOn(regions::isCut)
+        .extracting(it -> it.from() + ">" + it.node())
+        .containsOnly("eu>2", "us>1", "us>4");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--delay=60ms",
+        "--regions=eu",
+        "--regions=eu,eu",
+        "--regions=eu/a,us",
+        "--regions=a,b,c,d",
+        "--regions=a,b --delay=501ms",
+        "--regions=a,b --delay=soon"
+      })
+  void rejectsInvalidRegionOptions(String arguments) {
+    RegionOptions options = CommandLine.populateCommand(new RegionOptions(), arguments.split(" "));
+
+    assertThatThrownBy(() -> options.plan(Ports.from(9092, 3))).isInstanceOf(CommandFailure.class);
   }
 }

@@ -5,6 +5,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Network;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.real.file.ColdReads;
+import io.millrace.runtime.real.proxy.LoopbackRoutes;
 import io.millrace.runtime.real.tls.CurrentTls;
 import io.millrace.runtime.real.tls.TlsChannels;
 import io.netty.bootstrap.Bootstrap;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class NettyNetwork implements Network {
 
   private final Transport transport;
+  private final LoopbackRoutes routes = LoopbackRoutes.ofProcess();
   private final EventLoopGroup group;
   private final List<NettyLoop> loops;
   private final ThreadWorkers resolvers;
@@ -206,7 +208,7 @@ final class NettyNetwork implements Network {
                 prepare.accept(channel);
               }
             })
-        .connect(address)
+        .connect(routes.route(address))
         .addListener(connected -> {
           if (!connected.isSuccess()) {
             Throwable why = connected.cause();
