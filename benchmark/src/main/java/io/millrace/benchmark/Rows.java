@@ -14,6 +14,7 @@ import io.millrace.benchmark.failover.TakeoverRow;
 import io.millrace.benchmark.hostile.GreedyProducer;
 import io.millrace.benchmark.hostile.HostileNeighbours;
 import io.millrace.benchmark.replicated.LoadedFailoverRow;
+import io.millrace.benchmark.replicated.RegionsRow;
 import io.millrace.benchmark.replicated.ReplicatedRow;
 import io.millrace.benchmark.replicated.SmallBatchesRow;
 import io.millrace.benchmark.replicated.SteadyRow;
@@ -187,6 +188,7 @@ public final class Rows {
         new SmallBatchesRow(false),
         new SmallBatchesRow(true),
         new SteadyRow(),
+        new RegionsRow(),
         new EncryptedRow(
             new ProduceRow(
                 "produce",

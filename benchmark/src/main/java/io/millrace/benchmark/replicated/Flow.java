@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -25,11 +26,22 @@ final class Flow implements AutoCloseable {
   private final AckGaps gaps;
   private final byte[] value = new byte[RECORD_BYTES];
   private long sent;
+  private volatile @Nullable Histogram ackLatencies;
   private volatile @Nullable Exception failure;
 
-  /// @param acknowledged belongs to the producer's thread until [#flush] has returned
+  /// @param acknowledged may be shared by flows; complete when [#flush] has returned
   /// @param lingerMs `linger.ms`
   Flow(String bootstrap, String topic, Ledger acknowledged, int lingerMs) {
+    this(bootstrap, topic, acknowledged, lingerMs, 64 << 10, 64 << 20);
+  }
+
+  Flow(
+      String bootstrap,
+      String topic,
+      Ledger acknowledged,
+      int lingerMs,
+      int batchBytes,
+      long bufferBytes) {
     this.topic = topic;
     this.acknowledged = acknowledged;
     this.gaps = new AckGaps(acknowledged.partitions());
@@ -46,9 +58,9 @@ final class Flow implements AutoCloseable {
                 "linger.ms",
                 Integer.toString(lingerMs),
                 "batch.size",
-                Integer.toString(64 << 10),
+                Integer.toString(batchBytes),
                 "buffer.memory",
-                Long.toString(64 << 20),
+                Long.toString(bufferBytes),
                 "retry.backoff.ms",
                 "20",
                 "reconnect.backoff.ms",
@@ -57,6 +69,11 @@ final class Flow implements AutoCloseable {
                 "false"),
             new ByteArraySerializer(),
             new ByteArraySerializer());
+  }
+
+  /// From now on, records the nanoseconds from each record's due time to its acknowledgement.
+  void recordAckLatencies(Histogram latencies) {
+    ackLatencies = latencies;
   }
 
   AckGaps gaps() {
@@ -108,8 +125,13 @@ final class Flow implements AutoCloseable {
         new ProducerRecord<>(topic, partition, null, value),
         (record, failed) -> {
           if (failed == null) {
-            acknowledged.add(record.partition(), record.offset(), 1);
+            synchronized (acknowledged) {
+              acknowledged.add(record.partition(), record.offset(), 1);
+            }
             gaps.acknowledge(record.partition());
+            if (ackLatencies instanceof Histogram latencies) {
+              latencies.recordValue(System.nanoTime() - stamp);
+            }
           } else {
             failure = failed;
           }

@@ -18,6 +18,7 @@ public enum Metric {
   CPU_SECONDS("broker CPU", "s", 2),
   CPU_PERCENT("broker CPU", "% of a core", 1),
   P50_MS("latency p50", "ms", 3),
+  P50_ROUND_TRIPS("latency p50", "round trips", 2),
   P90_MS("latency p90", "ms", 3),
   P99_MS("latency p99", "ms", 3),
   CALM_P99_MS("latency p99 without them", "ms", 3),

@@ -1,0 +1,48 @@
+package io.millrace.benchmark.broker;
+
+import io.millrace.runtime.real.proxy.DelayProxy;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+
+/// Puts a [DelayProxy] in front of each broker's inter-broker listener. Clients and controllers
+/// connect directly.
+public final class DelayedLinks implements AutoCloseable {
+  private static final String LISTENERS =
+      """
+      listeners=%1$s,NODES://127.0.0.1:%2$s
+      advertised.listeners=%1$s,NODES://127.0.0.1:%3$s
+      listener.security.protocol.map=PLAINTEXT:PLAINTEXT,NODES:PLAINTEXT,CONTROLLER:PLAINTEXT
+      inter.broker.listener.name=NODES
+      """;
+
+  private final List<DelayProxy> proxies = new ArrayList<>();
+
+  /// Reconfigures a cluster that has not started yet.
+  public DelayedLinks(BrokerCluster cluster, Duration roundTrip) throws IOException {
+    for (int id = 1; id <= cluster.size(); id++) {
+      Path file = cluster.node(id).logDirectory().resolveSibling("server.properties");
+      int[] ports = Ports.free(2);
+      var properties = new Properties();
+      properties.load(new StringReader(Files.readString(file)));
+      String listeners = properties.getProperty("listeners");
+      Files.writeString(
+          file, LISTENERS.formatted(listeners, ports[0], ports[1]), StandardOpenOption.APPEND);
+      proxies.add(new DelayProxy(ports[1], ports[0], roundTrip.dividedBy(2)));
+      proxies.getLast().listen();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (DelayProxy proxy : proxies) {
+      proxy.close();
+    }
+  }
+}
