@@ -2,6 +2,7 @@ package io.millrace.metadata;
 
 import io.millrace.metadata.balance.AutomaticBalancer;
 import io.millrace.metadata.balance.BalancerSettings;
+import io.millrace.metadata.balance.LeaderRegions;
 import io.millrace.metadata.broker.BrokerIdentity;
 import io.millrace.metadata.broker.BrokerLifecycle;
 import io.millrace.metadata.broker.ProducerIds;
@@ -75,11 +76,12 @@ public final class QuorumNode {
       LeaderEvidence leader,
       InheritedSilence silence,
       BlockedElections elections,
+      LeaderRegions leaderRegions,
       @Nullable AutomaticBalancer balancer) {
 
     List<ImageListener> duties() {
       List<ImageListener> duties =
-          new ArrayList<>(List.of(registrar, brokers, leader, silence, elections));
+          new ArrayList<>(List.of(registrar, brokers, leader, silence, elections, leaderRegions));
       if (balancer != null) {
         duties.add(balancer);
       }
@@ -90,6 +92,7 @@ public final class QuorumNode {
       registrar.stop();
       brokers.stop();
       leader.stop();
+      leaderRegions.stop();
       if (balancer != null) {
         balancer.stop();
       }
@@ -181,11 +184,22 @@ public final class QuorumNode {
                 new LeaderEvidence(world, controlLoop, identity.nodeId(), raft, locator),
                 new InheritedSilence(identity.nodeId(), raft, host),
                 new BlockedElections(identity.nodeId(), host.controller()),
+                leaderRegions(settings.config(), identity, host),
                 balancer(world, settings, identity, peers.brokers(), host));
     broker =
         settings.isBroker()
             ? brokerRole(world, config, identity, endpoints, previousBrokerEpoch)
             : null;
+  }
+
+  private LeaderRegions leaderRegions(
+      AbstractConfig config, NodeIdentity identity, ControllerHost host) {
+    return new LeaderRegions(
+        metadataLoop,
+        identity.nodeId(),
+        BalancerSettings.of(config.originals()),
+        config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG),
+        new ControllerOrders(host.controller(), host.reassignments()));
   }
 
   private @Nullable AutomaticBalancer balancer(

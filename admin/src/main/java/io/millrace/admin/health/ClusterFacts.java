@@ -1,8 +1,14 @@
 package io.millrace.admin.health;
 
+import io.millrace.metadata.config.Rack;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
@@ -49,5 +55,28 @@ public interface ClusterFacts {
     return brokers().values().stream()
         .filter(it -> !it.isFenced() && !isCordoned(it.id()))
         .toList();
+  }
+
+  /// Null if the broker has no rack or is not registered.
+  default @Nullable String region(int broker) {
+    return brokers().get(broker) instanceof Node node ? Rack.regionOf(node.rack()) : null;
+  }
+
+  /// The regions of all brokers. A plain rack is its own region.
+  default SortedSet<String> regions() {
+    return regionsOf(brokers().values());
+  }
+
+  default SortedSet<String> regionsOf(Collection<Node> nodes) {
+    return nodes.stream()
+        .map(node -> region(node.id()))
+        .filter(Objects::nonNull)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// Whether the racks name zones and several regions.
+  default boolean spansRegions() {
+    return Rack.spanRegions(
+        brokers().values().stream().filter(Node::hasRack).map(Node::rack).toList());
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.TopicPartition;
 
@@ -16,12 +17,14 @@ import org.apache.kafka.common.TopicPartition;
 /// @param unreadable those that give none
 /// @param problems errors first
 /// @param skipped checks that lacked some or all of their input
+/// @param regionLoss one result per region; empty if that check did not apply
 public record Diagnosis(
     int partitions,
     Set<TopicPartition> unwritable,
     Set<TopicPartition> unreadable,
     List<Problem> problems,
-    List<Skipped> skipped) {
+    List<Skipped> skipped,
+    List<RegionLoss> regionLoss) {
 
   /// All health checks, in the order of their output.
   private static final List<BiConsumer<HealthSnapshot, Findings>> CHECKS =
@@ -30,6 +33,8 @@ public record Diagnosis(
           PartitionHealth::check,
           DiskHealth::check,
           InternalTopicHealth::check,
+          MinRacksHealth::check,
+          RegionHealth::check,
           StorageHealth::check,
           Diagnosis::checkHotPartitions);
 
@@ -57,7 +62,13 @@ public record Diagnosis(
   public Diagnosis withSkipped(String check, String reason) {
     List<Skipped> all = new ArrayList<>(skipped);
     all.add(new Skipped(check, reason));
-    return new Diagnosis(partitions, unwritable, unreadable, problems, all);
+    return new Diagnosis(
+        partitions,
+        unwritable,
+        unreadable,
+        problems,
+        all,
+        regionLoss.stream().map(RegionLoss::incomplete).toList());
   }
 
   /// Whether everybody can write and read, and still can after the next election.
@@ -70,6 +81,12 @@ public record Diagnosis(
   /// rolling restart.
   public boolean whole() {
     return problems.stream().noneMatch(problem -> problem.kind().blocksRestart());
+  }
+
+  /// Whether the cluster is known to survive the loss of any one region.
+  public boolean survivesRegionLoss() {
+    return !regionLoss.isEmpty()
+        && regionLoss.stream().allMatch(it -> it.survivable().equals(RegionLoss.YES));
   }
 
   /// Whether a broker counts as running, but does not answer.
@@ -86,6 +103,12 @@ public record Diagnosis(
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add(verdict());
+    if (!regionLoss.isEmpty()) {
+      lines.add(
+          regionLoss.stream()
+              .map(it -> it.region() + " " + it.survivable())
+              .collect(Collectors.joining(", ", "can lose a region: ", "")));
+    }
     problems.forEach(problem -> problem.addTo(lines));
     skipped.forEach(it -> lines.add("skipped  " + it.check + ": " + it.reason));
     return lines;

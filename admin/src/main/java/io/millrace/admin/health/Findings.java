@@ -16,6 +16,11 @@ final class Findings {
   private final Set<TopicPartition> unwritable = new LinkedHashSet<>();
   private final Set<TopicPartition> unreadable = new LinkedHashSet<>();
   private final List<Diagnosis.Skipped> skipped = new ArrayList<>();
+  private final List<RegionLoss> regionLoss = new ArrayList<>();
+
+  void add(RegionLoss result) {
+    regionLoss.add(result);
+  }
 
   void add(Problem problem) {
     problems.add(problem);
@@ -44,6 +49,6 @@ final class Findings {
 
   Diagnosis toDiagnosis(int partitions) {
     problems.sort(Comparator.comparing(problem -> !problem.kind().isError()));
-    return new Diagnosis(partitions, unwritable, unreadable, problems, skipped);
+    return new Diagnosis(partitions, unwritable, unreadable, problems, skipped, regionLoss);
   }
 }

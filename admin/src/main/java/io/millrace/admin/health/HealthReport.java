@@ -19,7 +19,8 @@ public record HealthReport(
     int unwritable,
     int unreadable,
     List<Entry> problems,
-    List<Diagnosis.Skipped> skipped) {
+    List<Diagnosis.Skipped> skipped,
+    List<RegionLoss> regionLoss) {
 
   public static final Operation<NoParameters, HealthReport> OPERATION =
       Operation.status(
@@ -54,6 +55,7 @@ public record HealthReport(
         diagnosis.unwritable().size(),
         diagnosis.unreadable().size(),
         diagnosis.problems().stream().map(Entry::of).toList(),
-        diagnosis.skipped());
+        diagnosis.skipped(),
+        diagnosis.regionLoss());
   }
 }

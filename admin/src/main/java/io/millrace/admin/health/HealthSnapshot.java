@@ -6,9 +6,13 @@ import java.util.Map;
 /// The input of all health checks, restricted to the topics that the user may describe.
 ///
 /// @param minInSync `min.insync.replicas` by topic; fully replicated topics may be missing
+/// @param minRacks `min.insync.racks` of the same topics
+/// @param checkRegionLoss if true, the snapshot must include the fully replicated topics
 public record HealthSnapshot(
     ClusterFacts cluster,
     QuorumStatus quorum,
     Map<String, Integer> minInSync,
+    Map<String, Integer> minRacks,
+    boolean checkRegionLoss,
     Observation<StoredRecords> stored,
     Observation<List<Problem>> hotPartitions) {}

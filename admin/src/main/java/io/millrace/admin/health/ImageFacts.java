@@ -36,6 +36,17 @@ public record ImageFacts(
       String listener,
       Map<Integer, Map<String, LogDirDescription>> directories,
       Predicate<String> seen) {
+    return of(cluster, all, listener, directories, seen, _ -> false);
+  }
+
+  /// @param required the topics to include even if they are fully replicated
+  public static ImageFacts of(
+      ClusterImage cluster,
+      TopicsImage all,
+      String listener,
+      Map<Integer, Map<String, LogDirDescription>> directories,
+      Predicate<String> seen,
+      Predicate<String> required) {
     SortedMap<Integer, Node> brokers = new TreeMap<>();
     cluster.brokers().forEach((id, broker) -> brokers.put(id, node(broker, listener)));
     boolean anyDiskFull = directories.values().stream().anyMatch(Diagnosis::hasFullDisk);
@@ -46,6 +57,7 @@ public record ImageFacts(
       if (seen.test(topic.name())) {
         count += topic.partitions().size();
         if (anyDiskFull
+            || required.test(topic.name())
             || InternalTopicHealth.isInternal(topic.name())
             || !topic.partitions().values().stream()
                 .allMatch(it -> isHealthy(it, directories.keySet()))) {

@@ -17,8 +17,8 @@ public final class ReplicationFactor {
 
   private ReplicationFactor() {}
 
-  /// Each new replica goes to the rack with the fewest replicas of its partition, then to the
-  /// broker with the fewest replicas of all given partitions.
+  /// Each new replica goes to the region and rack with the fewest replicas of its partition, then
+  /// to the broker with the fewest replicas of all given partitions.
   ///
   /// @return the new assignment of each partition that has fewer than `factor` replicas
   /// @throws InvalidReplicationFactorException if there are too few brokers, or if every partition
@@ -42,7 +42,9 @@ public final class ReplicationFactor {
             candidates.stream()
                 .filter(broker -> !replicas.contains(broker.id()))
                 .min(
-                    Comparator.comparingLong((Node broker) -> inSameRack(cluster, broker, replicas))
+                    Comparator.comparingLong(
+                            (Node broker) -> inSameRegion(cluster, broker, replicas))
+                        .thenComparingLong(broker -> inSameRack(cluster, broker, replicas))
                         .thenComparingInt(broker -> load.getOrDefault(broker.id(), 0)))
                 .orElseThrow(() -> tooFewBrokers(factor, candidates.size()));
         replicas.add(next.id());
@@ -51,6 +53,11 @@ public final class ReplicationFactor {
       }
     });
     return target;
+  }
+
+  private static long inSameRegion(ClusterFacts cluster, Node broker, List<Integer> replicas) {
+    String region = cluster.region(broker.id());
+    return replicas.stream().filter(id -> Objects.equals(cluster.region(id), region)).count();
   }
 
   private static long inSameRack(ClusterFacts cluster, Node broker, List<Integer> replicas) {

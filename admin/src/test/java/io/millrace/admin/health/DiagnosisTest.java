@@ -201,7 +201,13 @@ class DiagnosisTest {
   private Diagnosis judge(QuorumStatus quorum) {
     return Diagnosis.of(
         new HealthSnapshot(
-            cluster(), quorum, Map.of("orders", 2), stored, Observation.of(List.of())));
+            cluster(),
+            quorum,
+            Map.of("orders", 2),
+            Map.of(),
+            false,
+            stored,
+            Observation.of(List.of())));
   }
 
   private static Observation<StoredRecords> reportsFrom(int... brokers) {

@@ -6,12 +6,14 @@ import io.millrace.cli.reassign.DiskMark;
 import io.millrace.cli.reassign.ObservedCluster;
 import io.millrace.cli.reassign.PlannedCommand;
 import io.millrace.cli.reassign.Reassignment;
+import io.millrace.cli.reassign.TopicPolicies;
 import io.millrace.metadata.balance.Balancer;
 import io.millrace.metadata.balance.Goals;
 import io.millrace.metadata.balance.Plan;
 import io.millrace.metadata.balance.TrafficMeter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
@@ -41,32 +43,42 @@ public final class BrokerDrain extends PlannedCommand {
     ObservedCluster cluster = ObservedCluster.of(admin);
     boolean alive = !cluster.broker(id).isFenced();
     if (!execution.execute) {
-      return finish(admin, plan(cluster));
+      return finish(admin, plan(admin, cluster));
     }
     if (alive && !cluster.isCordoned(id)) {
       // First, so that nothing new lands there meanwhile.
       BrokerCordon.set(admin, id, true);
     }
     if (execution.noWait) {
-      return finish(admin, plan(ObservedCluster.of(admin)));
+      return finish(admin, plan(admin, ObservedCluster.of(admin)));
     }
     new DrainRounds(
             id,
-            () -> plan(ObservedCluster.of(admin)),
+            () -> plan(admin, ObservedCluster.of(admin)),
             plan -> finish(admin, plan),
             Reassignment::pause)
         .run();
     return ExitCode.OK;
   }
 
-  private Plan plan(ObservedCluster cluster) {
-    return plan(cluster, id, Goals.EVACUATE.withFullPercent(disks.fullPercent()));
+  private Plan plan(Admin admin, ObservedCluster cluster) {
+    return plan(
+        cluster,
+        id,
+        Goals.EVACUATE.withFullPercent(disks.fullPercent()),
+        TopicPolicies.leaderRegionsOf(admin, cluster));
   }
 
   /// What takes everything from a broker. What somebody is taking from it already is asked for
   /// again, which changes nothing and is waited for.
-  static Plan plan(ObservedCluster cluster, int id, Goals goals) {
-    Plan plan = Balancer.plan(cluster.layout(Set.of(id), List.of(), new TrafficMeter()), goals);
+  static Plan plan(
+      ObservedCluster cluster, int id, Goals goals, Map<String, String> leaderRegions) {
+    Plan plan =
+        Balancer.plan(
+            cluster
+                .layout(Set.of(id), List.of(), new TrafficMeter())
+                .withLeaderRegions(leaderRegions),
+            goals);
     List<Plan.Change> changes = new ArrayList<>(plan.changes());
     cluster
         .moving()

@@ -3,6 +3,7 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.OwnerFile;
 import io.millrace.cli.input.NodeProperties;
+import io.millrace.metadata.config.RegionSettings;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -79,6 +80,9 @@ final class ClusterPlan {
     }
     if (cluster.regions().exist()) {
       properties.put("broker.rack", cluster.regions().rack(node.id()));
+    }
+    if (cluster.regions().names().size() >= REPLICATED_NODES) {
+      properties.put(RegionSettings.MIN_IN_SYNC_RACKS, "2");
     }
     properties.putAll(overrides(node, assignments));
     return properties;

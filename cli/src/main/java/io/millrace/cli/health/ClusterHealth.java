@@ -12,6 +12,7 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.reassign.ObservedCluster;
+import io.millrace.cli.reassign.TopicPolicies;
 import io.millrace.metadata.balance.ByteCount;
 import io.millrace.server.hot.advice.HotHealth;
 import io.millrace.server.hot.advice.HotReport;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -97,7 +99,7 @@ public record ClusterHealth(
   /// Looks at as much as the user may see.
   public static Look look(Admin admin) {
     try {
-      return judge(admin);
+      return judge(admin, false);
     } catch (CommandFailure e) {
       if (!(e.getCause() instanceof AuthorizationException)) {
         throw e;
@@ -109,6 +111,8 @@ public record ClusterHealth(
               cluster,
               new QuorumStatus.Unknown(reason),
               Map.of(),
+              Map.of(),
+              false,
               Observation.unknown(reason),
               Observation.unknown(reason));
       return new Look(cluster, of(cluster, snapshot), false);
@@ -127,16 +131,21 @@ public record ClusterHealth(
   /// @param config of a client of Kafka's
   /// @throws CommandFailure if nobody answers
   public static ClusterHealth ask(Map<String, Object> config) {
+    return ask(config, false);
+  }
+
+  /// @param racksAreRegions check the loss of a region even if no rack has the form `region/zone`
+  static ClusterHealth ask(Map<String, Object> config, boolean racksAreRegions) {
     String servers = String.valueOf(config.get("bootstrap.servers"));
     try (Admin admin = DeadlineAdmin.create(impatient(config))) {
       var soon = new DescribeClusterOptions().timeoutMs(2 * REQUEST_TIMEOUT_MS);
       Failures.await("cluster", admin.describeCluster(soon).clusterId());
 
-      Look look = judge(admin);
+      Look look = judge(admin, racksAreRegions);
       // A broker that has just died is in the metadata still, and the controller may have lost its
       // quorum unawares. By now both are known.
       if (look.health.hasQuorum() && look.health.diagnosis().hasSilentBroker()) {
-        look = judge(admin);
+        look = judge(admin, racksAreRegions);
       }
       return look.health;
     } catch (KafkaException e) {
@@ -157,7 +166,20 @@ public record ClusterHealth(
     return Math.min(Integer.parseInt(one.toString()), Integer.parseInt(other.toString()));
   }
 
-  private static Look judge(Admin admin) {
+  /// The topics that may be below `min.insync.replicas` or `min.insync.racks`.
+  private static List<String> suspectTopics(ObservedCluster cluster) {
+    boolean hasRacks = !cluster.regions().isEmpty();
+    Predicate<TopicPartitionInfo> suspect =
+        info ->
+            (hasRacks ? cluster.regionsOf(info.isr()).size() : info.isr().size())
+                < info.replicas().size();
+    return cluster.topics().values().stream()
+        .filter(topic -> topic.partitions().stream().anyMatch(suspect))
+        .map(TopicDescription::name)
+        .toList();
+  }
+
+  private static Look judge(Admin admin, boolean racksAreRegions) {
     QuorumStatus quorum = QuorumQuestion.ask(admin);
     boolean active = quorum.active().isPresent();
     ObservedCluster cluster =
@@ -167,11 +189,18 @@ public record ClusterHealth(
         cluster.brokers().values().stream()
             .allMatch(it -> it.isFenced() || cluster.directories().containsKey(it.id()));
     String silent = "a broker does not respond";
+    boolean regions = racksAreRegions || cluster.spansRegions();
+    // Without an active controller, the ISRs may be stale.
+    var policies =
+        TopicPolicies.describe(
+            admin, regions || !active ? cluster.topics().keySet() : suspectTopics(cluster));
     var snapshot =
         new HealthSnapshot(
             cluster,
             quorum,
-            MinInSync.of(admin, cluster, !active),
+            policies.minInSync(),
+            policies.minRacks(),
+            regions,
             allRespond ? Observations.storedRecords(admin) : Observation.unknown(silent),
             allRespond
                 ? Observations.await(HotReport.ofAll(admin, HOT_TIMEOUT_MS))

@@ -50,6 +50,12 @@ public final class HealthCommand implements Callable<Integer> {
           "Also require all brokers and voters to respond, and all replicas to be in sync.")
   boolean strict;
 
+  @Option(
+      names = "--regions",
+      description =
+          "Also fail unless the cluster can lose any one region. Plain racks count as regions.")
+  boolean regions;
+
   @Mixin ClientOptions client = new ClientOptions();
   @Mixin JsonOption json = new JsonOption();
 
@@ -85,11 +91,13 @@ public final class HealthCommand implements Callable<Integer> {
   }
 
   private boolean isFine(ClusterHealth health) {
-    return health.diagnosis().healthy() && (!strict || health.diagnosis().whole());
+    return health.diagnosis().healthy()
+        && (!strict || health.diagnosis().whole())
+        && (!regions || health.diagnosis().survivesRegionLoss());
   }
 
   private ClusterHealth ask() {
-    return ClusterHealth.ask(client.connect());
+    return ClusterHealth.ask(client.connect(), regions);
   }
 
   private void print(ClusterHealth health) {
@@ -163,6 +171,7 @@ public final class HealthCommand implements Callable<Integer> {
   private static Object kinds(Diagnosis diagnosis) {
     return List.of(
         diagnosis.verdict(),
+        diagnosis.regionLoss(),
         diagnosis.problems().stream()
             .map(problem -> List.of(problem.kind(), problem.partitions(), problem.brokers()))
             .toList());

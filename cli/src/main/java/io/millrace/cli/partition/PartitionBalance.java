@@ -6,6 +6,7 @@ import io.millrace.cli.reassign.DiskMark;
 import io.millrace.cli.reassign.ObservedCluster;
 import io.millrace.cli.reassign.PlannedCommand;
 import io.millrace.cli.reassign.Reassignment;
+import io.millrace.cli.reassign.TopicPolicies;
 import io.millrace.metadata.balance.Balancer;
 import io.millrace.metadata.balance.Goals;
 import io.millrace.metadata.balance.Plan;
@@ -73,7 +74,12 @@ public final class PartitionBalance extends PlannedCommand {
     Goals goals =
         (leadersOnly ? Goals.LEADERS_ONLY : noDisk ? Goals.COUNTS_ONLY : Goals.ALL)
             .withFullPercent(disks.fullPercent());
-    Plan plan = Balancer.plan(cluster.layout(Set.of(), topics, traffic), goals);
+    Plan plan =
+        Balancer.plan(
+            cluster
+                .layout(Set.of(), topics, traffic)
+                .withLeaderRegions(TopicPolicies.leaderRegionsOf(admin, cluster)),
+            goals);
     Set<TopicPartition> changed =
         plan.changes().stream().map(Plan.Change::partition).collect(Collectors.toSet());
     List<TopicPartition> strayed =

@@ -86,6 +86,6 @@ class BrokerDrainTest {
     Map<TopicPartition, PartitionReassignment> running = new LinkedHashMap<>();
     running.put(ORDERS, moving);
     return BrokerDrain.plan(
-        new ObservedCluster(nodes, Map.of(), topics, running), 4, Goals.EVACUATE);
+        new ObservedCluster(nodes, Map.of(), topics, running), 4, Goals.EVACUATE, Map.of());
   }
 }

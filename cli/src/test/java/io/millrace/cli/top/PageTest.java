@@ -14,7 +14,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class PageTest {
-  private static final Diagnosis FINE = new Diagnosis(9, Set.of(), Set.of(), List.of(), List.of());
+  private static final Diagnosis FINE =
+      new Diagnosis(9, Set.of(), Set.of(), List.of(), List.of(), List.of());
 
   private final View view = new View();
 
@@ -72,6 +73,7 @@ class PageTest {
                     "start it",
                     List.of(partition),
                     List.of(2))),
+            List.of(),
             List.of());
     List<String> plain = new Page(80, 24, Page.Look.BOLD).lines("b", figures(ill), view, "");
     List<String> coloured = new Page(80, 24, Page.Look.COLOURED).lines("b", figures(ill), view, "");

@@ -3,6 +3,7 @@ package io.millrace.metadata.balance;
 import io.millrace.metadata.balance.Layout.Broker;
 import io.millrace.metadata.balance.Layout.Placement;
 import io.millrace.metadata.balance.Layout.Role;
+import io.millrace.metadata.config.Rack;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The layout while it is being planned: who holds what, kept in step with every move.
 final class Assignment {
@@ -22,6 +24,7 @@ final class Assignment {
   /// One broker with what it holds in this moment of the plan.
   static final class Seat {
     final Broker broker;
+    final @Nullable String region;
     final Set<Piece> pieces = new LinkedHashSet<>();
     final Map<String, Integer> topics = new HashMap<>();
     long bytes;
@@ -31,6 +34,7 @@ final class Assignment {
 
     Seat(Broker broker) {
       this.broker = broker;
+      this.region = Rack.regionOf(broker.rack());
     }
 
     /// What the plan adds to the disk, or takes from it.
@@ -71,11 +75,13 @@ final class Assignment {
   /// One partition with the replicas that it would have.
   static final class Piece {
     final Placement placement;
+    final @Nullable String leaderRegion;
     final List<Integer> replicas;
     final List<String> reasons = new ArrayList<>();
     Plan.Goal goal = Plan.Goal.ASKED;
 
-    Piece(Placement placement) {
+    Piece(Placement placement, @Nullable String leaderRegion) {
+      this.leaderRegion = leaderRegion;
       this.placement = placement;
       this.replicas = new ArrayList<>(placement.replicas());
     }
@@ -96,13 +102,15 @@ final class Assignment {
   private final TreeMap<Integer, Seat> seats = new TreeMap<>();
   private final List<Piece> pieces = new ArrayList<>();
   private final int fullPercent;
+  private final boolean spansRegions;
 
   /// @param fullPercent the high-water mark of disks
   Assignment(Layout layout, int fullPercent) {
     this.fullPercent = fullPercent;
+    this.spansRegions = Rack.spanRegions(layout.brokers().stream().map(Broker::rack).toList());
     layout.brokers().forEach(broker -> seats.put(broker.id(), new Seat(broker)));
     for (Placement placement : layout.partitions()) {
-      Piece piece = new Piece(placement);
+      Piece piece = new Piece(placement, layout.leaderRegions().get(placement.partition().topic()));
       pieces.add(piece);
       for (int id : piece.replicas) {
         hold(id, piece);
@@ -149,7 +157,7 @@ final class Assignment {
   boolean fits(Piece piece, Seat from, Seat to) {
     return !to.pieces.contains(piece)
         && hasRoom(to, piece)
-        && racksIf(piece, from.id(), to.id()) >= racks(piece);
+        && spreadIf(piece, from.id(), to.id()).compareTo(spread(piece)) >= 0;
   }
 
   /// By broker id.
@@ -158,8 +166,7 @@ final class Assignment {
   }
 
   /// Null for a broker that is not registered.
-  @org.jspecify.annotations.Nullable
-  Seat seat(int id) {
+  @Nullable Seat seat(int id) {
     return seats.get(id);
   }
 
@@ -167,17 +174,42 @@ final class Assignment {
     return pieces;
   }
 
-  /// In how many racks the piece would lie if `to` took the replica of `from`.
-  int racksIf(Piece piece, int from, int to) {
+  /// The spread of the piece if `to` took the replica of `from`.
+  Spread spreadIf(Piece piece, int from, int to) {
     Set<String> racks = new LinkedHashSet<>();
-    for (int id : piece.replicas) {
-      racks.add(rack(id == from ? to : id));
+    List<String> regions = new ArrayList<>();
+    boolean coversLeaderRegion = piece.leaderRegion == null;
+    for (int replica : piece.replicas) {
+      int id = replica == from ? to : replica;
+      racks.add(rack(id));
+      coversLeaderRegion |= isInLeaderRegion(piece, id);
+      if (spansRegions && seats.get(id) instanceof Seat seat && seat.region != null) {
+        regions.add(seat.region);
+      }
     }
-    return racks.size();
+    return Spread.of(regions, coversLeaderRegion, racks.size());
   }
 
-  int racks(Piece piece) {
-    return racksIf(piece, -1, -1);
+  Spread spread(Piece piece) {
+    return spreadIf(piece, -1, -1);
+  }
+
+  boolean isFullySpread(Piece piece) {
+    Spread spread = spread(piece);
+    return spread.coversLeaderRegion()
+        && (spansRegions ? spread.regions() : spread.racks()) == piece.replicas.size();
+  }
+
+  boolean isInLeaderRegion(Piece piece, int broker) {
+    return piece.leaderRegion != null
+        && seats.get(broker) instanceof Seat seat
+        && piece.leaderRegion.equals(seat.region);
+  }
+
+  /// Whether `broker` can become the preferred leader without taking that out of the preferred
+  /// region.
+  boolean keepsLeaderRegion(Piece piece, int broker) {
+    return isInLeaderRegion(piece, broker) || !isInLeaderRegion(piece, piece.replicas.getFirst());
   }
 
   private String rack(int id) {

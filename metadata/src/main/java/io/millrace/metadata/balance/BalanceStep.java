@@ -69,7 +69,9 @@ sealed interface BalanceStep {
       return new Rest(obstacle.get());
     }
     Plan plan =
-        Balancer.plan(layout(image, census), Goals.ALL.withFullPercent(settings.fullPercent()));
+        Balancer.plan(
+            layout(image, census).withLeaderRegions(settings.leaderRegions(image)),
+            Goals.ALL.withFullPercent(settings.fullPercent()));
     if (!plan.changes().isEmpty()) {
       return new Move(first(plan, settings), plan);
     }

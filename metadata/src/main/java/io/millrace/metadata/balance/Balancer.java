@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
@@ -16,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The steps, each by the smallest move that helps:
 /// 1. Replicas of drained and of vanished brokers go to others.
-/// 2. A partition with two replicas in one rack gets one elsewhere, where a free rack has a broker.
+/// 2. Replicas are spread over regions, then over racks or zones ([Spread]).
 /// 3. A broker whose disk is fuller than the high-water mark is emptied ([DiskRelief]).
 /// 4. While two brokers differ by two replicas or more, one goes from the fullest to the emptiest:
 ///    of the topic that lies most unevenly between the two, the smallest.
 /// 5. While brokers differ by more than a fifth in bytes, a big and a small replica are swapped
 ///    ([ByteSpread]).
 /// 6. Preferred leaders are evened out by the order of replicas alone ([LeaderSpread]), and then
-///    what is written to them ([TrafficSpread]).
+///    what is written to them ([TrafficSpread]). Both keep leaders in their preferred region.
 ///
 /// What no step ever does: change a replication factor, put two replicas on a broker, lower the
 /// number of racks that a partition lies in, fill a disk to the high-water mark, or give anything
@@ -62,6 +63,9 @@ public final class Balancer {
                     + "'s disk would be "
                     + seat.percent()
                     + " % full: it gets no more replicas"));
+    assignment.pieces().stream()
+        .filter(piece -> goals.leaders() || piece.isChanged())
+        .forEach(this::leadInPreferredRegion);
     if (goals.leaders()) {
       new LeaderSpread(assignment).evenOut();
       new TrafficSpread(assignment).evenOut();
@@ -80,6 +84,28 @@ public final class Balancer {
             .sorted(Comparator.comparing(Plan.Change::goal))
             .toList();
     return new Plan(changes, stuck, List.copyOf(notes), before, assignment.shares());
+  }
+
+  private void leadInPreferredRegion(Piece piece) {
+    if (piece.leaderRegion == null
+        || assignment.isInLeaderRegion(piece, piece.replicas.getFirst())) {
+      return;
+    }
+    leastLoadedLeader(piece, id -> assignment.isInLeaderRegion(piece, id))
+        .ifPresent(seat ->
+            assignment.prefer(
+                piece,
+                seat.id(),
+                Plan.Goal.LEADERS,
+                "the preferred leader region is " + piece.leaderRegion));
+  }
+
+  private Optional<Seat> leastLoadedLeader(Piece piece, Predicate<Integer> eligible) {
+    return piece.replicas.stream()
+        .filter(eligible)
+        .map(assignment::seat)
+        .filter(seat -> seat != null && seat.mayLead())
+        .min(Comparator.comparingInt((Seat seat) -> seat.leaders).thenComparingInt(Seat::id));
   }
 
   /// @return whether anything was moved
@@ -130,10 +156,7 @@ public final class Balancer {
     if (piece.replicas.getFirst() != drained.id()) {
       return;
     }
-    piece.replicas.stream()
-        .map(assignment::seat)
-        .filter(seat -> seat != null && seat.mayLead())
-        .min(Comparator.comparingInt((Seat seat) -> seat.leaders).thenComparingInt(Seat::id))
+    leastLoadedLeader(piece, _ -> true)
         .ifPresent(seat ->
             assignment.prefer(
                 piece, seat.id(), Plan.Goal.EVACUATION, "broker " + drained.id() + " is drained"));
@@ -145,7 +168,9 @@ public final class Balancer {
     return takers(piece)
         .filter(hasRoom)
         .min(
-            Comparator.comparingInt((Seat seat) -> -assignment.racksIf(piece, from, seat.id()))
+            Comparator.comparing(
+                    (Seat seat) -> assignment.spreadIf(piece, from, seat.id()),
+                    Comparator.<Spread>reverseOrder())
                 .thenComparingInt(seat -> seat.ofTopic(piece))
                 .thenComparingInt(Seat::replicas)
                 .thenComparingLong(seat -> seat.bytes)
@@ -170,16 +195,16 @@ public final class Balancer {
 
   /// The last replicas go first: moving a follower costs no leadership.
   private boolean spreadOnce(Piece piece) {
-    int racks = assignment.racks(piece);
-    if (racks == piece.replicas.size()) {
+    if (assignment.isFullySpread(piece)) {
       return false;
     }
+    Spread before = assignment.spread(piece);
     for (int i = piece.replicas.size() - 1; i >= 0; i--) {
       int from = piece.replicas.get(i);
       @Nullable Seat taker = bestTaker(piece, from, seat -> assignment.hasRoom(seat, piece));
-      if (taker != null && assignment.racksIf(piece, from, taker.id()) > racks) {
-        assignment.replace(
-            piece, from, taker.id(), Plan.Goal.RACKS, "two replicas lie in one rack");
+      Spread after = taker == null ? before : assignment.spreadIf(piece, from, taker.id());
+      if (taker != null && after.compareTo(before) > 0) {
+        assignment.replace(piece, from, taker.id(), Plan.Goal.RACKS, before.reasonFor(after));
         return true;
       }
     }

@@ -1,11 +1,15 @@
 package io.millrace.metadata.balance;
 
+import io.millrace.metadata.config.RegionSettings;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.image.MetadataImage;
 
 /// How the cluster balances itself: properties that Kafka does not have.
 ///
@@ -14,8 +18,15 @@ import java.util.stream.Collectors;
 /// @param calmMs how long no broker may have come, gone or changed before anything is moved
 /// @param intervalMs how often disks and traffic are looked at though the metadata stays the same
 /// @param fullPercent a disk that is fuller is emptied, and none is filled so far, 1 to 100 (never)
+/// @param leaderRegion this node's static `preferred.leader.region`; empty for none
 public record BalancerSettings(
-    Mode mode, int movesAtOnce, long bytesAtOnce, long calmMs, long intervalMs, int fullPercent) {
+    Mode mode,
+    int movesAtOnce,
+    long bytesAtOnce,
+    long calmMs,
+    long intervalMs,
+    int fullPercent,
+    String leaderRegion) {
 
   public static final String MODE = "balancer.mode";
   public static final String MOVES = "balancer.moves";
@@ -60,7 +71,22 @@ public record BalancerSettings(
         number(properties, BYTES, DEFAULT_BYTES, 0, Long.MAX_VALUE),
         number(properties, CALM, DEFAULT_CALM_MS, 0, Integer.MAX_VALUE),
         number(properties, INTERVAL, DEFAULT_INTERVAL_MS, 1_000, Integer.MAX_VALUE),
-        (int) number(properties, FULL, Goals.DEFAULT_FULL_PERCENT, 1, 100));
+        (int) number(properties, FULL, Goals.DEFAULT_FULL_PERCENT, 1, 100),
+        Objects.toString(RegionSettings.of(properties).preferredLeaderRegion(), ""));
+  }
+
+  /// The preferred leader region of each topic that has one, by topic name.
+  Map<String, String> leaderRegions(MetadataImage image) {
+    Map<String, String> defaults = Map.of(RegionSettings.PREFERRED_LEADER_REGION, leaderRegion);
+    Map<String, String> regions = new TreeMap<>();
+    for (String topic : image.topics().topicsByName().keySet()) {
+      String region =
+          RegionSettings.ofTopic(image.configs(), topic, defaults).preferredLeaderRegion();
+      if (region != null) {
+        regions.put(topic, region);
+      }
+    }
+    return regions;
   }
 
   private static Mode mode(@org.jspecify.annotations.Nullable Object value) {

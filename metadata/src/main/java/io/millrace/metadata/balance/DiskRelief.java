@@ -56,7 +56,9 @@ final class DiskRelief {
         Comparator.comparing((Move move) -> move.piece.bytes() < excess)
             .thenComparingLong(
                 move -> move.piece.bytes() < excess ? -move.piece.bytes() : move.piece.bytes())
-            .thenComparingInt(move -> -assignment.racksIf(move.piece, full.id(), move.to.id()))
+            .thenComparing(
+                move -> assignment.spreadIf(move.piece, full.id(), move.to.id()),
+                Comparator.reverseOrder())
             .thenComparingInt(move -> move.to.percent())
             .thenComparingLong(move -> move.to.bytes);
     List<Move> moves = new ArrayList<>();

@@ -1,17 +1,28 @@
 package io.millrace.metadata.balance;
 
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /// A cluster as the balancer sees it.
 ///
 /// @param brokers all registered brokers, each id once
 /// @param partitions what is to be balanced; replicas on brokers that are not registered are moved
-public record Layout(List<Broker> brokers, List<Placement> partitions) {
+/// @param leaderRegions `preferred.leader.region` of the topics that have one
+public record Layout(
+    List<Broker> brokers, List<Placement> partitions, Map<String, String> leaderRegions) {
+
+  public Layout(List<Broker> brokers, List<Placement> partitions) {
+    this(brokers, partitions, Map.of());
+  }
 
   public Layout {
     brokers = List.copyOf(brokers);
     partitions = List.copyOf(partitions);
+  }
+
+  public Layout withLeaderRegions(Map<String, String> regions) {
+    return new Layout(brokers, partitions, regions);
   }
 
   /// What a broker may be asked for.

@@ -63,7 +63,10 @@ final class LeaderSpread {
         }
         for (int id : piece.replicas) {
           @Nullable Seat taker = assignment.seat(id);
-          if (taker != null && taker.mayLead() && !found.containsKey(taker)) {
+          if (taker != null
+              && taker.mayLead()
+              && assignment.keepsLeaderRegion(piece, id)
+              && !found.containsKey(taker)) {
             found.put(taker, new Gift(at, piece));
             open.add(taker);
           }

@@ -59,10 +59,11 @@ final class TrafficSpread implements Leveling.Load {
   }
 
   /// What `leader` is to lead and `holder` has a replica of.
-  private static List<Piece> ledAndHeld(Seat leader, Seat holder) {
+  private List<Piece> ledAndHeld(Seat leader, Seat holder) {
     return leader.pieces.stream()
         .filter(piece ->
             piece.replicas.getFirst() == leader.id() && piece.replicas.contains(holder.id()))
+        .filter(piece -> assignment.keepsLeaderRegion(piece, holder.id()))
         .toList();
   }
 }

@@ -1,5 +1,7 @@
 package io.millrace.metadata.config;
 
+import java.util.Collection;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
@@ -47,5 +49,16 @@ public record Rack(String region, String zone) {
       }
     }
     return count;
+  }
+
+  /// Whether a `broker.rack` value has the form `region/zone`.
+  public static boolean hasZone(@Nullable String rack) {
+    return parse(rack) instanceof Rack parsed && !parsed.zone.isEmpty();
+  }
+
+  /// Whether these `broker.rack` values name zones and several regions, and not only plain racks.
+  public static boolean spanRegions(Collection<String> racks) {
+    return racks.stream().anyMatch(Rack::hasZone)
+        && racks.stream().map(Rack::regionOf).filter(Objects::nonNull).distinct().count() > 1;
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import io.millrace.metadata.balance.RegionPlacer;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.config.RegionSettings;
@@ -40,7 +41,6 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.BrokerRegistrationReply;
 import org.apache.kafka.metadata.KafkaConfigSchema;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
-import org.apache.kafka.metadata.placement.StripedReplicaPlacer;
 import org.apache.kafka.raft.KRaftConfigs;
 import org.apache.kafka.raft.MetadataLogConfig;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
@@ -149,7 +149,7 @@ public final class ControllerHost implements AutoCloseable {
                 config.getInt(ReplicationConfigs.DEFAULT_REPLICATION_FACTOR_CONFIG).shortValue())
             .setDefaultNumPartitions(config.getInt(ServerLogConfigs.NUM_PARTITIONS_CONFIG))
             .setReplicaPlacer(
-                new StripedReplicaPlacer(Random.from(world.entropy().stream("replica-placer"))))
+                new RegionPlacer(Random.from(world.entropy().stream("replica-placer"))))
             .setSessionTimeoutNs(sessionTimeoutMs * 1_000_000L)
             .setLeaderImbalanceCheckIntervalNs(leaderImbalanceCheckNs(config))
             .setMaxIdleIntervalNs(maxIdleNs(config))

@@ -12,7 +12,7 @@ class BalancerSettingsTest {
   @Test
   void isOffWhereNothingIsSaid() {
     assertThat(BalancerSettings.of(Map.of()))
-        .isEqualTo(new BalancerSettings(Mode.OFF, 2, 10L << 30, 60_000, 60_000, 85));
+        .isEqualTo(new BalancerSettings(Mode.OFF, 2, 10L << 30, 60_000, 60_000, 85, ""));
   }
 
   @Test
@@ -26,7 +26,7 @@ class BalancerSettingsTest {
                     "balancer.calm.ms", "0",
                     "balancer.interval.ms", "5000",
                     "balancer.disk.full.percent", "90")))
-        .isEqualTo(new BalancerSettings(Mode.AUTOMATIC, 5, 1_000_000, 0, 5_000, 90));
+        .isEqualTo(new BalancerSettings(Mode.AUTOMATIC, 5, 1_000_000, 0, 5_000, 90, ""));
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
+import io.millrace.metadata.config.Rack;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.quota.Usage;
@@ -12,6 +13,7 @@ import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.limits.ThrottledReplicas;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.runtime.Clock;
+import io.millrace.server.api.data.RegionReplicaSelector;
 import io.millrace.server.api.data.ReplicaChoice;
 import java.util.Properties;
 import org.apache.kafka.common.config.TopicConfig;
@@ -97,8 +99,12 @@ public final class ModuleSettings {
 
   /// Chooses the replica that a consumer reads from (KIP-392); null where all read from leaders.
   public static @Nullable ReplicaSelector replicaSelector(KafkaValues values) {
-    return ReplicaChoice.selector(
-        values.getString(ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG), values.originals());
+    ReplicaSelector configured =
+        ReplicaChoice.selector(
+            values.getString(ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG), values.originals());
+    return configured == null && Rack.hasZone(values.getString("broker.rack"))
+        ? new RegionReplicaSelector()
+        : configured;
   }
 
   /// For followers, their leaders and the copies between directories.

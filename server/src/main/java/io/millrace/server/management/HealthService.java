@@ -10,6 +10,8 @@ import io.millrace.admin.health.Problem;
 import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.StoredRecords;
 import io.millrace.admin.report.BrokerReports;
+import io.millrace.metadata.config.Rack;
+import io.millrace.metadata.config.RegionSettings;
 import io.millrace.network.management.Deadlines;
 import io.millrace.network.management.OperationContext;
 import io.millrace.network.management.OperationDispatcher;
@@ -23,8 +25,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -107,7 +111,20 @@ public record HealthService(
   public Diagnosis diagnose(Inputs inputs, Predicate<String> topics) {
     MetadataImage now = image.get();
     String listener = configs.node().listeners().interBroker().value();
-    var facts = ImageFacts.of(now.cluster(), now.topics(), listener, inputs.directories, topics);
+    boolean spansRegions =
+        Rack.spanRegions(
+            now.cluster().brokers().values().stream().flatMap(it -> it.rack().stream()).toList());
+    Map<String, ?> defaults = configs.current().values().originals();
+    Function<String, Integer> minRacks =
+        topic -> RegionSettings.ofTopic(now.configs(), topic, defaults).minInSyncRacks();
+    var facts =
+        ImageFacts.of(
+            now.cluster(),
+            now.topics(),
+            listener,
+            inputs.directories,
+            topics,
+            topic -> spansRegions || minRacks.apply(topic) > 1);
     Map<String, Integer> minInSync = new TreeMap<>();
     facts.topics().keySet().forEach(topic -> minInSync.put(topic, minInSync(now, topic)));
     Predicate<Problem> visible =
@@ -117,6 +134,8 @@ public record HealthService(
             facts,
             inputs.quorum,
             minInSync,
+            minInSync.keySet().stream().collect(Collectors.toMap(topic -> topic, minRacks)),
+            spansRegions,
             inputs.stored.map(stored -> stored.restrictedTo(topics)),
             inputs.hotPartitions.map(hot -> hot.stream().filter(visible).toList())));
   }

@@ -28,6 +28,9 @@ public final class ReplicaChoice {
 
   /// @return the id of another broker, -1 when this one will do
   int preferred(Partition partition, long fetchOffset, String rack, Caller client) {
+    if (rack.isEmpty() && selector instanceof RegionReplicaSelector) {
+      return -1;
+    }
     String listener = client.listener().value();
     Set<ReplicaView> views = new LinkedHashSet<>();
     ReplicaView leader = null;

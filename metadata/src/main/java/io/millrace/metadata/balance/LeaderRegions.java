@@ -1,0 +1,111 @@
+package io.millrace.metadata.balance;
+
+import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.image.ImageListener;
+import io.millrace.runtime.EventLoop;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.loader.LoaderManifest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Enforces `preferred.leader.region` on the active controller, in every `balancer.mode`. It sets
+/// no timer unless the setting is in use. Runs on the `metadata` loop.
+///
+/// A replica is elected only if two consecutive checks find it in sync, so a region that returns
+/// for a moment gets no leaders.
+public final class LeaderRegions implements ImageListener {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderRegions.class);
+  private static final long CHECK_INTERVAL_NANOS = 2_000_000_000L;
+
+  /// As in Kafka's periodic preferred election.
+  private static final int MAX_PARTITIONS_PER_CHECK = 1_000;
+
+  private final EventLoop loop;
+  private final int nodeId;
+  private final BalancerSettings settings;
+  private final boolean elects;
+  private final BalanceOrders orders;
+  private MetadataImage image = MetadataImage.EMPTY;
+  private Set<TopicPartition> previousCandidates = Set.of();
+  private boolean inUse;
+  private boolean active;
+  private boolean scheduled;
+  private volatile boolean stopped;
+
+  /// @param elects `auto.leader.rebalance.enable`; without it, replicas are only reordered
+  public LeaderRegions(
+      EventLoop loop, int nodeId, BalancerSettings settings, boolean elects, BalanceOrders orders) {
+    this.loop = loop;
+    this.nodeId = nodeId;
+    this.settings = settings;
+    this.elects = elects;
+    this.orders = orders;
+    this.inUse = !settings.leaderRegion().isEmpty();
+  }
+
+  @Override
+  public void onLeaderChange(int leaderId, int epoch) {
+    active = leaderId == nodeId;
+    previousCandidates = Set.of();
+    scheduleCheck();
+  }
+
+  @Override
+  public void onImage(MetadataDelta delta, MetadataImage latest, LoaderManifest manifest) {
+    image = latest;
+    if (!inUse && delta.configsDelta() != null) {
+      inUse =
+          delta.configsDelta().changes().keySet().stream()
+              .map(latest.configs()::configMapForResource)
+              .anyMatch(configs -> configs.containsKey(RegionSettings.PREFERRED_LEADER_REGION));
+    }
+    if (delta.configsDelta() != null
+        || delta.topicsDelta() != null
+        || delta.clusterDelta() != null) {
+      scheduleCheck();
+    }
+  }
+
+  private void scheduleCheck() {
+    if (inUse && active && !scheduled && !stopped) {
+      scheduled = true;
+      loop.schedule(CHECK_INTERVAL_NANOS, this::check);
+    }
+  }
+
+  private void check() {
+    scheduled = false;
+    if (!active || stopped) {
+      return;
+    }
+    LeaderRegionPlan plan = LeaderRegionPlan.of(image, settings.leaderRegions(image));
+    if (!plan.reorders().isEmpty()) {
+      orders.move(plan.reorders().stream().limit(MAX_PARTITIONS_PER_CHECK).toList(), image);
+      scheduleCheck();
+    }
+    if (elects && !plan.elections().isEmpty()) {
+      List<TopicPartition> stable =
+          plan.elections().stream()
+              .filter(previousCandidates::contains)
+              .limit(MAX_PARTITIONS_PER_CHECK)
+              .toList();
+      if (!stable.isEmpty()) {
+        LOG.info("Moving the leaders of {} partitions to their preferred regions", stable.size());
+        orders.lead(stable);
+      }
+      scheduleCheck();
+    }
+    previousCandidates = new HashSet<>(plan.elections());
+    plan.reorders().forEach(change -> previousCandidates.add(change.partition()));
+  }
+
+  /// Any thread.
+  public void stop() {
+    stopped = true;
+  }
+}
