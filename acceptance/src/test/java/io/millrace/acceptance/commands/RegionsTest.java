@@ -1,0 +1,99 @@
+package io.millrace.acceptance.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Suite;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Three regions of real processes. The region with the leaders fails in each way under
+/// transactional load.
+@OnlyMillrace
+class RegionsTest {
+  private static final int EU = 1;
+  private static final int AP = 3;
+
+  private final Path directory = Suite.scratchDirectory("regions");
+
+  @AfterEach
+  void stopCluster() {
+    Millrace.command("cluster", "stop", "--dir", directory.toString(), "--wipe").run();
+    Suite.delete(directory);
+  }
+
+  @Test
+  void transactionsSurviveRegionFailuresWithoutClientRestarts() throws Exception {
+    String started =
+        cluster(
+            "start --regions eu,us,ap --delay 20ms --json --set preferred.leader.region=eu --set transaction.state.log.num.partitions=1");
+    String bootstrap = new ObjectMapper().readTree(started).path("bootstrap").asText();
+    try (Admin admin =
+        Admin.create(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", 2_000))) {
+      admin
+          .createTopics(List.of(new NewTopic(PaymentLoad.TOPIC, PaymentLoad.PARTITIONS, (short) 3)))
+          .all()
+          .get();
+      try (var load = new PaymentLoad(bootstrap, "ap")) {
+        load.awaitProgress("at the start");
+        awaitLeadersInEu(admin);
+        Await.until(
+            "the consumer reads in its region", load::readReplicas, List.of(AP, AP, AP)::equals);
+        assertThat(
+                Millrace.command("health", "--regions", "--wait=60", "-b", bootstrap)
+                    .run()
+                    .expectSuccess()
+                    .out())
+            .contains("can lose a region: ap yes, eu yes, us yes");
+
+        survive(admin, load, "kill --region eu", "restart --region eu");
+        survive(admin, load, "pause --region eu", "resume --region eu");
+        survive(admin, load, "cut --region eu", "heal --region eu");
+        survive(admin, load, "cut --between eu,us", "heal");
+
+        load.stopAndVerify();
+      }
+    }
+  }
+
+  private void survive(Admin admin, PaymentLoad load, String fault, String repair) {
+    cluster(fault);
+    load.awaitProgress("after " + fault);
+    cluster(repair);
+    load.awaitProgress("after " + repair);
+    awaitLeadersInEu(admin);
+  }
+
+  private static void awaitLeadersInEu(Admin admin) {
+    Await.until(
+        "all replicas are in sync, with leaders in eu",
+        () ->
+            admin
+                .describeTopics(List.of(PaymentLoad.TOPIC, "__transaction_state"))
+                .allTopicNames()
+                .get()
+                .values()
+                .stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .toList(),
+        all ->
+            all.stream()
+                .allMatch(
+                    it -> it.isr().size() == 3 && it.leader() != null && it.leader().id() == EU));
+  }
+
+  private String cluster(String arguments) {
+    List<String> words = new ArrayList<>(List.of(("cluster " + arguments).split(" ")));
+    words.addAll(List.of("--dir", directory.toString()));
+    return Millrace.command(words.toArray(String[]::new)).run().expectSuccess().out();
+  }
+}
