@@ -103,9 +103,7 @@ final class TieredReplica implements RemoteLog {
         : TierStatus.of(
             view,
             leadership.failure(),
-            leadership.unreadable(view) instanceof String reason
-                ? reason
-                : cache.failure(partition.id()));
+            leadership.unreadable(view) instanceof String reason ? reason : cache.failure(view));
   }
 
   /// A topic that is no longer tiered begins with its local segments.

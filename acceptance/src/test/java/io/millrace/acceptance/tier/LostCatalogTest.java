@@ -87,6 +87,27 @@ class LostCatalogTest {
     awaitUnreadable(segments.getFirst().getFileName() + " is missing");
   }
 
+  @Test
+  void aStoreThatIsNotMountedGetsNoUploads() throws IOException {
+    node = store.start();
+    cluster = node.cluster();
+    TieredTopic topic = store.offloadedTopic(node);
+    cluster.kill(1);
+    Path volume = Files.move(store.folder, store.folder.resolveSibling("volume"));
+    cluster.restart(1);
+
+    topic.write();
+    awaitUnreadable("check its mount");
+    assertThat(store.objects(".*/0/.*")).isEmpty();
+
+    cluster.kill(1);
+    Suite.delete(store.folder);
+    Files.move(volume, store.folder);
+    cluster.restart(1);
+    store.awaitListed(topic);
+    topic.assertReadable();
+  }
+
   private void awaitUnreadable(String reason) {
     Await.untilAsserted(
         "health reports unreadable records",

@@ -1,5 +1,6 @@
 package io.millrace.cli.tier;
 
+import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Json;
 import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.tiering.store.Owner;
@@ -36,6 +37,16 @@ record RestorePlan(
     short factor = replicas == null ? (short) settings.manifest().replicas() : replicas;
     return new RestorePlan(
         topic, origin, factor, settings, settings.forCluster(newDefaults, factor), drill);
+  }
+
+  /// A copy with the owner's cluster id would pass for the owner on any broker that is later
+  /// started without `tier.read.only`.
+  void checkTarget(String clusterId) {
+    if (drill && topic.owner().filter(owner -> owner.clusterId().equals(clusterId)).isPresent()) {
+      throw CommandFailure.failed(
+          "this cluster has the same id as the owner of topic " + name() + ": " + clusterId,
+          "for a drill, format the cluster with a new --cluster-id");
+    }
   }
 
   NewTopic newTopic() {
@@ -91,9 +102,11 @@ record RestorePlan(
 
   private List<String> warnings(PartitionManifest partition, long nowMs) {
     List<String> warnings = new ArrayList<>();
-    if (!drill && topic.owner().isEmpty()) {
+    if (topic.owner().isEmpty()) {
       warnings.add(
-          "a release that writes no owner records cannot be fenced: the former cluster must never run again");
+          drill
+              ? "the store records no owner: never start a broker of this cluster without tier.read.only=true"
+              : "a release that writes no owner records cannot be fenced: the former cluster must never run again");
     }
     settings.unknownWarning().ifPresent(warnings::add);
     settings.retentionWarning(partition, nowMs).ifPresent(warnings::add);

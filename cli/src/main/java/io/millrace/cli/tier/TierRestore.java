@@ -177,6 +177,7 @@ final class TierRestore extends AdminCommand {
     RestorePlan plan =
         RestorePlan.of(
             topic, topic.origin(store), replicas, overrides, target.topicDefaults(name), drill);
+    plan.checkTarget(target.clusterId());
     target.validate(plan.newTopic());
     long nowMs = System.currentTimeMillis();
     if (!json.wanted()) {

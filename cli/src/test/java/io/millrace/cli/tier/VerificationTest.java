@@ -1,7 +1,9 @@
 package io.millrace.cli.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.tiering.store.PartitionManifest;
@@ -65,7 +67,7 @@ class VerificationTest {
                 new TreeMap<>(Map.of("retention.ms", "-1")),
                 0,
                 List.of(segment));
-        OpenStore.<Done>await(then -> writer.metadata().claim(id, "cluster", 0, then));
+        OpenStore.<Done>await(then -> writer.metadata().claim(id, "cluster", 0, false, then));
         OpenStore.<Done>await(then ->
             writer.upload(segment, content, then.after(_ -> writer.writeManifest(manifest, then))));
       }
@@ -110,6 +112,28 @@ class VerificationTest {
       Files.delete(folder.resolve(key));
     }
     assertThat(problems()).containsPattern(partition + ": .* the manifest is missing");
+  }
+
+  @Test
+  void aDrillNeedsAnotherClusterIdThanTheOwner() {
+    assertThatThrownBy(() -> plan(true).checkTarget("cluster")).hasMessageContaining("same id");
+    plan(true).checkTarget("other");
+    plan(false).checkTarget("cluster");
+  }
+
+  @Test
+  void aDrillWarnsOfAStoreWithoutOwnerRecords() throws IOException {
+    assertThat(plan(true).lines(0)).noneMatch(line -> line.contains("no owner"));
+    for (String key : keys("owners/.*")) {
+      Files.delete(folder.resolve(key));
+    }
+    assertThat(plan(true).lines(0)).anyMatch(line -> line.contains("no owner"));
+  }
+
+  private RestorePlan plan(boolean drill) {
+    StoredTopic topic = StoredTopic.read(store, store.topics(List.of()).iterator().next(), false);
+    return RestorePlan.of(
+        topic, new TopicOrigin(new Uuid(1, 2), 1, 0), null, Map.of(), Map.of(), drill);
   }
 
   private String problems() {

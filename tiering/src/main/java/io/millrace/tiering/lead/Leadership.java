@@ -4,6 +4,7 @@ import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TieringSettings;
 import io.millrace.tiering.read.RemoteCache;
 import io.millrace.tiering.read.TierView;
+import io.millrace.tiering.store.EmptyStoreException;
 import io.millrace.tiering.store.NotOwnerException;
 import io.millrace.tiering.store.StoreMetadata;
 import java.io.IOException;
@@ -29,6 +30,7 @@ public final class Leadership {
   private final Compactions compactions;
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
   private boolean busy;
+  private @Nullable IOException lastRefusal;
 
   /// A duty, and how it has fared.
   private static final class Slot {
@@ -88,6 +90,9 @@ public final class Leadership {
 
   /// Why some remote records cannot be read; null if no reason is known.
   public @Nullable String unreadable(TierView view) {
+    if (lastRefusal instanceof EmptyStoreException empty && hasRemoteRecords(view)) {
+      return "cannot read a remote segment: " + empty.getMessage();
+    }
     if (view.missing() == 0) {
       return audit.problem(view);
     }
@@ -142,8 +147,15 @@ public final class Leadership {
           reign.partition().id(),
           reign.host().settings().clusterId(),
           reign.leaderEpoch(),
+          !(reign.view() instanceof TierView view) || hasRemoteRecords(view),
           reign.host().control().then(_ -> beginNext(null), this::beginNext));
     }
+  }
+
+  /// A gap alone counts only if the catalog may have lost its segments; see [Gaps].
+  private boolean hasRemoteRecords(TierView view) {
+    return view.log().logStartOffset() < view.copiedBelow()
+        && !(view.chain().links().isEmpty() && reign.catalog().isOriginal(view.partition().id()));
   }
 
   /// The leader epoch is over. A task under way comes to its end.
@@ -164,6 +176,7 @@ public final class Leadership {
 
   /// @param refusal why ownership is not confirmed; the next task then fails without starting
   private void beginNext(@Nullable IOException refusal) {
+    lastRefusal = refusal;
     TierView view = reign.view();
     for (int i = 0; view != null && i < slots.size(); i++) {
       Slot slot = slots.remove();
@@ -203,7 +216,7 @@ public final class Leadership {
     }
     slot.lastFailure = String.valueOf(failure.getMessage());
     slot.pausing = true;
-    if (failure instanceof NotOwnerException) {
+    if (failure instanceof NotOwnerException || failure instanceof EmptyStoreException) {
       gaps.invalidate();
     }
     if (!gaps.isReconciled()) {

@@ -12,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.jspecify.annotations.Nullable;
 
@@ -66,14 +65,14 @@ public final class RemoteCache {
     return pieces.bytes();
   }
 
-  /// Why a recent download of the partition has failed; null where none has.
-  public @Nullable String failure(TopicIdPartition partition) {
-    return failures.of(partition);
+  /// Why a download of a live segment has failed; null where none has.
+  public @Nullable String failure(TierView view) {
+    return failures.of(view.partition().id(), view.segments()::isLive);
   }
 
-  /// Drops what nobody has read for long.
+  /// Drops what nobody has read for long, and checks damaged objects again.
   public void dropIdle() {
-    failures.dropOld();
+    failures.expire().forEach(Runnable::run);
     long idleMs = host.settings().cacheIdleMs();
     if (idleMs >= 0) {
       List.of(layouts, indexes, pieces)
@@ -92,14 +91,13 @@ public final class RemoteCache {
                 IndexType.OFFSET,
                 host.downloads()
                     .then(index -> then.onDone(new Layout(segment, index)), then::onFailed));
-    return layouts.get(new Shelf.Order<>(segment, 0, 0, load), wake);
+    return layouts.get(monitored(layouts, "layout", new Shelf.Order<>(segment, 0, 0, load)), wake);
   }
 
   ByteBuffer index(RemoteSegment segment, IndexType type, Runnable wake) throws NotCached {
-    return ByteBuffer.wrap(
-        indexes.get(
-            new Shelf.Order<>(segment, type.ordinal(), 0, then -> readIndex(segment, type, then)),
-            wake));
+    Shelf.Order<byte[]> order =
+        new Shelf.Order<>(segment, type.ordinal(), 0, then -> readIndex(segment, type, then));
+    return ByteBuffer.wrap(indexes.get(monitored(indexes, "index", order), wake));
   }
 
   /// The caller gives a reference to its file back.
@@ -125,11 +123,30 @@ public final class RemoteCache {
 
   private Shelf.Order<Piece> order(RemoteSegment segment, Layout layout, int number) {
     int length = layout.length(number);
-    return new Shelf.Order<>(
-        segment,
-        number,
-        Math.max(leastPieceBytes, length),
-        then -> download(segment, layout.position(number), length, then));
+    return monitored(
+        pieces,
+        "piece",
+        new Shelf.Order<>(
+            segment,
+            number,
+            Math.max(leastPieceBytes, length),
+            then -> download(segment, layout.position(number), length, then)));
+  }
+
+  /// Adds the recording of failures to an order.
+  private <V> Shelf.Order<V> monitored(Shelf<V> shelf, String kind, Shelf.Order<V> order) {
+    RemoteSegment segment = order.segment();
+    Consumer<Completion<V>> load =
+        then -> {
+          var download =
+              new ReadFailures.Download(
+                  segment.partition(),
+                  segment.id(),
+                  kind + order.number(),
+                  () -> shelf.prefetch(monitored(shelf, kind, order)));
+          order.load().accept(failures.noted(download, then));
+        };
+    return new Shelf.Order<>(segment, order.number(), order.bytes(), load);
   }
 
   private void readIndex(RemoteSegment segment, IndexType type, Completion<byte[]> then) {
@@ -172,11 +189,6 @@ public final class RemoteCache {
   }
 
   private <T> Completion<T> counted(RemoteSegment segment, int bytes, Completion<T> then) {
-    return host.traffic()
-        .counted(
-            TierTraffic.Call.FETCH,
-            segment.partition().topic(),
-            bytes,
-            failures.noted(segment.partition(), then));
+    return host.traffic().counted(TierTraffic.Call.FETCH, segment.partition().topic(), bytes, then);
   }
 }

@@ -32,8 +32,15 @@ public interface StoreMetadata {
   }
 
   /// Like [#checkOwner], and records the cluster as the owner of a partition that has none.
+  ///
+  /// @param hasRemoteRecords if so, fails with [EmptyStoreException] unless the store has an object
+  ///   of the partition
   default void claim(
-      TopicIdPartition partition, String clusterId, int leaderEpoch, Completion<Done> then) {
+      TopicIdPartition partition,
+      String clusterId,
+      int leaderEpoch,
+      boolean hasRemoteRecords,
+      Completion<Done> then) {
     then.onDone(Done.DONE);
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
+import io.millrace.tiering.store.objects.OwnerRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -168,8 +169,21 @@ class FolderStoreTest {
     assertThat(bench.download(store, segment, 0, 20)).isEqualTo(bytes(20));
   }
 
+  @Test
+  void aPartitionWithRemoteRecordsDoesNotClaimAnEmptyStore() throws IOException {
+    SegmentStore store = open(OLD_KEY);
+    OwnerRecords owners = ((ObjectSegmentStore) store).owners();
+    assertThatThrownBy(() -> done(then -> store.metadata().claim(PARTITION, "a", 0, true, then)))
+        .hasCauseInstanceOf(EmptyStoreException.class);
+    assertThat(await(owners.find(PARTITION))).isEmpty();
+
+    bench.upload(store, bytes(20));
+    done(then -> store.metadata().claim(PARTITION, "a", 0, true, then));
+    assertThat(await(owners.find(PARTITION))).contains(new Owner("a", 0));
+  }
+
   private static void claim(SegmentStore store, String clusterId, int leaderEpoch) {
-    done(then -> store.metadata().claim(PARTITION, clusterId, leaderEpoch, then));
+    done(then -> store.metadata().claim(PARTITION, clusterId, leaderEpoch, false, then));
   }
 
   /// The longest has several blocks, which begin within segments.

@@ -1,6 +1,7 @@
 package io.millrace.tiering.store.objects;
 
 import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.DamagedObjectException;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.transfer.Call;

@@ -1,6 +1,7 @@
 package io.millrace.tiering.store.objects;
 
 import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.store.DamagedObjectException;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.StoreMetadata;
@@ -29,13 +30,20 @@ record ObjectStoreMetadata(SealedObjects objects, Lane lane) implements StoreMet
   @Override
   public void checkOwner(
       TopicIdPartition partition, String clusterId, int leaderEpoch, Completion<Done> then) {
-    new OwnerRecords(objects, lane).check(partition, clusterId, leaderEpoch, false).start(then);
+    new OwnerRecords(objects, lane)
+        .check(partition, clusterId, leaderEpoch, OwnerRecords.Claim.NEVER)
+        .start(then);
   }
 
   @Override
   public void claim(
-      TopicIdPartition partition, String clusterId, int leaderEpoch, Completion<Done> then) {
-    new OwnerRecords(objects, lane).check(partition, clusterId, leaderEpoch, true).start(then);
+      TopicIdPartition partition,
+      String clusterId,
+      int leaderEpoch,
+      boolean hasRemoteRecords,
+      Completion<Done> then) {
+    var claim = hasRemoteRecords ? OwnerRecords.Claim.UNLESS_EMPTY : OwnerRecords.Claim.ALWAYS;
+    new OwnerRecords(objects, lane).check(partition, clusterId, leaderEpoch, claim).start(then);
   }
 
   @Override

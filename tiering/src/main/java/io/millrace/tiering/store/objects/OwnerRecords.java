@@ -1,6 +1,7 @@
 package io.millrace.tiering.store.objects;
 
 import io.millrace.runtime.ObjectStore;
+import io.millrace.tiering.store.EmptyStoreException;
 import io.millrace.tiering.store.NotOwnerException;
 import io.millrace.tiering.store.Owner;
 import io.millrace.tiering.store.SegmentStore.Done;
@@ -25,6 +26,13 @@ public final class OwnerRecords {
 
   private static final Pattern KEY =
       Pattern.compile(".*/0(\\d{9})-((?:[\\w.*+-]|%\\p{XDigit}{2})+)\\.owner");
+
+  /// When a check writes a record that is missing or incomplete.
+  enum Claim {
+    NEVER,
+    UNLESS_EMPTY,
+    ALWAYS
+  }
 
   private final SealedObjects objects;
   private final Lane lane;
@@ -63,9 +71,7 @@ public final class OwnerRecords {
   }
 
   /// Fails with [NotOwnerException] unless the cluster may change the partition's objects.
-  ///
-  /// @param claim whether a record that is missing or incomplete is written
-  Call<Done> check(TopicIdPartition partition, String clusterId, int leaderEpoch, boolean claim) {
+  Call<Done> check(TopicIdPartition partition, String clusterId, int leaderEpoch, Claim claim) {
     if (objects.readOnly()) {
       return SealedObjects.refused();
     }
@@ -83,11 +89,26 @@ public final class OwnerRecords {
           }
           var complete = new ObjectStore.Entry(key(partition, owner), Blocks.storedBytes(0));
           Call<Done> finish =
-              claim && !found.contains(complete) ? write(partition, owner) : Call.of(Done.DONE);
+              claim != Claim.NEVER && !found.contains(complete)
+                  ? write(partition, owner)
+                  : Call.of(Done.DONE);
           return recorded.isPresent()
               ? finish
-              : checkNotRestored(partition, leaderEpoch).flatMap(_ -> finish);
+              : checkNotRestored(partition, leaderEpoch)
+                  .flatMap(_ ->
+                      claim == Claim.UNLESS_EMPTY ? checkNotEmpty(partition) : Call.of(Done.DONE))
+                  .flatMap(_ -> finish);
         });
+  }
+
+  /// A bare mount point or a wrong prefix must get no uploads: their local files would be deleted.
+  private Call<Done> checkNotEmpty(TopicIdPartition partition) {
+    Call<Done> refused = then -> then.onFailed(new EmptyStoreException());
+    return objects
+        .keysIn(lane, ObjectNames.manifests(partition))
+        .flatMap(keys ->
+            keys.isEmpty() ? objects.keysIn(lane, ObjectNames.segments(partition)) : Call.of(keys))
+        .flatMap(keys -> keys.isEmpty() ? refused : Call.of(Done.DONE));
   }
 
   /// Without a record, only the jump in the manifests' leader epochs shows a takeover.

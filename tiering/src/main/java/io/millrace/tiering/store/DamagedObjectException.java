@@ -1,13 +1,13 @@
-package io.millrace.tiering.store.objects;
+package io.millrace.tiering.store;
 
 import java.io.IOException;
 
 /// The store returned an object, but not the bytes that were written.
-final class DamagedObjectException extends IOException {
+public final class DamagedObjectException extends IOException {
 
   private static final long serialVersionUID = 1L;
 
-  DamagedObjectException(String message) {
+  public DamagedObjectException(String message) {
     super(message);
   }
 }
