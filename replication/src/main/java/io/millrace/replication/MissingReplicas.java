@@ -47,6 +47,11 @@ public final class MissingReplicas {
   private final LogDirectories directories;
   private final PlacementReports placements;
   private final Map<TopicIdPartition, Missing> missing = new LinkedHashMap<>();
+
+  /// Leaderless replicas whose assigned directory is gone, and whose log was found in another one.
+  /// That copy may be outdated, so [PlacementReports] keeps it from being elected.
+  private final Map<TopicIdPartition, Uuid> displaced = new LinkedHashMap<>();
+
   private volatile boolean lostReplicatedLog;
 
   MissingReplicas(int brokerId, LogDirectories directories, PlacementReports placements) {
@@ -75,7 +80,13 @@ public final class MissingReplicas {
 
   private void check(TopicIdPartition id, PartitionRegistration partition) {
     ReplicaPlacement placement = ReplicaPlacement.of(partition, brokerId);
-    if (!placement.here() || directories.log(id.topicPartition()) != null) {
+    if (!placement.here()) {
+      return;
+    }
+    if (directories.log(id.topicPartition()) != null) {
+      if (isDisplaced(partition)) {
+        displaced.put(id, placement.directory());
+      }
       return;
     }
     String former = formerDirectory(id, placement);
@@ -116,6 +127,15 @@ public final class MissingReplicas {
     return fresh.size() == 1 ? fresh.getFirst().name() : placement.directory().toString();
   }
 
+  private boolean isDisplaced(PartitionRegistration partition) {
+    ReplicaPlacement placement = ReplicaPlacement.of(partition, brokerId);
+    return partition.replicas.length > 1
+        && !hasOtherLeader(partition)
+        && !placement.brokerChooses()
+        && directories.directory(placement.directory()) == null
+        && !placement.mayBeOffline(directories);
+  }
+
   private boolean hasOtherLeader(PartitionRegistration partition) {
     return partition.hasLeader() && partition.leader != brokerId;
   }
@@ -123,6 +143,11 @@ public final class MissingReplicas {
   /// Releases the replicas that may be created now, or belong here no longer. Called before the
   /// partitions follow the image.
   synchronized void onImage(TopicsImage topics) {
+    displaced
+        .keySet()
+        .removeIf(id ->
+            !(topics.getPartition(id.topicId(), id.partition()) instanceof PartitionRegistration now
+                && isDisplaced(now)));
     for (var entries = missing.entrySet().iterator(); entries.hasNext(); ) {
       var entry = entries.next();
       TopicIdPartition id = entry.getKey();
@@ -166,6 +191,8 @@ public final class MissingReplicas {
     Map<String, List<TopicIdPartition>> grouped = new TreeMap<>();
     missing.forEach((id, replica) ->
         grouped.computeIfAbsent(replica.directory(), _ -> new ArrayList<>()).add(id));
+    displaced.forEach((id, directory) ->
+        grouped.computeIfAbsent(directory.toString(), _ -> new ArrayList<>()).add(id));
     return grouped;
   }
 }

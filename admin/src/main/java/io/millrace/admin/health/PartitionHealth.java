@@ -128,7 +128,7 @@ final class PartitionHealth {
                   count(belowMinimum, "has", "have")
                       + " fewer in-sync replicas than min.insync.replicas: acks=all is refused",
                   awayOfBelowMinimum.isEmpty()
-                      ? "their brokers run and copy what they lack: millrace partition status"
+                      ? "replicas catch up unless their disk has failed: millrace partition status"
                       : "start " + brokers.named(awayOfBelowMinimum))
               .on(belowMinimum)
               .at(awayOfBelowMinimum));
@@ -139,7 +139,7 @@ final class PartitionHealth {
                   ProblemKind.UNDER_REPLICATED,
                   count(underReplicated, "lacks", "lack") + " an in-sync replica",
                   awayOfOthers.isEmpty()
-                      ? "its broker runs and copies what it lacks: millrace partition status"
+                      ? "replicas catch up unless their disk has failed: millrace partition status"
                       : "start " + brokers.named(awayOfOthers))
               .on(underReplicated)
               .at(awayOfOthers));
