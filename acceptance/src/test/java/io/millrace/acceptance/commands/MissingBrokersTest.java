@@ -61,7 +61,7 @@ class MissingBrokersTest {
     assertThat(health.exitCode()).isEqualTo(1);
     assertThat(health.out())
         .startsWith("NOT healthy: of 7 partitions, 6 cannot be written")
-        .contains("no controller is active", "start broker")
+        .contains("no controller responded in time", "start broker")
         .contains("127.0.0.1:" + CLUSTER.nodes().get(1).path("port").asInt());
     assertThat(CLUSTER.run("cluster", "status", "--timeout", "8").exitCode()).isEqualTo(1);
   }

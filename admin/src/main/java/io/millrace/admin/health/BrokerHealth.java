@@ -31,8 +31,16 @@ final class BrokerHealth {
           findings.add(
               Problem.of(
                   ProblemKind.NO_CONTROLLER,
-                  "no controller is active: no leader is elected, and no topic is made or changed",
+                  "no controller is active: leaders cannot be elected, nor topics changed",
                   "start the controllers that are down: more than half of the voters must run"));
+      case QuorumStatus.TimedOut _ -> {
+        findings.add(
+            Problem.of(
+                ProblemKind.NO_CONTROLLER,
+                "no controller responded in time: the quorum may be down, or the cluster slow",
+                "check that more than half of the voters are running, and the load on them"));
+        findings.skip("quorum", "the request timed out");
+      }
       case QuorumStatus.Unknown(String reason) -> {
         findings.add(
             Problem.of(

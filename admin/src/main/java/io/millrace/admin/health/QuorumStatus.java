@@ -10,6 +10,10 @@ public sealed interface QuorumStatus {
   /// A responsive broker cannot reach an active controller.
   record NoLeader() implements QuorumStatus {}
 
+  /// A client's request timed out despite retries. Unlike a broker, a client has no Raft state to
+  /// tell a lost quorum from a slow one, so it cannot report the cluster as healthy.
+  record TimedOut() implements QuorumStatus {}
+
   record Unknown(String reason) implements QuorumStatus {}
 
   default Optional<QuorumView> active() {

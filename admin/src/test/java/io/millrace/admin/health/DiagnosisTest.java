@@ -151,6 +151,19 @@ class DiagnosisTest {
   }
 
   @Test
+  void aClientsTimeOutIsUnhealthyButDoesNotClaimThatTheQuorumIsLost() {
+    partition(1, 1, 2, 3);
+
+    Diagnosis diagnosis = judge(new QuorumStatus.TimedOut());
+
+    assertThat(diagnosis.healthy()).isFalse();
+    assertThat(kinds(diagnosis)).containsExactly("no_controller");
+    assertThat(String.join("\n", diagnosis.lines()))
+        .contains("no controller responded in time", "skipped  quorum")
+        .doesNotContain("no controller is active");
+  }
+
+  @Test
   void checksWithoutInputAreListedAsSkipped() {
     stored = Observation.unknown("not supported");
     assertThat(judge().lines()).contains("skipped  storage: not supported");

@@ -96,6 +96,9 @@ public final class Failures {
       told = told.getCause();
     }
     String reason = told.getMessage() == null ? told.toString() : told.getMessage();
+    // The admin client prints its internal state for a time-out.
+    reason =
+        reason.replaceFirst("Call\\(callName=(\\w+).* timed out at .*", "the request $1 timed out");
     return reason.contains("JAAS") ? reason.replaceAll("'.*'", "[hidden]") : reason;
   }
 

@@ -384,7 +384,7 @@ public record ClusterHealth(
     lines.add(
         hasQuorum()
             ? quorumLine()
-            : "no quorum: no controller is active. This is what the brokers last knew");
+            : "controller unknown: the request timed out. The brokers' metadata may be stale");
     for (Broker broker : brokers) {
       lines.add(
           String.format(

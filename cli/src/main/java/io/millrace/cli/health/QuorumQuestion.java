@@ -17,7 +17,6 @@ final class QuorumQuestion {
 
   private QuorumQuestion() {}
 
-  /// A broker retries until it finds an active controller, so a time-out means that it found none.
   static QuorumStatus ask(Admin admin) {
     try {
       long askedMs = System.currentTimeMillis();
@@ -27,7 +26,7 @@ final class QuorumQuestion {
       return new QuorumStatus.Active(QuorumView.of(quorum, askedMs, System.currentTimeMillis()));
     } catch (CommandFailure e) {
       if (e.getCause() instanceof TimeoutException) {
-        return new QuorumStatus.NoLeader();
+        return new QuorumStatus.TimedOut();
       }
       throw e;
     }
