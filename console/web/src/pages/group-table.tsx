@@ -13,7 +13,7 @@ export const isBehind = (group: GroupRow): boolean =>
 /** The groups that are behind, slowest first as the node gave them. */
 export function BehindTable({ groups }: { groups: GroupRow[] }) {
   const behind = groups.filter(isBehind);
-  if (!behind.length) return <p class="empty">None. {groups.length ? 'All groups keep up.' : 'No group reads here yet.'}</p>;
+  if (!behind.length) return <p class="empty">No lagging groups found.</p>;
   return <GroupTable groups={behind} short />;
 }
 

@@ -41,9 +41,11 @@ export function Groups() {
         ))}
       </div>
       <Answer of={answer}>
-        {({ rows }) =>
+        {({ rows, complete }) =>
           rows.length ? (
             <LongGroups rows={rows} />
+          ) : complete === false ? (
+            <Empty>The available coordinators have no matching group.</Empty>
           ) : (
             <Empty>
               {q
@@ -59,7 +61,8 @@ export function Groups() {
   );
 }
 
-function headline({ total, behind }: Found): string {
+function headline({ total, behind, complete }: Found): string {
+  if (complete === false) return `${many(total, 'group')} found; a coordinator is unavailable, so there may be more`;
   if (!total) return 'No groups yet';
   return `${many(total, 'group')}, ${behind ? count(behind) : 'none'} lagging`;
 }

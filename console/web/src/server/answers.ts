@@ -157,6 +157,8 @@ export interface HotKeys {
 export interface Groups {
   total: number;
   behind: number;
+  /** False if groups may be missing because their coordinator is unavailable. */
+  complete?: boolean;
   rows: GroupRow[];
 }
 

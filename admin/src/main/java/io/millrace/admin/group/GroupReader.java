@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
 import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.internals.Topic;
 
 /// Reads [GroupSnapshot]s through Kafka's admin API. Blocks.
 public final class GroupReader {
@@ -44,6 +46,19 @@ public final class GroupReader {
         .map(GroupListing::groupId)
         .sorted()
         .toList();
+  }
+
+  /// Whether a partition of the offsets topic has no leader. ListGroups then omits its groups
+  /// without an error. False if the user may not describe that topic.
+  public boolean hasOfflineCoordinator() {
+    String topic = Topic.GROUP_METADATA_TOPIC_NAME;
+    // Listed first, because describing a forbidden topic would be audited as a refusal.
+    var visible = admin.listTopics(new ListTopicsOptions().listInternal(true)).names();
+    return Futures.get(visible).contains(topic)
+        && Futures.get(admin.describeTopics(List.of(topic)).topicNameValues(), topic)
+            .partitions()
+            .stream()
+            .anyMatch(it -> it.leader() == null || it.leader().isEmpty());
   }
 
   /// @throws GroupIdNotFoundException if the group does not exist

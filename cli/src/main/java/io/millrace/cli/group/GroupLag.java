@@ -3,6 +3,7 @@ package io.millrace.cli.group;
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.GroupReader;
 import io.millrace.admin.group.GroupSnapshot;
+import io.millrace.admin.text.Counts;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
@@ -61,6 +62,9 @@ public final class GroupLag extends AdminCommand {
     if (!whole) {
       console.note("Some partitions' leaders do not answer: millrace health");
     }
+    if (groups.isEmpty()) {
+      GroupList.requireAllCoordinators(admin);
+    }
     return problems.isEmpty() && whole ? ExitCode.OK : ExitCode.FAILED;
   }
 
@@ -95,8 +99,11 @@ public final class GroupLag extends AdminCommand {
       GroupProgress topic = progress.filter(it -> it.partition().topic().equals(name));
       int uncommitted = topic.filter(it -> it.committed() == null).partitions().size();
       console.line(
-          "  %s  %s in %s partitions"
-                  .formatted(name, LagOutput.total(topic), topic.partitions().size())
+          "  %s  %s in %s"
+                  .formatted(
+                      name,
+                      LagOutput.total(topic),
+                      Counts.of(topic.partitions().size(), "partition"))
               + LagOutput.expired(topic.expired())
               + (uncommitted == 0 ? "" : ", nothing committed yet in " + uncommitted));
     }

@@ -1,7 +1,9 @@
 package io.millrace.cli.group;
 
+import io.millrace.admin.group.GroupReader;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
+import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
@@ -46,6 +48,18 @@ public final class GroupList extends AdminCommand {
                 Locale.ROOT, "%-40s %-9s %s", TerminalText.oneLine(group.groupId()), type, state));
       }
     }
+    console.flush();
+    requireAllCoordinators(admin);
     return ExitCode.OK;
+  }
+
+  /// Fails if a list of all groups may be incomplete.
+  static void requireAllCoordinators(Admin admin) {
+    if (new GroupReader(admin).hasOfflineCoordinator()) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "groups may be missing: a group coordinator is unavailable",
+          "see what is wrong: millrace health");
+    }
   }
 }

@@ -73,6 +73,15 @@ final class Overview implements CallHandler {
       troubles.add(skipped(diagnosis.skipped()));
     }
     boolean complete = groups.areKnownWithin(PATIENCE);
+    if (complete && !groups.isComplete()) {
+      troubles.add(
+          new Trouble(
+              "warn",
+              "Some groups may not be listed: a group coordinator is unavailable.",
+              null,
+              "See the brokers",
+              "/brokers"));
+    }
     List<GroupRow> slow =
         complete
             ? groups.visible(call.visitor()).stream().filter(GroupCalls::isBehind).toList()

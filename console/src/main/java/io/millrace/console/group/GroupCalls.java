@@ -32,7 +32,7 @@ public final class GroupCalls {
     routes.get("groups", this::list).get("group", this::one);
   }
 
-  record Groups(int total, int behind, List<GroupRow> rows) {}
+  record Groups(int total, int behind, boolean complete, List<GroupRow> rows) {}
 
   record Group(
       String id,
@@ -53,6 +53,11 @@ public final class GroupCalls {
   /// Whether [#visible] would answer at once, after waiting for so long at most.
   public boolean areKnownWithin(Duration patience) throws InterruptedException {
     return watch.isThereWithin(patience);
+  }
+
+  /// False if [#visible] may lack groups because their coordinator is unavailable.
+  public boolean isComplete() throws InterruptedException {
+    return watch.isComplete();
   }
 
   /// Those that the visitor may describe, the slowest first.
@@ -124,6 +129,7 @@ public final class GroupCalls {
         new Groups(
             all.size(),
             (int) all.stream().filter(GroupCalls::isBehind).count(),
+            isComplete(),
             all.stream()
                 .filter(row -> row.id().toLowerCase(Locale.ROOT).contains(words))
                 .filter(row -> !onlyBehind || isBehind(row))
@@ -133,12 +139,14 @@ public final class GroupCalls {
 
   private void one(Call call) throws CallFailure, IOException, InterruptedException {
     String id = String.valueOf(call.parameter("id"));
-    GroupView known =
-        call.visitor().may(AclOperation.DESCRIBE, ResourceType.GROUP, id)
-            ? watch.views().get(id)
-            : null;
-    if (known == null) {
+    if (!call.visitor().may(AclOperation.DESCRIBE, ResourceType.GROUP, id)) {
       throw CallFailure.notFound("This group");
+    }
+    GroupView known = watch.views().get(id);
+    if (known == null) {
+      throw isComplete()
+          ? CallFailure.notFound("This group")
+          : new CallFailure(503, "This group's state is unknown: a coordinator is unavailable");
     }
     GroupView view = seenBy(call.visitor(), known);
     GroupRow row = view.row();

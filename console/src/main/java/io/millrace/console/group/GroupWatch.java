@@ -28,6 +28,7 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 
@@ -37,11 +38,13 @@ public final class GroupWatch {
 
   private static final int TIMEOUT_MS = 4_000;
 
+  private record Snapshot(Map<String, GroupView> groups, boolean complete) {}
+
   private final NodeView node;
   private final Reports reports;
   private final ClusterClients clients;
   private final Arrivals arrivals = new Arrivals();
-  private final Kept<Map<String, GroupView>> views;
+  private final Kept<Snapshot> views;
 
   private final Map<String, Progress> progress = new HashMap<>();
   private final Map<String, History> histories = new HashMap<>();
@@ -56,7 +59,12 @@ public final class GroupWatch {
 
   /// All groups by name, the slowest first.
   Map<String, GroupView> views() throws InterruptedException {
-    return views.get();
+    return views.get().groups();
+  }
+
+  /// False if groups may be missing because their coordinator is unavailable.
+  boolean isComplete() throws InterruptedException {
+    return views.get().complete();
   }
 
   void prefetch() {
@@ -73,8 +81,10 @@ public final class GroupWatch {
   }
 
   /// One at a time: [Kept] sees to it.
-  private Map<String, GroupView> look() throws InterruptedException {
-    List<GroupSnapshot> groups = groups();
+  private Snapshot look() throws InterruptedException {
+    var batches = new GroupBatches(clients.admin());
+    List<GroupSnapshot> groups = groups(batches);
+    boolean complete = !batches.omittedGroups() && hasAllCoordinators();
     Map<TopicPartition, LogRange> ranges = ranges(GroupSnapshot.partitions(groups));
     List<GroupProgress> lags = groups.stream().map(group -> group.progress(ranges)).toList();
     Map<Waiting, Long> times = arrivals.ofGroups(lags, Arrivals.index(clients.admin(), TIMEOUT_MS));
@@ -103,20 +113,26 @@ public final class GroupWatch {
     progress.keySet().retainAll(found.keySet());
     histories.keySet().retainAll(found.keySet());
     lookedMs = nowMs;
-    return found;
+    return new Snapshot(found, complete);
+  }
+
+  private boolean hasAllCoordinators() {
+    TopicImage offsets = node.image().topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME);
+    return offsets == null
+        || offsets.partitions().values().stream().allMatch(PartitionRegistration::hasLeader);
   }
 
   /// One report of each coordinator. A broker of an older version gives none.
-  private List<GroupSnapshot> groups() throws InterruptedException {
+  private List<GroupSnapshot> groups(GroupBatches batches) throws InterruptedException {
     Map<Integer, List<CoordinatedGroup>> told = reports.groups();
     if (node.image().cluster().brokers().values().stream()
         .anyMatch(broker -> !broker.fenced() && !told.containsKey(broker.id()))) {
-      return GroupBatches.all(clients.admin());
+      return batches.all();
     }
     // Two brokers may tell of a group whose coordinator is just moving.
     Map<String, CoordinatedGroup> byId = new HashMap<>();
     told.values().forEach(groups -> groups.forEach(group -> byId.put(group.id(), group)));
-    return GroupBatches.complete(clients.admin(), byId.values());
+    return batches.complete(byId.values());
   }
 
   /// One report of each leader, which keeps its connections' loops free. ListOffsets finds the
