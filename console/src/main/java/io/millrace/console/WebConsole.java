@@ -1,9 +1,10 @@
 package io.millrace.console;
 
-import io.millrace.console.access.AuditNotes;
+import io.millrace.console.access.AuditedActions;
 import io.millrace.console.access.AuditedRefusals;
 import io.millrace.console.access.NodeClients;
 import io.millrace.console.access.NodeRights;
+import io.millrace.console.call.ActionGuard;
 import io.millrace.console.call.RefusalLog;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor.Rights;
@@ -219,15 +220,12 @@ public final class WebConsole implements AutoCloseable {
         .get("access", new AccessCall(node))
         .get("topic/keys", new HotKeysCall(clients, records.masks()));
     Plans.addTo(routes);
-    Planners.addTo(routes, node, clients, watch);
+    var guard = new ActionGuard(new AuditedActions(node));
+    Planners.addTo(routes, node, clients, watch, guard);
     ChangeLog changes = new ChangeLog(node, clients, reports);
     routes.get("changes", changes::answer);
     ClusterCalls.addTo(routes, node, clients, reports, cluster, groups, changes::today);
-    new RecordCalls(
-            clients,
-            records,
-            (visitor, api, topic, what) -> AuditNotes.of(node, visitor, api, "TOPIC", topic, what))
-        .addTo(routes);
+    new RecordCalls(clients, records, guard).addTo(routes);
     return routes;
   }
 

@@ -3,17 +3,18 @@ package io.millrace.admin.client;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.InterruptException;
 
-/// Waits for results of the admin client, whose own time-outs bound the wait.
+/// Waits for results of Kafka's clients, whose own time-outs bound the wait.
 public final class Futures {
   private Futures() {}
 
   /// @throws KafkaException the client's own exception
   /// @throws InterruptException if the thread is interrupted
-  public static <T> T get(KafkaFuture<T> future) {
+  public static <T> T get(Future<T> future) {
     try {
       return future.get();
     } catch (ExecutionException e) {

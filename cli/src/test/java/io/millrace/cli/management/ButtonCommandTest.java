@@ -158,6 +158,8 @@ class ButtonCommandTest {
       setBroker("2");
     }
     node.awaitBrokers(1);
+    // Otherwise the transaction log, which a later test creates, needs a replica on that broker.
+    Futures.get(node.admin.unregisterBroker(2).all());
   }
 
   private static void setBroker(String id) throws Exception {
@@ -256,6 +258,7 @@ class ButtonCommandTest {
       textBlock =
           """
           `empty-topic`,`name`:`__consumer_offsets` | internal topic
+          `delete-topic`,`name`:`__consumer_offsets` | internal topic
           `create-topic`,`name`:`x`,`replicas`:65537 | out of range
           `set-broker`,`broker`:`9`,`key`:`a` | does not exist
           `set-broker`,`broker`:`1`,`key`:`node.id`,`value`:`5` | dynamically

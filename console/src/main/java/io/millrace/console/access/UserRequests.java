@@ -70,7 +70,7 @@ public final class UserRequests {
       Errors error = Errors.forException(e.getCause());
       throw failure(error, error.message());
     } catch (TimeoutException _) {
-      throw new CallFailure(504, "No controller answers: nothing can be changed now");
+      throw new CallFailure(504, "The request timed out. The change may still take effect");
     }
   }
 

@@ -8,7 +8,8 @@ import io.millrace.admin.plan.PlannedChange;
 @FunctionalInterface
 public interface Planner {
 
-  /// Changes nothing. The visitor's rights are asked here, and once more by the work itself.
+  /// Changes nothing, and checks the ACLs that showing the plan requires. The plan's work must send
+  /// its requests as the user, or through [ActionGuard].
   ///
   /// @param wish what the browser asks for, `kind` included
   PlannedChange plan(Visitor visitor, JsonNode wish) throws CallFailure, InterruptedException;

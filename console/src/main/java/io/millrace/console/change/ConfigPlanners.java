@@ -7,9 +7,10 @@ import io.millrace.admin.client.Futures;
 import io.millrace.admin.config.ConfigChange;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
-import io.millrace.console.access.AuditNotes;
 import io.millrace.console.access.BrokerResource;
 import io.millrace.console.access.UserRequests;
+import io.millrace.console.call.ActionGuard;
+import io.millrace.console.call.DelegatedAction;
 import io.millrace.console.call.Visitor;
 import io.millrace.server.NodeView;
 import java.util.List;
@@ -17,19 +18,18 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
-import org.apache.kafka.common.resource.Resource;
-import org.apache.kafka.common.resource.ResourceType;
 
 /// Plans `set` and `set-broker`. A null value unsets the key.
 final class ConfigPlanners {
   private final NodeView node;
   private final ClusterClients clients;
+  private final ActionGuard guard;
 
-  ConfigPlanners(NodeView node, ClusterClients clients) {
+  ConfigPlanners(NodeView node, ClusterClients clients, ActionGuard guard) {
     this.node = node;
     this.clients = clients;
+    this.guard = guard;
   }
 
   PlannedChange topic(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
@@ -73,12 +73,13 @@ final class ConfigPlanners {
       return;
     }
     // Only the broker itself can validate its settings, and only the node's client can reach it.
-    visitor.require(AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
-    Futures.get(change.apply(clients.admin(), validateOnly));
-    if (!validateOnly) {
-      Plan.Row row = change.plan().rows().getFirst();
-      AuditNotes.of(
-          node, visitor, ApiKeys.INCREMENTAL_ALTER_CONFIGS, "BROKER", resource.name(), row.what());
+    var action =
+        DelegatedAction.alterBrokerConfig(resource.name(), change.plan().rows().getFirst().what());
+    if (validateOnly) {
+      guard.requirePermissions(visitor, action);
+      Futures.get(change.apply(clients.admin(), true));
+    } else {
+      guard.run(visitor, action, () -> Futures.get(change.apply(clients.admin(), false)));
     }
   }
 

@@ -12,10 +12,10 @@ import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.admin.topic.OffsetTarget;
 import io.millrace.admin.topic.TargetOffsets;
-import io.millrace.console.access.AuditNotes;
+import io.millrace.console.call.ActionGuard;
+import io.millrace.console.call.DelegatedAction;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.group.GroupWatch;
-import io.millrace.server.NodeView;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,19 +25,18 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// Plans `reset-group` and `delete-group`. The coordinator may be another broker, so the node's own
 /// client applies them after checking the user's permissions.
 final class GroupPlanners {
-  private final NodeView node;
   private final ClusterClients clients;
+  private final ActionGuard guard;
   private final GroupWatch watch;
 
-  GroupPlanners(NodeView node, ClusterClients clients, GroupWatch watch) {
-    this.node = node;
+  GroupPlanners(ClusterClients clients, GroupWatch watch, ActionGuard guard) {
     this.clients = clients;
+    this.guard = guard;
     this.watch = watch;
   }
 
@@ -47,10 +46,11 @@ final class GroupPlanners {
     return new GroupDeletion(group)
         .plan()
         .with(_ -> {
-          visitor.require(AclOperation.DELETE, ResourceType.GROUP, id);
-          Futures.get(clients.admin().deleteConsumerGroups(List.of(id)).all());
+          guard.run(
+              visitor,
+              DelegatedAction.deleteGroup(id),
+              () -> Futures.get(clients.admin().deleteConsumerGroups(List.of(id)).all()));
           watch.forget();
-          AuditNotes.of(node, visitor, ApiKeys.DELETE_GROUPS, "GROUP", id, "");
           return new Plan.Done("Deleted group " + id, null);
         });
   }
@@ -69,15 +69,13 @@ final class GroupPlanners {
 
   private Plan.Done apply(Visitor visitor, OffsetReset reset) throws CallFailure {
     String id = reset.group().id();
-    visitor.require(AclOperation.READ, ResourceType.GROUP, id);
     Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-    for (OffsetReset.Move move : reset.moves()) {
-      visitor.require(AclOperation.READ, ResourceType.TOPIC, move.partition().topic());
-      offsets.put(move.partition(), move.to());
-    }
-    Futures.get(reset.apply(clients.admin()));
+    reset.moves().forEach(move -> offsets.put(move.partition(), move.to()));
+    guard.run(
+        visitor,
+        DelegatedAction.commitOffsets(id, offsets),
+        () -> Futures.get(reset.apply(clients.admin())));
     watch.forget();
-    AuditNotes.of(node, visitor, ApiKeys.OFFSET_COMMIT, "GROUP", id, "offsets " + offsets);
     return new Plan.Done("Reset the offsets of group " + id, reset.undo());
   }
 

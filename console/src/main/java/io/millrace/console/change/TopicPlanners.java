@@ -13,8 +13,9 @@ import io.millrace.admin.topic.OffsetTarget;
 import io.millrace.admin.topic.RecordDeletion;
 import io.millrace.admin.topic.TargetOffsets;
 import io.millrace.admin.topic.TopicDeletion;
-import io.millrace.console.access.AuditNotes;
 import io.millrace.console.access.UserRequests;
+import io.millrace.console.call.ActionGuard;
+import io.millrace.console.call.DelegatedAction;
 import io.millrace.console.call.Visitor;
 import io.millrace.server.NodeView;
 import java.util.ArrayList;
@@ -28,7 +29,6 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +42,13 @@ final class TopicPlanners {
 
   private final NodeView node;
   private final ClusterClients clients;
+  private final ActionGuard guard;
   private final UserRequests requests;
 
-  TopicPlanners(NodeView node, ClusterClients clients) {
+  TopicPlanners(NodeView node, ClusterClients clients, ActionGuard guard) {
     this.node = node;
     this.clients = clients;
+    this.guard = guard;
     this.requests = new UserRequests(node);
   }
 
@@ -112,6 +114,7 @@ final class TopicPlanners {
             .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(name)));
     return TopicDeletion.read(clients.admin(), name)
         .plan()
+        .blockedBy(isInternal(name) ? "An internal topic cannot be deleted here" : null)
         .with(_ -> {
           requireSame(visitor, topic);
           requests.send(visitor, deletion);
@@ -133,22 +136,18 @@ final class TopicPlanners {
         .blockedBy(protection(name))
         .with(_ -> {
           requireSame(visitor, topic);
-          // Audited first, because the deletion can succeed in only some of the partitions.
-          AuditNotes.of(
-              node,
+          guard.run(
               visitor,
-              ApiKeys.DELETE_RECORDS,
-              "TOPIC",
-              name,
-              "delete " + Counts.of(deletion.records(), "record"));
-          Futures.get(deletion.apply(clients.admin()).all());
+              DelegatedAction.deleteRecords(
+                  name, "delete " + Counts.of(deletion.records(), "record")),
+              () -> Futures.get(deletion.apply(clients.admin()).all()));
           return new Plan.Done("Emptied topic " + name, null);
         });
   }
 
   /// The reason that records of this topic must not be deleted; null if they may be.
   private @Nullable String protection(String topic) {
-    if (Topic.isInternal(topic) || topic.equals("__remote_log_metadata")) {
+    if (isInternal(topic)) {
       return "An internal topic cannot be emptied";
     }
     String policy =
@@ -158,6 +157,10 @@ final class TopicPlanners {
     return TopicConfig.CLEANUP_POLICY_COMPACT.equals(policy)
         ? "A compacted topic can be emptied only if its cleanup.policy includes delete"
         : null;
+  }
+
+  private static boolean isInternal(String topic) {
+    return Topic.isInternal(topic) || topic.equals("__remote_log_metadata");
   }
 
   /// A plan must not destroy a newer topic of the same name.

@@ -9,15 +9,16 @@ import io.millrace.admin.records.read.TopicReader;
 import io.millrace.admin.records.value.Form;
 import io.millrace.admin.records.value.Values;
 import io.millrace.admin.records.view.TopicView;
+import io.millrace.console.call.ActionGuard;
 import io.millrace.console.call.Call;
+import io.millrace.console.call.DelegatedAction;
 import io.millrace.console.call.Visitor;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// What all calls need that read records.
 record Reading(
-    ClusterClients clients, ReadPace pace, Values values, Masks masks, AuditTrail audit) {
+    ClusterClients clients, ReadPace pace, Values values, Masks masks, ActionGuard guard) {
 
   /// The topic that a call names.
   ///
@@ -71,8 +72,7 @@ record Reading(
   TopicView view(Call call, String topic) throws CallFailure {
     TopicMasks hidden = masks.in(topic);
     if (!hidden.isNone() && "1".equals(call.parameter("unmask"))) {
-      call.visitor().require(AclOperation.ALL, ResourceType.TOPIC, topic);
-      audit.note(call.visitor(), ApiKeys.FETCH, topic, "read unmasked");
+      guard.begin(call.visitor(), DelegatedAction.readUnmasked(topic));
       hidden = TopicMasks.NONE;
     }
     return new TopicView(topic, values, hidden, Form.chosen(call.parameter("as")));

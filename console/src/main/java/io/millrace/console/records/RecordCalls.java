@@ -3,6 +3,7 @@ package io.millrace.console.records;
 import io.millrace.admin.client.ClusterClients;
 import io.millrace.admin.records.read.ReadPace;
 import io.millrace.admin.records.value.Values;
+import io.millrace.console.call.ActionGuard;
 import io.millrace.console.call.Routes;
 import io.millrace.console.records.schema.SchemaDecoder;
 
@@ -12,7 +13,7 @@ public final class RecordCalls {
   private final Reading reading;
   private final boolean hasRegistry;
 
-  public RecordCalls(ClusterClients clients, RecordSettings settings, AuditTrail audit) {
+  public RecordCalls(ClusterClients clients, RecordSettings settings, ActionGuard guard) {
     hasRegistry = settings.registry() != null;
     reading =
         new Reading(
@@ -20,7 +21,7 @@ public final class RecordCalls {
             new ReadPace(settings.readBytesPerSecond()),
             new Values(new SchemaDecoder(settings.registry())),
             settings.masks(),
-            audit);
+            guard);
   }
 
   /// Adds them to those of the console.

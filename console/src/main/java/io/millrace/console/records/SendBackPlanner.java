@@ -10,6 +10,7 @@ import io.millrace.admin.records.sendback.DeadLetters;
 import io.millrace.admin.records.sendback.SendBack;
 import io.millrace.admin.records.sendback.Survey;
 import io.millrace.admin.text.ShellCommand;
+import io.millrace.console.call.DelegatedAction;
 import io.millrace.console.call.Planner;
 import io.millrace.console.call.Visitor;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /// Plans `send-back`: the records of a dead-letter topic to where they came from.
@@ -165,11 +165,12 @@ final class SendBackPlanner implements Planner {
             reading.clients(),
             letters,
             topic -> {
-              require(visitor, letters.from(), topic);
-              // Before the first write, so that an interrupted run is audited too.
+              reading.requireAsHidden(visitor, letters.from(), topic);
               reading
-                  .audit()
-                  .note(visitor, ApiKeys.PRODUCE, topic, "send back records of " + letters.from());
+                  .guard()
+                  .begin(
+                      visitor,
+                      DelegatedAction.produce(topic, "send back records of " + letters.from()));
             });
     try (TopicReader reader = reading.open(letters.from())) {
       long sent = back.run(reader, survey.ranges(), progress);

@@ -2,6 +2,7 @@ package io.millrace.console.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.client.Futures;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.admin.records.read.Reach;
@@ -10,6 +11,7 @@ import io.millrace.admin.records.read.TopicLayout;
 import io.millrace.admin.records.read.TopicReader;
 import io.millrace.admin.text.ShellCommand;
 import io.millrace.admin.text.ShellWords;
+import io.millrace.console.call.DelegatedAction;
 import io.millrace.console.call.Planner;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.records.change.EditFilter;
@@ -18,12 +20,11 @@ import io.millrace.console.records.change.Shell;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /// Plans `send`: a new record, or one again. What the plan does not name goes out byte for byte.
@@ -148,18 +149,20 @@ final class SendPlanner implements Planner {
   }
 
   private Plan.Done send(Visitor visitor, ProducerRecord<byte[], byte[]> record)
-      throws CallFailure, InterruptedException {
-    visitor.requireChanges();
-    Reading.requireWrite(visitor, record.topic());
+      throws CallFailure {
     Map<String, Object> settings = Map.of("max.request.size", 1 << 30, "buffer.memory", 64L << 20);
     try (Producer<byte[], byte[]> producer = reading.clients().producer(settings)) {
-      RecordMetadata written = producer.send(record).get();
-      reading.audit().note(visitor, ApiKeys.PRODUCE, record.topic(), "write a record");
+      RecordMetadata written =
+          reading
+              .guard()
+              .run(
+                  visitor,
+                  DelegatedAction.produce(record.topic(), "write a record"),
+                  () -> Futures.get(producer.send(record)));
       return new Plan.Done(
           "Written to partition " + written.partition() + " at offset " + written.offset(), null);
-    } catch (ExecutionException e) {
-      Throwable cause = e.getCause() == null ? e : e.getCause();
-      throw new CallFailure(409, "The cluster refuses the record: " + cause.getMessage());
+    } catch (ApiException e) {
+      throw new CallFailure(409, "The cluster refuses the record: " + e.getMessage());
     }
   }
 }

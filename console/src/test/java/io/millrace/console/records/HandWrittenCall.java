@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.admin.client.ClusterClients;
+import io.millrace.console.call.ActionGuard;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.call.Routes;
@@ -60,9 +61,14 @@ public final class HandWrittenCall implements Call {
     new RecordCalls(
             clients,
             RecordSettings.of(settings),
-            (visitor, api, topic, what) ->
+            new ActionGuard((visitor, action, _) ->
                 notes.add(
-                    visitor.principal().getName() + " " + api.name + " " + what + " " + topic))
+                    String.join(
+                        " ",
+                        visitor.principal().getName(),
+                        action.api().name,
+                        action.detail(),
+                        action.name()))))
         .addTo(routes);
     return routes;
   }

@@ -153,8 +153,8 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
   /// What a user has done by another way than one of the requests that are told of anyway.
   ///
   /// @param resource its kind, as ACLs call it
-  public void done(Caller caller, String resource, String name, String what) {
-    changed(caller, new Changes.Change(resource, name, what, Errors.NONE));
+  public void done(Caller caller, String resource, String name, String what, Errors result) {
+    changed(caller, new Changes.Change(resource, name, what, result));
   }
 
   private AuditEvent event(String kind) {

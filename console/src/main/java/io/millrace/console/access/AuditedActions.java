@@ -1,0 +1,19 @@
+package io.millrace.console.access;
+
+import io.millrace.console.call.ActionGuard;
+import io.millrace.console.call.DelegatedAction;
+import io.millrace.console.call.Visitor;
+import io.millrace.server.NodeView;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Writes delegated actions to the node's audit log, if it has one, under the user's name.
+public record AuditedActions(NodeView node) implements ActionGuard.Audit {
+
+  @Override
+  public void record(Visitor visitor, DelegatedAction action, Errors result) {
+    var caller = NodeRights.caller(visitor.principal(), visitor.address(), action.api());
+    node.audit()
+        .ifPresent(
+            log -> log.done(caller, action.resource(), action.name(), action.detail(), result));
+  }
+}
