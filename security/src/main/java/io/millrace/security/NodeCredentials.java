@@ -76,7 +76,7 @@ public final class NodeCredentials {
   private static String mechanism(String key, Map<String, ?> settings) {
     String mechanism = String.valueOf(settings.get(key));
     if (!MECHANISMS.contains(mechanism)) {
-      throw new ConfigException(key, mechanism, "nodes can sign in by one of " + MECHANISMS);
+      throw new ConfigException(key, mechanism, "nodes can authenticate with one of " + MECHANISMS);
     }
     return mechanism;
   }
@@ -91,7 +91,7 @@ public final class NodeCredentials {
       throw new ConfigException(
           key,
           settings.get(key),
-          "must include " + credentials.mechanism() + ", by which other nodes sign in");
+          "must include " + credentials.mechanism() + ", which other nodes authenticate with");
     }
   }
 

@@ -67,7 +67,7 @@ public final class SaslMechanisms implements AutoCloseable {
     if (settings.get(ENABLED) instanceof List<?> listed && !listed.isEmpty()) {
       return listed.stream().map(String::valueOf).toList();
     }
-    throw new ConfigException(ENABLED, List.of(), "clients need one to sign in by");
+    throw new ConfigException(ENABLED, List.of(), "clients need one to authenticate");
   }
 
   private static Way way(String name, SaslCallbacks callbacks) {

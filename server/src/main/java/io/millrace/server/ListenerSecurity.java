@@ -183,7 +183,11 @@ public final class ListenerSecurity {
           config.values().getInt(BrokerSecurityConfigs.SASL_SERVER_MAX_RECEIVE_SIZE_CONFIG));
     } catch (ConfigException e) {
       throw new NodeStartException(
-          "Nobody could sign in at the listener " + listener.value() + ": " + e.getMessage(), e);
+          "Clients could not authenticate at the listener "
+              + listener.value()
+              + ": "
+              + e.getMessage(),
+          e);
     }
   }
 
@@ -289,7 +293,7 @@ public final class ListenerSecurity {
         logins.add(login);
       } catch (ConfigException e) {
         throw new NodeStartException(
-            "This node could not sign in to others at the listener "
+            "This node could not authenticate to other nodes at the listener "
                 + listener.value()
                 + ", since "
                 + e.getMessage(),

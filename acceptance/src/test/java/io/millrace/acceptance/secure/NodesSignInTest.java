@@ -125,7 +125,8 @@ class NodesSignInTest {
     try (KerberosKdc kdc = new KerberosKdc()) {
       Path keys = kdc.principal("kafka/localhost");
       Program.Ended refused = withTicket(1, kdc, kdc.principal("stranger")).run();
-      assertThat(refused.err()).contains("could not sign in to others", "no Kerberos ticket");
+      assertThat(refused.err())
+          .contains("could not authenticate to other nodes", "no Kerberos ticket");
 
       for (int id = 1; id <= NODES; id++) {
         nodes.add(withTicket(id, kdc, keys).start());
@@ -186,7 +187,8 @@ class NodesSignInTest {
     }
     assertThat(nodes)
         .allSatisfy(node ->
-            assertThat(said(node)).doesNotContain("does not let this node sign in", "no effect"));
+            assertThat(said(node))
+                .doesNotContain("rejected this node's authentication", "no effect"));
   }
 
   private String newestInConsole() throws IOException, InterruptedException {

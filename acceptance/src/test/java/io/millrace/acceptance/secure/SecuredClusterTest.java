@@ -174,7 +174,7 @@ class SecuredClusterTest {
       }
     }
     nodes.forEach(node ->
-        assertThat(node.log()).doesNotContain("does not let this node sign in", "of-nodes"));
+        assertThat(node.log()).doesNotContain("rejected this node's authentication", "of-nodes"));
   }
 
   private static long recordsIn(Admin admin) {

@@ -92,8 +92,11 @@ final class StandingSignIn implements SignIn.Asker {
     if (!reason.equals(refusal)) {
       refusal = reason;
       LOG.warn(
-          "{} does not let this node sign in as {}: {}", connection.address(), credentials, reason);
+          "{} rejected this node's authentication as {}: {}",
+          connection.address(),
+          credentials,
+          reason);
     }
-    connection.lose(new PeerFailure(Kind.UNREACHABLE, "cannot sign in: " + reason));
+    connection.lose(new PeerFailure(Kind.UNREACHABLE, "cannot authenticate: " + reason));
   }
 }

@@ -172,7 +172,7 @@ final class ListenerParser {
         problems.add(
             LISTENERS,
             name.value(),
-            "this node could not sign in to others: " + e.getMessage(),
+            "this node could not authenticate to other nodes: " + e.getMessage(),
             "docs/secure-running-cluster.md has an example");
       }
     }

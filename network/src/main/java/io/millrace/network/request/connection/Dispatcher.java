@@ -88,7 +88,7 @@ final class Dispatcher {
     }
     SaslSession sasl = connection.sasl();
     if (sasl != null && !sasl.admits(row.api(), path.clock().nanos())) {
-      throw new MalformedRequestException(row.api() + " of a client that has to sign in first");
+      throw new MalformedRequestException(row.api() + " from an unauthenticated client");
     }
     connection.responses().onRequest(apiId);
     // A Fetch that is decoded to objects is the quorum's: only voters and observers send it.

@@ -164,7 +164,7 @@ class PeerSignInTest {
 
     assertThat(answers).isEmpty();
     assertThat(events)
-        .allSatisfy(event -> assertThat(event).contains("UNREACHABLE: cannot sign in"));
+        .allSatisfy(event -> assertThat(event).contains("UNREACHABLE: cannot authenticate"));
   }
 
   @Test
