@@ -79,6 +79,12 @@ final class PaymentLoad implements AutoCloseable {
   void awaitProgress(String when) {
     int expected = (committed.size() + 2) * PARTITIONS;
     Await.untilTrue(
+        "transactions commit " + when,
+        () -> {
+          poll();
+          return producing.isDone() || committed.size() * PARTITIONS >= expected;
+        });
+    Await.untilTrue(
         "transactions are consumed " + when, () -> producing.isDone() || poll() >= expected);
     assertThat(producing).as("the producer " + when).isNotDone();
   }

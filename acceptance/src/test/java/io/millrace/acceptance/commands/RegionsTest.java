@@ -58,7 +58,9 @@ class RegionsTest {
         survive(admin, load, "kill --region eu", "restart --region eu");
         survive(admin, load, "pause --region eu", "resume --region eu");
         survive(admin, load, "cut --region eu", "heal --region eu");
-        survive(admin, load, "cut --between eu,us", "heal");
+        // The leaders keep the active controller, so they must shrink the ISR themselves.
+        int controller = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+        survive(admin, load, "cut --between eu," + (controller == AP ? "us" : "ap"), "heal");
 
         load.stopAndVerify();
       }
