@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A cluster that lives for days forgets what it may, no earlier, and does not grow.
+@Tag("slow")
 class DaysTest {
 
   private static final long DAY_MS = Duration.ofDays(1).toMillis();

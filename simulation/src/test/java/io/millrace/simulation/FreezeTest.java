@@ -4,10 +4,12 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Frozen processes are replaced, and nobody else is.
+@Tag("slow")
 class FreezeTest {
 
   /// The active controller is among the frozen. When all are, none has been silent to any other

@@ -4,11 +4,13 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.scene.RegionScenes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clusters that span three regions.
+@Tag("slow")
 class RegionFaultsTest {
 
   @ParameterizedTest

@@ -3,9 +3,11 @@ package io.millrace.simulation;
 import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Many seeds may share a loader: what ran before a seed leaves no mark on it.
+@Tag("slow")
 class RunLoaderTest {
 
   /// With many answers of hash tables' order.

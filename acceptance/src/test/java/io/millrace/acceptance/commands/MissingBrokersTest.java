@@ -57,7 +57,11 @@ class MissingBrokersTest {
     }
 
     CLUSTER.kill(2);
-    Program.Ended health = Await.until("the quorum leader has resigned", () -> CLUSTER.run("health", "--timeout", "8"), ended -> ended.out().contains("no controller"));
+    Program.Ended health =
+        Await.until(
+            "the quorum leader has resigned",
+            () -> CLUSTER.run("health", "--timeout", "8"),
+            ended -> ended.out().contains("no controller"));
     assertThat(health.exitCode()).isEqualTo(1);
     assertThat(health.out())
         .startsWith("NOT healthy: of 7 partitions, 6 cannot be written")
