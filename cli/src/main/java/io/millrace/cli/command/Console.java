@@ -60,7 +60,13 @@ public record Console(
           }
         };
     var buffered = new BufferedOutputStream(stream, bufferBytes);
-    return new PrintStream(buffered, file == FileDescriptor.err, StandardCharsets.UTF_8);
+    return new PrintStream(buffered, file == FileDescriptor.err, StandardCharsets.UTF_8) {
+      /// A closed stream would report the next flush as a write error.
+      @Override
+      public void close() {
+        flush();
+      }
+    };
   }
 
   /// One line of the result.
