@@ -12,7 +12,6 @@ import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.http.NodeRoutes;
 import io.millrace.server.management.HealthService;
-import io.millrace.server.metrics.NodeMetrics;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
