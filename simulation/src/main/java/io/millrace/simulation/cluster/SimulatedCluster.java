@@ -28,9 +28,10 @@ public final class SimulatedCluster {
   /// Of a disk that turns. While a sync takes long, much is appended.
   private static final long SLOW_SYNC_NANOS = 8_000_000;
 
-  static final int BROKER_PORT = 9092;
+  public static final int BROKER_PORT = 9092;
   public static final int CONTROLLER_PORT = 9093;
 
+  private final String clusterName;
   private final VirtualWorld world;
   private final Scenario scenario;
   private final Timeline timeline;
@@ -55,6 +56,20 @@ public final class SimulatedCluster {
       Timeline timeline,
       SimulatedNode.Misfortune misfortune,
       Map<String, String> more) {
+    this(world, scenario, timeline, misfortune, more, "");
+  }
+
+  /// One of several clusters in a world. All must be constructed before the first node starts.
+  ///
+  /// @param name determines the host names and the cluster id; empty for a single cluster
+  public SimulatedCluster(
+      VirtualWorld world,
+      Scenario scenario,
+      Timeline timeline,
+      SimulatedNode.Misfortune misfortune,
+      Map<String, String> more,
+      String name) {
+    this.clusterName = name;
     this.world = world;
     this.scenario = scenario;
     this.timeline = timeline;
@@ -141,11 +156,11 @@ public final class SimulatedCluster {
     return name(broker);
   }
 
-  private static String name(int id) {
-    return "n" + id;
+  private String name(int id) {
+    return (clusterName.isEmpty() ? "n" : clusterName) + id;
   }
 
-  private static FormatOptions format(int count) {
+  private FormatOptions format(int count) {
     String voters =
         IntStream.rangeClosed(1, count)
             .mapToObj(id ->
@@ -156,8 +171,8 @@ public final class SimulatedCluster {
     return new FormatOptions(clusterId(), voters, false, Map.of(), null);
   }
 
-  private static String clusterId() {
-    return new Uuid(0x4d696c6c72616365L, 0).toString();
+  public String clusterId() {
+    return new Uuid(0x4d696c6c72616365L + clusterName.hashCode(), 0).toString();
   }
 
   /// One log directory, or two where one may die or replicas move: the metadata log in the first of

@@ -203,7 +203,7 @@ public final class SimulatedNode {
   }
 
   /// The machine loses power: what was not synced may be gone.
-  void powerOff() {
+  public void powerOff() {
     ready = false;
     machine.powerOff();
   }
