@@ -36,7 +36,8 @@ public record Diagnosis(
           MinRacksHealth::check,
           RegionHealth::check,
           StorageHealth::check,
-          Diagnosis::checkHotPartitions);
+          Diagnosis::checkHotPartitions,
+          Diagnosis::checkFeatures);
 
   public record Skipped(String check, String reason) {}
 
@@ -50,6 +51,13 @@ public record Diagnosis(
   private static void checkHotPartitions(HealthSnapshot snapshot, Findings findings) {
     findings.runOrSkip(
         "hot_partitions", snapshot.hotPartitions(), hot -> hot.forEach(findings::add));
+  }
+
+  private static void checkFeatures(HealthSnapshot snapshot, Findings findings) {
+    snapshot
+        .features()
+        .forEach((check, result) ->
+            findings.runOrSkip(check, result, problems -> problems.forEach(findings::add)));
   }
 
   /// Whether a broker refuses writes for want of room.

@@ -8,6 +8,7 @@ import java.util.Map;
 /// @param minInSync `min.insync.replicas` by topic; fully replicated topics may be missing
 /// @param minRacks `min.insync.racks` of the same topics
 /// @param checkRegionLoss if true, the snapshot must include the fully replicated topics
+/// @param features the results of the [FeatureCheck]s, by name
 public record HealthSnapshot(
     ClusterFacts cluster,
     QuorumStatus quorum,
@@ -15,4 +16,5 @@ public record HealthSnapshot(
     Map<String, Integer> minRacks,
     boolean checkRegionLoss,
     Observation<StoredRecords> stored,
-    Observation<List<Problem>> hotPartitions) {}
+    Observation<List<Problem>> hotPartitions,
+    Map<String, Observation<List<Problem>>> features) {}

@@ -1,9 +1,13 @@
 package io.millrace.admin.health;
 
 import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.report.BrokerReports;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
@@ -38,6 +42,20 @@ public final class Observations {
     var corrupt = client.read(BrokerReports.CORRUPT, new NoParameters()).toCompletionStage();
     var missing = client.read(BrokerReports.MISSING_LOGS, new NoParameters()).toCompletionStage();
     return await(StoredRecords.of(tiered, corrupt, missing).toCompletableFuture());
+  }
+
+  /// Blocks until every [FeatureCheck] has a result.
+  public static Map<String, Observation<List<Problem>>> features(Admin admin) {
+    var client = new ManagementClient(admin, TIMEOUT_MS);
+    var reader =
+        new FeatureCheck.Reader() {
+          @Override
+          public <Q, R> CompletionStage<R> read(Operation<Q, R> operation, Q request) {
+            return client.read(operation, request).toCompletionStage();
+          }
+        };
+    var pending = FeatureCheck.collect(check -> check.run(reader));
+    return FeatureCheck.collect(check -> await(Objects.requireNonNull(pending.get(check.name()))));
   }
 
   private static String reason(Throwable failure) {

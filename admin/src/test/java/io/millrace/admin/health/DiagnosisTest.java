@@ -220,7 +220,8 @@ class DiagnosisTest {
             Map.of(),
             false,
             stored,
-            Observation.of(List.of())));
+            Observation.of(List.of()),
+            Map.of()));
   }
 
   private static Observation<StoredRecords> reportsFrom(int... brokers) {

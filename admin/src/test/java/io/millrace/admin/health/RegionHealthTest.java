@@ -81,7 +81,8 @@ class RegionHealthTest {
             Map.of("orders", minRacks),
             true,
             Observation.unknown("not requested"),
-            Observation.of(List.of())));
+            Observation.of(List.of()),
+            Map.of()));
   }
 
   private static List<Node> nodes(String digits) {

@@ -1,6 +1,7 @@
 package io.millrace.cli.health;
 
 import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.health.FeatureCheck;
 import io.millrace.admin.health.HealthSnapshot;
 import io.millrace.admin.health.Observation;
 import io.millrace.admin.health.Observations;
@@ -114,7 +115,8 @@ public record ClusterHealth(
               Map.of(),
               false,
               Observation.unknown(reason),
-              Observation.unknown(reason));
+              Observation.unknown(reason),
+              FeatureCheck.collect(_ -> Observation.unknown(reason)));
       return new Look(cluster, of(cluster, snapshot), false);
     }
   }
@@ -184,7 +186,7 @@ public record ClusterHealth(
     boolean active = quorum.active().isPresent();
     ObservedCluster cluster =
         active ? ObservedCluster.ofAnswering(admin) : ObservedCluster.ofBrokers(admin);
-    // These two checks would wait for the silent broker again, and delay the more urgent result.
+    // These checks would wait for the silent broker again, and delay the more urgent result.
     boolean allRespond =
         cluster.brokers().values().stream()
             .allMatch(it -> it.isFenced() || cluster.directories().containsKey(it.id()));
@@ -205,7 +207,10 @@ public record ClusterHealth(
             allRespond
                 ? Observations.await(HotReport.ofAll(admin, HOT_TIMEOUT_MS))
                     .map(HotHealth::problems)
-                : Observation.unknown(silent));
+                : Observation.unknown(silent),
+            allRespond
+                ? Observations.features(admin)
+                : FeatureCheck.collect(_ -> Observation.unknown(silent)));
     return new Look(cluster, of(cluster, snapshot), true);
   }
 

@@ -27,6 +27,7 @@ public final class Cluster {
   private final Kept<Map<Integer, Map<String, LogDirDescription>>> disks;
   private final Kept<Observation<List<Problem>>> hot;
   private final Kept<Observation<StoredRecords>> stored;
+  private final Kept<Map<String, Observation<List<Problem>>>> features;
   private final Kept<Diagnosis> whole;
 
   private final Kept<Traffic> traffic;
@@ -42,6 +43,7 @@ public final class Cluster {
     this.disks = new Kept<>(5_000, () -> Reports.await(health.disks().directories(Reports.NODE)));
     this.stored = new Kept<>(10_000, () -> Reports.await(health.stored(Reports.NODE)));
     this.hot = new Kept<>(20_000, () -> Reports.await(health.hotPartitions(Reports.NODE)));
+    this.features = new Kept<>(5_000, () -> Reports.await(health.features(Reports.NODE)));
     this.whole = Kept.ofAllTopics(node, 2_000, () -> diagnose(_ -> true));
     Traffic all = new Traffic();
     this.traffic =
@@ -95,6 +97,7 @@ public final class Cluster {
     quorum.prefetch();
     hot.prefetch();
     stored.prefetch();
+    features.prefetch();
     Diagnosis found = whole.get();
     note(found);
     return topics().byName().stream().allMatch(it -> seen.test(it.name())) ? found : diagnose(seen);
@@ -103,7 +106,9 @@ public final class Cluster {
   private Diagnosis diagnose(Predicate<String> seen) throws InterruptedException {
     return node.health()
         .diagnose(
-            new HealthService.Inputs(quorum.get(), disks.get(), stored.get(), hot.get()), seen);
+            new HealthService.Inputs(
+                quorum.get(), disks.get(), stored.get(), hot.get(), features.get()),
+            seen);
   }
 
   private synchronized void note(Diagnosis now) {

@@ -1,7 +1,9 @@
 package io.millrace.server.management;
 
+import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.health.FeatureCheck;
 import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.health.HealthSnapshot;
 import io.millrace.admin.health.ImageFacts;
@@ -20,8 +22,10 @@ import io.millrace.security.Caller;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.hot.advice.HotHealth;
 import io.millrace.server.hot.advice.HotReport;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,7 +55,8 @@ public record HealthService(
       QuorumStatus quorum,
       Map<Integer, Map<String, LogDirDescription>> directories,
       Observation<StoredRecords> stored,
-      Observation<List<Problem>> hotPartitions) {}
+      Observation<List<Problem>> hotPartitions,
+      Map<String, Observation<List<Problem>>> features) {}
 
   public void register(OperationRegistry registry) {
     registry.read(
@@ -77,10 +82,15 @@ public record HealthService(
     var directories = disks.directories(caller);
     var stored = stored(caller.node());
     var hot = hotPartitions(caller.node());
-    return CompletableFuture.allOf(status, directories, stored, hot)
+    var features = features(caller.node());
+    return CompletableFuture.allOf(status, directories, stored, hot, features)
         .thenApply(_ ->
             new Inputs(
-                status.resultNow(), directories.resultNow(), stored.resultNow(), hot.resultNow()));
+                status.resultNow(),
+                directories.resultNow(),
+                stored.resultNow(),
+                hot.resultNow(),
+                features.resultNow()));
   }
 
   public CompletableFuture<Observation<StoredRecords>> stored(Caller caller) {
@@ -97,6 +107,22 @@ public record HealthService(
             .read(caller, HotKeyOperations.HOT, new NoParameters())
             .thenApply(hot ->
                 HotHealth.problemsWithoutKeys(hot.topics().stream().map(HotReport::new).toList())));
+  }
+
+  /// Runs every [FeatureCheck].
+  public CompletableFuture<Map<String, Observation<List<Problem>>>> features(Caller caller) {
+    var reader =
+        new FeatureCheck.Reader() {
+          @Override
+          public <Q, R> CompletionStage<R> read(Operation<Q, R> operation, Q request) {
+            return dispatcher.read(caller, operation, request);
+          }
+        };
+    var pending = FeatureCheck.collect(check -> observe(check.run(reader)));
+    return CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ ->
+            FeatureCheck.collect(
+                check -> Objects.requireNonNull(pending.get(check.name())).resultNow()));
   }
 
   private <T> CompletableFuture<Observation<T>> observe(CompletionStage<T> input) {
@@ -129,6 +155,8 @@ public record HealthService(
     facts.topics().keySet().forEach(topic -> minInSync.put(topic, minInSync(now, topic)));
     Predicate<Problem> visible =
         problem -> problem.partitions().stream().map(TopicPartition::topic).allMatch(topics);
+    var features = new LinkedHashMap<>(inputs.features);
+    features.replaceAll((_, result) -> result.map(all -> all.stream().filter(visible).toList()));
     return Diagnosis.of(
         new HealthSnapshot(
             facts,
@@ -137,7 +165,8 @@ public record HealthService(
             minInSync.keySet().stream().collect(Collectors.toMap(topic -> topic, minRacks)),
             spansRegions,
             inputs.stored.map(stored -> stored.restrictedTo(topics)),
-            inputs.hotPartitions.map(hot -> hot.stream().filter(visible).toList())));
+            inputs.hotPartitions.map(hot -> hot.stream().filter(visible).toList()),
+            features));
   }
 
   private int minInSync(MetadataImage now, String topic) {
