@@ -1,17 +1,20 @@
 package io.millrace.cli.health;
 
 import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.health.StopCheck;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Json;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
 import io.millrace.cli.command.Progress;
 import io.millrace.cli.reassign.Reassignment;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +59,19 @@ public final class HealthCommand implements Callable<Integer> {
           "Also fail unless the cluster can lose any one region. Plain racks count as regions.")
   boolean regions;
 
+  @Option(
+      names = "--safe-to-stop",
+      paramLabel = "ID",
+      description =
+          "Check only that this node can stop now without an outage. Exit status: 0 yes, 1 no.")
+  @Nullable Integer nodeToStop;
+
+  @Option(
+      names = "--allow-unavoidable",
+      description =
+          "With --safe-to-stop: accept outages that are due to too few replicas or voters.")
+  boolean allowUnavoidable;
+
   @Mixin ClientOptions client = new ClientOptions();
   @Mixin JsonOption json = new JsonOption();
 
@@ -70,6 +86,14 @@ public final class HealthCommand implements Callable<Integer> {
     if (watch && waitSeconds != null) {
       throw CommandFailure.usage("--watch and --wait exclude each other", "give one of them");
     }
+    if (nodeToStop != null && (watch || strict || regions)) {
+      throw CommandFailure.usage(
+          "--safe-to-stop excludes --watch, --strict and --regions", "run them separately");
+    }
+    if (nodeToStop == null && allowUnavoidable) {
+      throw CommandFailure.usage(
+          "--allow-unavoidable requires --safe-to-stop", "add --safe-to-stop ID");
+    }
     Logging.forCommand(console.err());
     if (watch || waitSeconds != null) {
       Deadline.current().lift();
@@ -77,17 +101,49 @@ public final class HealthCommand implements Callable<Integer> {
     return watch ? watch() : waitSeconds == null ? once() : waitFor(waitSeconds);
   }
 
+  private record Result(boolean passed, String summary, List<String> lines, Object json) {}
+
   private int once() {
-    ClusterHealth health;
+    Result result;
     try (var _ = Progress.show(console, () -> progress)) {
-      health = ask();
+      result = check();
     }
-    print(health);
-    return status(health);
+    return print(result);
   }
 
-  private int status(ClusterHealth health) {
-    return isFine(health) ? ExitCode.OK : ExitCode.FAILED;
+  private Result check() {
+    return nodeToStop == null ? result(ask()) : checkStop(nodeToStop);
+  }
+
+  private Result result(ClusterHealth health) {
+    return new Result(
+        isFine(health), health.diagnosis().verdict(), health.diagnosis().lines(), health.toJson());
+  }
+
+  private Result checkStop(int node) {
+    StopCheck check = StopQuery.run(client.connect(), node);
+    boolean safe =
+        check.blockers().isEmpty() && (allowUnavoidable || check.unavoidable().isEmpty());
+    String summary = "node " + node + (safe ? " may stop now" : " is NOT safe to stop");
+    List<String> lines = new ArrayList<>(List.of(summary));
+    check.blockers().forEach(reason -> lines.add("  " + reason));
+    check.unavoidable().forEach(reason -> lines.add("  unavoidable: " + reason));
+    if (!safe && check.blockers().isEmpty()) {
+      lines.add("  add replicas or voters, or accept the outage with --allow-unavoidable");
+    }
+    return new Result(
+        safe,
+        summary,
+        lines,
+        Json.object(
+            "node",
+            node,
+            "safe",
+            safe,
+            "blockers",
+            check.blockers(),
+            "unavoidable",
+            check.unavoidable()));
   }
 
   private boolean isFine(ClusterHealth health) {
@@ -100,13 +156,15 @@ public final class HealthCommand implements Callable<Integer> {
     return ClusterHealth.ask(client.connect(), regions);
   }
 
-  private void print(ClusterHealth health) {
+  /// Returns the exit status.
+  private int print(Result result) {
     if (json.wanted()) {
-      console.json(health.toJson());
+      console.json(result.json());
     } else {
-      health.diagnosis().lines().forEach(console::line);
+      result.lines().forEach(console::line);
     }
     console.flush();
+    return result.passed() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   /// Looks until all is well or the time is over, and shows the last look.
@@ -116,12 +174,11 @@ public final class HealthCommand implements Callable<Integer> {
       while (true) {
         boolean over = System.nanoTime() - startNs >= seconds * 1_000_000_000L;
         try {
-          ClusterHealth health = ask();
-          if (over || isFine(health)) {
-            print(health);
-            return status(health);
+          Result result = check();
+          if (over || result.passed()) {
+            return print(result);
           }
-          progress = health.diagnosis().verdict();
+          progress = result.summary();
         } catch (CommandFailure failure) {
           if (over || failure.exitCode() == ExitCode.USAGE) {
             throw failure;
@@ -143,7 +200,7 @@ public final class HealthCommand implements Callable<Integer> {
         now = kinds(health.diagnosis());
         if (!now.equals(last)) {
           stamp();
-          print(health);
+          print(result(health));
         }
       } catch (CommandFailure failure) {
         if (failure.exitCode() == ExitCode.USAGE) {

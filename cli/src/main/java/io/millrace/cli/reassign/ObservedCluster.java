@@ -31,6 +31,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /// The brokers and partitions of a cluster as its admin APIs show them at one moment.
 ///
@@ -99,7 +100,17 @@ public record ObservedCluster(
   private static SortedMap<Integer, Node> brokers(Admin admin) {
     SortedMap<Integer, Node> brokers = new TreeMap<>();
     var options = new DescribeClusterOptions().includeFencedBrokers(true);
-    for (Node node : Failures.await("brokers", admin.describeCluster(options).nodes())) {
+    Collection<Node> nodes;
+    try {
+      nodes = Failures.await("brokers", admin.describeCluster(options).nodes());
+    } catch (CommandFailure e) {
+      if (!(e.getCause() instanceof UnsupportedVersionException)) {
+        throw e;
+      }
+      // Kafka 3.9 cannot list fenced brokers.
+      nodes = Failures.await("brokers", admin.describeCluster().nodes());
+    }
+    for (Node node : nodes) {
       brokers.put(node.id(), node);
     }
     return brokers;
