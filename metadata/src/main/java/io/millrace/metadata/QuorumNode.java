@@ -6,6 +6,7 @@ import io.millrace.metadata.balance.LeaderRegions;
 import io.millrace.metadata.broker.BrokerIdentity;
 import io.millrace.metadata.broker.BrokerLifecycle;
 import io.millrace.metadata.broker.ProducerIds;
+import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumEndpoints;
 import io.millrace.metadata.config.QuorumSettings;
@@ -20,6 +21,7 @@ import io.millrace.metadata.controller.ControllerOrders;
 import io.millrace.metadata.controller.ControllerRegistrar;
 import io.millrace.metadata.controller.KnownVoters;
 import io.millrace.metadata.controller.LocalController;
+import io.millrace.metadata.controller.RegionSupportWarning;
 import io.millrace.metadata.evidence.BrokerEvidence;
 import io.millrace.metadata.evidence.ClusterStop;
 import io.millrace.metadata.evidence.InheritedSilence;
@@ -40,6 +42,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
@@ -77,11 +80,14 @@ public final class QuorumNode {
       InheritedSilence silence,
       BlockedElections elections,
       LeaderRegions leaderRegions,
+      RegionSupportWarning regionSupport,
       @Nullable AutomaticBalancer balancer) {
 
     List<ImageListener> duties() {
       List<ImageListener> duties =
-          new ArrayList<>(List.of(registrar, brokers, leader, silence, elections, leaderRegions));
+          new ArrayList<>(
+              List.of(
+                  registrar, brokers, leader, silence, elections, leaderRegions, regionSupport));
       if (balancer != null) {
         duties.add(balancer);
       }
@@ -118,7 +124,7 @@ public final class QuorumNode {
   private final SnapshotSchedule snapshots;
   private final @Nullable ControllerRole controller;
   private final @Nullable BrokerRole broker;
-  private final ControllerLocator locator;
+  private final KnownVoters locator;
 
   private QuorumNode(
       World world,
@@ -146,6 +152,8 @@ public final class QuorumNode {
                 identity,
                 raft,
                 BootstrapFile.read(world.disk(), identity.metadataDirectory()),
+                this::image,
+                this::refusal,
                 onFault)
             : null;
     images =
@@ -185,6 +193,7 @@ public final class QuorumNode {
                 new InheritedSilence(identity.nodeId(), raft, host),
                 new BlockedElections(identity.nodeId(), host.controller()),
                 leaderRegions(settings.config(), identity, host),
+                new RegionSupportWarning(config.originals(), locator::mayBeVoter),
                 balancer(world, settings, identity, peers.brokers(), host));
     broker =
         settings.isBroker()
@@ -392,6 +401,11 @@ public final class QuorumNode {
   /// The latest published image; empty before the first.
   public MetadataImage image() {
     return images.image();
+  }
+
+  /// An error message unless all brokers and voters have the capability.
+  public Optional<String> refusal(Capability capability) {
+    return capability.refusal(image(), locator::mayBeVoter);
   }
 
   /// The latest published image behind Kafka's query interface.

@@ -2,6 +2,7 @@ package io.millrace.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.controller.Reassignments;
 import io.millrace.runtime.real.RealWorld;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -41,7 +41,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
-import org.apache.kafka.controller.QuorumFeatures;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -327,7 +326,7 @@ class ReassignmentsTest {
 
   private void register(int id, Uuid incarnation) throws Exception {
     FeatureCollection features = new FeatureCollection();
-    new TreeMap<>(QuorumFeatures.defaultSupportedFeatureMap(false))
+    Capability.supportedFeatures(false)
         .forEach((name, range) ->
             features.add(
                 new Feature()

@@ -1,5 +1,6 @@
 package io.millrace.metadata.broker;
 
+import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.metadata.image.ImageListener;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Endpoint;
@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.controller.QuorumFeatures;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
@@ -393,8 +392,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     }
     BrokerRegistrationRequestData.FeatureCollection features =
         new BrokerRegistrationRequestData.FeatureCollection();
-    Map<String, VersionRange> supported =
-        new TreeMap<>(QuorumFeatures.defaultSupportedFeatureMap(identity.unstableFeatures()));
+    Map<String, VersionRange> supported = Capability.supportedFeatures(identity.unstableFeatures());
     supported.forEach((name, range) ->
         features.add(
             new BrokerRegistrationRequestData.Feature()

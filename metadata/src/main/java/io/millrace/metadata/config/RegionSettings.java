@@ -62,6 +62,13 @@ public record RegionSettings(int minInSyncRacks, @Nullable String preferredLeade
         staticProperties);
   }
 
+  /// Whether these settings add a requirement to `previous`.
+  public boolean requiresMoreThan(RegionSettings previous) {
+    return minInSyncRacks > previous.minInSyncRacks
+        || (preferredLeaderRegion != null
+            && !preferredLeaderRegion.equals(previous.preferredLeaderRegion));
+  }
+
   /// Checks the region settings among `properties`.
   ///
   /// @throws ConfigException for an invalid value

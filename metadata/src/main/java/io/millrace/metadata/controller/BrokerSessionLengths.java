@@ -4,6 +4,7 @@ import io.millrace.metadata.raft.ControllerLinks;
 import io.millrace.runtime.Clock;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
@@ -19,6 +20,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
 ///   unless this node has talked to it as a controller, and its link is quick.
 /// - The only broker has the longest session where it lives in the controller's process. No other
 ///   broker could take its partitions over.
+/// - A broker that may run Apache Kafka has the longest session, because its default heartbeat
+///   interval is as long as the shortest one.
 ///
 /// Any thread.
 final class BrokerSessionLengths {
@@ -74,6 +77,7 @@ final class BrokerSessionLengths {
   private final Clock clock;
   private final long sessionNanos;
   private final boolean isFixed;
+  private final IntPredicate mayRunKafka;
   private final Extension extension;
 
   /// By broker id, since this controller became active.
@@ -82,11 +86,17 @@ final class BrokerSessionLengths {
   /// @param nodeId of this controller
   /// @param isFixed whether the configuration sets the session
   BrokerSessionLengths(
-      int nodeId, Clock clock, long sessionNanos, boolean isFixed, Extension extension) {
+      int nodeId,
+      Clock clock,
+      long sessionNanos,
+      boolean isFixed,
+      IntPredicate mayRunKafka,
+      Extension extension) {
     this.nodeId = nodeId;
     this.clock = clock;
     this.sessionNanos = sessionNanos;
     this.isFixed = isFixed;
+    this.mayRunKafka = mayRunKafka;
     this.extension = extension;
   }
 
@@ -98,7 +108,7 @@ final class BrokerSessionLengths {
     long now = clock.nanos();
     Gaps known = heard.putIfAbsent(brokerId, new Gaps(now));
     long longest = known == null ? MOST_NANOS : known.heard(now);
-    if (isAlone()) {
+    if (isAlone() || mayRunKafka.test(brokerId)) {
       longest = MOST_NANOS;
     }
     if (longest > sessionNanos) {
@@ -121,7 +131,7 @@ final class BrokerSessionLengths {
   /// @param image the latest before it
   void begin(ControllerLinks links, MetadataImage image) {
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
-      long longer = first(links.usualNanos(broker.id()));
+      long longer = first(mayRunKafka.test(broker.id()) ? -1 : links.usualNanos(broker.id()));
       if (longer > 0 && !broker.fenced() && !heard.containsKey(broker.id())) {
         extension.extend(broker.id(), broker.epoch(), longer);
       }

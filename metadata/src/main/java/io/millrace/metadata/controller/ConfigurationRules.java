@@ -1,13 +1,17 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.RegionSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
@@ -31,11 +35,19 @@ final class ConfigurationRules implements ConfigurationValidator {
 
   private final Map<String, Object> topicDefaults;
   private final boolean remoteStorage;
+  private final boolean hasTierStore;
+  private final Function<Capability, Optional<String>> refusals;
   private final GroupCoordinatorConfig groups;
   private final ShareGroupConfig shareGroups;
 
   /// @param config the node's static configuration; topics inherit from it
-  ConfigurationRules(AbstractConfig config, KafkaConfigSchema schema) {
+  ConfigurationRules(
+      AbstractConfig config,
+      KafkaConfigSchema schema,
+      Function<Capability, Optional<String>> refusals) {
+    this.refusals = refusals;
+    this.hasTierStore =
+        config.originals().get("tier.store") instanceof String url && !url.isBlank();
     this.topicDefaults = topicDefaults(config, schema);
     this.remoteStorage =
         config.getBoolean(RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP);
@@ -78,6 +90,7 @@ final class ConfigurationRules implements ConfigurationValidator {
         Map<String, String> judged = withoutNulls(newConfigs, "topic");
         OutdatedSettings.of(existingConfigs).forEach(judged::remove);
         RegionSettings.validate(judged);
+        checkCapabilities(newConfigs, existingConfigs);
         judged.keySet().removeAll(RegionSettings.KEYS.keySet());
         if (remoteStorage) {
           TierRules.apply(resource.name(), judged, topicDefaults);
@@ -87,6 +100,7 @@ final class ConfigurationRules implements ConfigurationValidator {
       case BROKER -> {
         checkBrokerName(resource.name());
         RegionSettings.validate(newConfigs);
+        checkCapabilities(newConfigs, existingConfigs);
       }
       case CLIENT_METRICS ->
           ClientMetricsConfigs.validate(
@@ -98,6 +112,28 @@ final class ConfigurationRules implements ConfigurationValidator {
         GroupConfig.validate(withoutNulls(newConfigs, "group"), groups, shareGroups);
       }
       default -> throw unknownType(resource);
+    }
+  }
+
+  /// Settings that some nodes would ignore can be kept or removed, but not added.
+  private void checkCapabilities(Map<String, String> proposed, Map<String, String> existing) {
+    if (RegionSettings.of(proposed).requiresMoreThan(RegionSettings.of(existing))) {
+      require(Capability.REGIONS);
+    }
+    if (hasTierStore && isTiered(proposed) && !isTiered(existing)) {
+      require(Capability.TIER_STORE);
+    }
+  }
+
+  private static boolean isTiered(Map<String, String> configs) {
+    return configs.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG) instanceof String value
+        && Boolean.parseBoolean(value.trim());
+  }
+
+  private void require(Capability capability) {
+    Optional<String> refusal = refusals.apply(capability);
+    if (refusal.isPresent()) {
+      throw new InvalidConfigurationException(refusal.get());
     }
   }
 

@@ -2,6 +2,7 @@ package io.millrace.metadata.controller;
 
 import com.yammer.metrics.core.MetricsRegistry;
 import io.millrace.metadata.balance.RegionPlacer;
+import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.config.RegionSettings;
@@ -20,6 +21,8 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
@@ -90,6 +93,7 @@ public final class ControllerHost implements AutoCloseable {
       KafkaTime time,
       long sessionTimeoutNanos,
       boolean sessionIsFixed,
+      Supplier<MetadataImage> image,
       MetricsRegistry metrics,
       DelegationTokenCache tokens) {
     this.controller = controller;
@@ -109,6 +113,9 @@ public final class ControllerHost implements AutoCloseable {
             clock,
             sessionTimeoutNanos,
             sessionIsFixed,
+            id ->
+                image.get().cluster().broker(id) instanceof BrokerRegistration registered
+                    && Capability.lacksAll(registered),
             (broker, epoch, nanos) ->
                 BrokerSessions.lastHeard(controller, broker, epoch, time, -nanos));
     this.metrics = metrics;
@@ -125,6 +132,8 @@ public final class ControllerHost implements AutoCloseable {
       NodeIdentity identity,
       RaftHost raft,
       BootstrapMetadata bootstrap,
+      Supplier<MetadataImage> image,
+      Function<Capability, Optional<String>> refusals,
       BiConsumer<String, Throwable> onFault) {
     AbstractConfig config = settings.config();
     RunningClock clock = new RunningClock(world.clock(), "The controller's process");
@@ -154,7 +163,7 @@ public final class ControllerHost implements AutoCloseable {
             .setLeaderImbalanceCheckIntervalNs(leaderImbalanceCheckNs(config))
             .setMaxIdleIntervalNs(maxIdleNs(config))
             .setMetrics(new QuorumControllerMetrics(Optional.of(registry), time, sessionTimeoutMs))
-            .setConfigurationValidator(new ConfigurationRules(config, schema))
+            .setConfigurationValidator(new ConfigurationRules(config, schema, refusals))
             .setSupportedConfigChecker(RegionSettings.supportedConfigs())
             .setStaticConfig(config.originals())
             .setBootstrapMetadata(bootstrap)
@@ -178,6 +187,7 @@ public final class ControllerHost implements AutoCloseable {
               time,
               sessionTimeoutMs * 1_000_000L,
               settings.isSessionFixed(),
+              image,
               registry,
               tokens);
       host.loop.execute(host::tellThatItRuns);
@@ -304,7 +314,10 @@ public final class ControllerHost implements AutoCloseable {
     }
     BrokerRegistration former = image.cluster().broker(formerId);
     boolean inherits =
-        former != null && !former.fenced() && sessions.first(links.usualNanos(formerId)) == 0;
+        former != null
+            && !former.fenced()
+            && !Capability.lacksAll(former)
+            && sessions.first(links.usualNanos(formerId)) == 0;
     long ago =
         Math.min(
             links.silentNanos(formerId),

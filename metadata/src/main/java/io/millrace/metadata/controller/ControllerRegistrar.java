@@ -1,16 +1,15 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.QuorumEndpoints;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.runtime.EventLoop;
-import java.util.TreeMap;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ControllerRegistrationRequestData;
 import org.apache.kafka.common.message.ControllerRegistrationResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.controller.QuorumFeatures;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
@@ -118,7 +117,7 @@ public final class ControllerRegistrar implements ImageListener {
     }
     ControllerRegistrationRequestData.FeatureCollection features =
         new ControllerRegistrationRequestData.FeatureCollection();
-    new TreeMap<>(QuorumFeatures.defaultSupportedFeatureMap(unstableFeatures))
+    Capability.supportedFeatures(unstableFeatures)
         .forEach((name, range) ->
             features.add(
                 new ControllerRegistrationRequestData.Feature()

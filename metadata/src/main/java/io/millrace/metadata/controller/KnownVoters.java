@@ -32,4 +32,12 @@ public final class KnownVoters implements ControllerLocator {
     ControllerRegistration registered = image.get().cluster().controllers().get(nodeId);
     return registered == null ? null : registered.node(listenerName).orElse(null);
   }
+
+  /// Whether a node is a voter. True for every node while the voters are unknown.
+  public boolean mayBeVoter(int nodeId) {
+    ListenerName listener = ListenerName.normalised(listenerName);
+    int leader = raft.client().leaderAndEpoch().leaderId().orElse(-1);
+    return raft.client().voterNode(nodeId, listener).isPresent()
+        || raft.client().voterNode(leader, listener).isEmpty();
+  }
 }

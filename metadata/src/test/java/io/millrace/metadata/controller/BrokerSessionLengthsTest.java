@@ -34,7 +34,7 @@ final class BrokerSessionLengthsTest {
 
   private BrokerSessionLengths lengths(boolean isFixed) {
     return new BrokerSessionLengths(
-        CONTROLLER, clock, SESSION, isFixed, (_, _, nanos) -> extended.add(nanos / MS));
+        CONTROLLER, clock, SESSION, isFixed, _ -> false, (_, _, nanos) -> extended.add(nanos / MS));
   }
 
   private void beat(BrokerSessionLengths lengths, int times, long everyMs) {
@@ -96,5 +96,21 @@ final class BrokerSessionLengthsTest {
     assertThat(lengths.first(5 * MS)).isZero();
     assertThat(lengths.first(400 * MS)).isEqualTo(3_200 * MS);
     assertThat(lengths.first(-1)).isEqualTo(7_200 * MS);
+  }
+
+  @Test
+  void aKafkaBrokerKeepsKafkasSessionDespiteRegularHeartbeats() {
+    beat(
+        new BrokerSessionLengths(
+            CONTROLLER,
+            clock,
+            SESSION,
+            false,
+            _ -> true,
+            (_, _, nanos) -> extended.add(nanos / MS)),
+        50,
+        2_000);
+
+    assertThat(extended).hasSize(50).containsOnly(9_000 - SESSION / MS);
   }
 }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
@@ -20,16 +22,23 @@ class ConfigurationRulesTest {
   private static final Map<String, String> OLD =
       Map.of("segment.bytes", "14000", "message.format.version", "2.8-IV1");
 
+  private boolean mixedCluster;
   private final ConfigurationRules rules =
       new ConfigurationRules(
           new AbstractConfig(
               AbstractKafkaConfig.CONFIG_DEF,
               Map.of(
-                  "process.roles", "broker,controller",
-                  "node.id", "1",
-                  "controller.listener.names", "CONTROLLER"),
+                  "process.roles",
+                  "broker,controller",
+                  "node.id",
+                  "1",
+                  "tier.store",
+                  "file:///tier",
+                  "controller.listener.names",
+                  "CONTROLLER"),
               false),
-          ControllerHost.configSchema());
+          ControllerHost.configSchema(),
+          capability -> Optional.of(capability.name()).filter(_ -> mixedCluster));
 
   private static Map<String, String> changed(String name, String value) {
     Map<String, String> settings = new TreeMap<>(OLD);
@@ -65,5 +74,22 @@ class ConfigurationRulesTest {
         .hasMessageContaining("at least 1");
     assertThatCode(() -> rules.validate(TOPIC, Map.of("preferred.leader.region", "eu/a"), Map.of()))
         .hasMessageContaining("must be a region");
+  }
+
+  @Test
+  void aMixedClusterCanKeepOrRemoveMillraceSettingsButNotAddThem() {
+    mixedCluster = true;
+    Map<String, String> racks = Map.of("min.insync.racks", "2");
+    for (var resource : List.of(TOPIC, new ConfigResource(ConfigResource.Type.BROKER, ""))) {
+      assertThatThrownBy(() -> rules.validate(resource, racks, Map.of())).hasMessage("REGIONS");
+      assertThatThrownBy(
+              () -> rules.validate(resource, Map.of("preferred.leader.region", "eu"), racks))
+          .hasMessage("REGIONS");
+      assertThatCode(() -> rules.validate(resource, racks, racks)).doesNotThrowAnyException();
+      assertThatCode(() -> rules.validate(resource, Map.of(), racks)).doesNotThrowAnyException();
+    }
+    assertThatThrownBy(
+            () -> rules.validate(TOPIC, Map.of("remote.storage.enable", "true"), Map.of()))
+        .hasMessage("TIER_STORE");
   }
 }

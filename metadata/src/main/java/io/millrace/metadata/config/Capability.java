@@ -1,0 +1,90 @@
+package io.millrace.metadata.config;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import org.apache.kafka.controller.QuorumFeatures;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.metadata.ControllerRegistration;
+import org.apache.kafka.metadata.VersionRange;
+import org.apache.kafka.server.common.MetadataVersion;
+
+/// A function that is safe only if all nodes have it. Apache Kafka has none of these.
+///
+/// A node lists each capability among the supported features of its registration. Controllers of
+/// any version store these unchanged. No capability is ever finalized, so none prevents a rollback.
+/// The constants' names are stored: do not rename them.
+public enum Capability {
+  REGIONS("A region setting"),
+  TIER_STORE("Tiering to tier.store", false);
+
+  private static final String PREFIX = "millrace.";
+
+  private final String description;
+  private final boolean needsControllers;
+  private final String feature = PREFIX + name().toLowerCase(Locale.ROOT);
+
+  Capability(String description) {
+    this(description, true);
+  }
+
+  Capability(String description, boolean needsControllers) {
+    this.description = description;
+    this.needsControllers = needsControllers;
+  }
+
+  /// The supported features for this node's registrations, sorted by name.
+  public static Map<String, VersionRange> supportedFeatures(boolean unstable) {
+    Map<String, VersionRange> features =
+        new TreeMap<>(QuorumFeatures.defaultSupportedFeatureMap(unstable));
+    for (Capability capability : values()) {
+      features.put(capability.feature, VersionRange.of(0, 1));
+    }
+    return features;
+  }
+
+  /// Whether the broker runs Apache Kafka, or a release that registers no capabilities.
+  public static boolean lacksAll(BrokerRegistration broker) {
+    return broker.supportedFeatures().keySet().stream().noneMatch(name -> name.startsWith(PREFIX));
+  }
+
+  /// An error message if a node lacks this capability. Fenced brokers count, because they may
+  /// return.
+  ///
+  /// @param isVoter excludes former controllers, whose registrations remain in the metadata
+  public Optional<String> refusal(MetadataImage image, IntPredicate isVoter) {
+    MetadataVersion version = image.features().metadataVersion().orElse(null);
+    if (version == null) {
+      return Optional.of(description + " is unavailable until this node has loaded the metadata.");
+    }
+    if (needsControllers && !version.isControllerRegistrationSupported()) {
+      return Optional.of(
+          description + " requires metadata.version 3.7 or later. Run kafka-features.sh upgrade.");
+    }
+    Set<Integer> lacking = new TreeSet<>();
+    for (BrokerRegistration broker : image.cluster().brokers().values()) {
+      if (!broker.supportedFeatures().containsKey(feature)) {
+        lacking.add(broker.id());
+      }
+    }
+    for (ControllerRegistration controller : image.cluster().controllers().values()) {
+      if (needsControllers
+          && !controller.supportedFeatures().containsKey(feature)
+          && isVoter.test(controller.id())) {
+        lacking.add(controller.id());
+      }
+    }
+    return lacking.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            description
+                + " requires support on all nodes, but nodes "
+                + lacking
+                + " run Apache Kafka or an earlier release. Upgrade or remove them first.");
+  }
+}
