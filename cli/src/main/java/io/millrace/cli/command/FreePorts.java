@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import java.net.Socket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,12 +17,21 @@ public final class FreePorts {
     try {
       for (int i = 0; i < count; i++) {
         held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        reserve(held.getLast());
       }
       return held.stream().map(ServerSocket::getLocalPort).toList();
     } finally {
       for (ServerSocket socket : held) {
         socket.close();
       }
+    }
+  }
+
+  /// Leaves a connection of the port in TIME_WAIT. For a minute, the kernel then assigns the port
+  /// to no other process, while a server can still bind it explicitly.
+  private static void reserve(ServerSocket server) throws IOException {
+    try (var _ = new Socket(server.getInetAddress(), server.getLocalPort())) {
+      server.accept().close();
     }
   }
 }
