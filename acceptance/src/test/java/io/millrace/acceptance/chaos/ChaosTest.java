@@ -1,5 +1,6 @@
 package io.millrace.acceptance.chaos;
 
+import io.millrace.acceptance.harness.Exclusive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /// On demand: `-Pchaos` makes fifty faults in network namespaces, `-Dacceptance.excluded=none` six
 /// over proxies.
 @Tag("chaos")
+@Exclusive
 class ChaosTest {
   private static final int SHORTEST_MS = 1_500;
   private static final int LONGEST_MS = 8_000;

@@ -1,5 +1,6 @@
 package io.millrace.acceptance.chaos;
 
+import io.millrace.acceptance.harness.Exclusive;
 import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// Two brokers whose links to their controller take up to half a second each way: they learn of
 /// every topic, and nobody is fenced, also where the controller is restarted meanwhile.
+@Exclusive
 class SlowLinkTest {
   private static final int CONTROLLER = 1;
   private static final List<Integer> BROKERS = List.of(2, 3);

@@ -1,5 +1,6 @@
 package io.millrace.acceptance.commands;
 
+import io.millrace.acceptance.harness.Exclusive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// controller is killed, a leader freezes and wakes up as a zombie, all nodes are restarted in
 /// turn, and every acknowledged order arrives exactly once and in order.
 @OnlyMillrace
+@Exclusive
 class DemoTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 

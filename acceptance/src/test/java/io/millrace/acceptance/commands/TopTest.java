@@ -1,5 +1,6 @@
 package io.millrace.acceptance.commands;
 
+import io.millrace.acceptance.harness.Exclusive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// `top` for a program, for a file, and for a person.
+@Exclusive
 class TopTest {
   private static final int RECORDS = 10;
   private static final int COMMITTED = 4;

@@ -1,5 +1,6 @@
 package io.millrace.acceptance.console;
 
+import io.millrace.acceptance.harness.Exclusive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Broker;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// A browser at the console of a node with 10,000 topics and 1,000 groups. [ConsoleAtScale] has the
 /// timings.
 @OnlyMillrace
+@Exclusive
 class LargeConsoleTest {
   private static final int PORT = FreePorts.chooseOne();
   private static final Path AUDIT = Suite.scratchDirectory("large-console-audit");

@@ -1,5 +1,6 @@
 package io.millrace.acceptance.durability;
 
+import io.millrace.acceptance.harness.Exclusive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 /// Clients that begin large requests and do not finish them, or ask for large answers and do not
 /// read them, on a node with 48 MB of direct memory: others produce and consume all the time.
 @OnlyMillrace
+@Exclusive
 class SlowClientsTest {
 
   private static final int PARTITIONS = 3;

@@ -50,7 +50,7 @@ public final class Commands implements AutoCloseable {
                 "-cp",
                 programs + File.pathSeparator + libraries.resolve("*"),
                 ManyCommands.class.getName())
-            .redirectError(Suite.scratch().resolve("commands.err").toFile());
+            .redirectError(Suite.scratch().resolve(Suite.unique("commands") + ".err").toFile());
     if (!bootstrap.isEmpty()) {
       builder.environment().put("MILLRACE_BOOTSTRAP", bootstrap);
     }

@@ -1,5 +1,6 @@
 package io.millrace.acceptance.harness;
 
+import java.net.Socket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -17,6 +18,10 @@ public final class FreePorts {
     try {
       for (int i = 0; i < count; i++) {
         held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        // A connection in TIME_WAIT keeps the kernel from assigning the port to a parallel test.
+        try (var _ = new Socket(InetAddress.getLoopbackAddress(), held.getLast().getLocalPort())) {
+          held.getLast().accept().close();
+        }
       }
       return held.stream().map(ServerSocket::getLocalPort).toList();
     } catch (IOException e) {

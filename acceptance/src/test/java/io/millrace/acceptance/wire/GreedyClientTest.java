@@ -1,5 +1,6 @@
 package io.millrace.acceptance.wire;
 
+import io.millrace.acceptance.harness.Exclusive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Broker;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Single requests that would take all memory, or all of a stack, of a process with the launcher's
 /// own options.
 @OnlyMillrace
+@Exclusive
 class GreedyClientTest {
   @RegisterExtension static final Broker broker = Broker.judged();
 
