@@ -22,6 +22,7 @@ import io.millrace.cli.quota.QuotaCommands;
 import io.millrace.cli.records.ConsumeCommand;
 import io.millrace.cli.records.ProduceCommand;
 import io.millrace.cli.sim.Sim;
+import io.millrace.cli.size.SizeCommand;
 import io.millrace.cli.tier.TierCommands;
 import io.millrace.cli.txn.TxnCommands;
 import io.millrace.cli.user.UserCommands;
@@ -66,6 +67,7 @@ final class CommandLines {
           "demo",
           "log",
           "doctor",
+          "size",
           "bench",
           "sim",
           "aot-train",
@@ -124,6 +126,7 @@ final class CommandLines {
       case "cluster" -> ClusterCommands.commandLine(console);
       case "health" -> OperateCommands.health(console);
       case "top" -> OperateCommands.top(console);
+      case "size" -> new SizeCommand(console);
       case "bench" -> new Bench();
       case "sim" -> new Sim();
       case "topic" -> ClientCommands.topic(console);

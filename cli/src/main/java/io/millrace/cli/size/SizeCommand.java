@@ -1,0 +1,147 @@
+package io.millrace.cli.size;
+
+import io.millrace.admin.text.Counts;
+import io.millrace.admin.text.Durations;
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Json;
+import io.millrace.cli.command.JsonOption;
+import io.millrace.metadata.balance.ByteCount;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Spec;
+
+/// `millrace size`.
+@Command(
+    name = "size",
+    mixinStandardHelpOptions = true,
+    showDefaultValues = true,
+    sortOptions = false,
+    description = "Estimate nodes, disks, network and partitions, with and without tiering.")
+public final class SizeCommand implements Callable<Integer> {
+  private static final int MAX_NODES = 1_000_000;
+  private static final String ROW = "  %-12s %14s %13s %6s %15s";
+
+  private final Console console;
+
+  @Spec CommandSpec spec = CommandSpec.create();
+  @Mixin Workload workload = new Workload();
+  @Mixin Hardware hardware = new Hardware();
+  @Mixin Prices prices = new Prices();
+  @Mixin JsonOption json = new JsonOption();
+
+  public SizeCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    spec.options().forEach(SizeCommand::validate);
+    List<Sizing> both =
+        List.of(new Sizing(workload, hardware, false), new Sizing(workload, hardware, true));
+    if (!both.stream().allMatch(sizing -> sizing.nodesFor(sizing.limit()) <= MAX_NODES)) {
+      throw CommandFailure.usage(
+          "this needs more than " + Counts.of(MAX_NODES, "node"), "check the options' units");
+    }
+    if (json.wanted()) {
+      both.forEach(sizing -> console.json(toJson(sizing)));
+    } else {
+      both.forEach(this::print);
+      console.line("Disk and network follow from the inputs. CPU and heap are extrapolated from");
+      console.line("measurements on two cores (docs/scaling.md). Latency is not modelled.");
+    }
+    return ExitCode.OK;
+  }
+
+  private static void validate(OptionSpec option) {
+    String name = option.longestName();
+    boolean mayBeZero = name.equals("--readers") || name.endsWith("-price");
+    if (option.getValue() instanceof Number number) {
+      double value = number.doubleValue();
+      if (!Double.isFinite(value) || value < 0 || (value == 0 && !mayBeZero)) {
+        throw CommandFailure.usage(
+            name + " " + Counts.plain(value),
+            mayBeZero ? "allowed: 0 or more" : "allowed: more than 0");
+      }
+    }
+  }
+
+  private void print(Sizing sizing) {
+    line(
+        "%s tiering: %s, %s, %s; first limit: %s",
+        sizing.tiered() ? "With" : "Without",
+        Counts.of(sizing.nodes(), "node"),
+        Counts.of(sizing.nodes() * hardware.disks, "disk"),
+        Counts.of(workload.partitions(), "partition"),
+        sizing.limit().label());
+    line(ROW, "", "cluster total", "nodes needed", "used", "one zone lost");
+    for (Resource resource : Resource.values()) {
+      line(
+          ROW,
+          resource.label(),
+          resource.format(sizing.demand(resource)),
+          Counts.grouped((long) Math.ceil(sizing.nodesFor(resource))),
+          percent(sizing.utilization(resource)),
+          sizing.survivesZoneLoss() ? percent(sizing.utilizationAfterZoneLoss(resource)) : "-");
+    }
+    if (sizing.tiered()) {
+      line("  object store: %s", ByteCount.text((long) sizing.storeBytes()));
+    }
+    line("  between zones: %s/s", ByteCount.text((long) sizing.crossZoneBytesPerSecond()));
+    if (workload.replicas > 1) {
+      line("  rebuilding a node: %s", Durations.rounded((long) (sizing.rebuildSeconds() * 1_000)));
+    }
+    if (!sizing.survivesZoneLoss()) {
+      line("  a lost zone can stop writes: %s", "use at least 3 zones and 3 replicas");
+    }
+    prices.monthly(sizing).forEach((item, cost) -> line("  per month, %s: %,.0f", item, cost));
+    console.line("");
+  }
+
+  private Map<String, Object> toJson(Sizing sizing) {
+    Map<String, Object> resources = new LinkedHashMap<>();
+    for (Resource resource : Resource.values()) {
+      Map<String, Object> usage =
+          Json.object(
+              "total", sizing.demand(resource),
+              "nodes_needed", sizing.nodesFor(resource),
+              "utilization", sizing.utilization(resource));
+      if (sizing.survivesZoneLoss()) {
+        usage.put("utilization_after_zone_loss", sizing.utilizationAfterZoneLoss(resource));
+      }
+      resources.put(resource.key(), usage);
+    }
+    Map<String, Object> result =
+        Json.object(
+            "tiered", sizing.tiered(),
+            "nodes", sizing.nodes(),
+            "disks", sizing.nodes() * hardware.disks,
+            "partitions", workload.partitions(),
+            "limit", sizing.limit().key(),
+            "survives_zone_loss", sizing.survivesZoneLoss(),
+            "resources", resources,
+            "store_bytes", sizing.storeBytes(),
+            "cross_zone_bytes_per_second", sizing.crossZoneBytesPerSecond(),
+            "monthly_cost", prices.monthly(sizing));
+    if (workload.replicas > 1) {
+      result.put("rebuild_seconds", sizing.rebuildSeconds());
+    }
+    return result;
+  }
+
+  private static String percent(double share) {
+    return Math.round(100 * share) + " %";
+  }
+
+  private void line(String format, Object... values) {
+    console.line(String.format(Locale.ROOT, format, values));
+  }
+}

@@ -1,0 +1,67 @@
+package io.millrace.cli.size;
+
+import picocli.CommandLine.Option;
+
+/// The traffic that a cluster must carry and retain.
+final class Workload {
+  @Option(
+      names = "--messages-per-second",
+      paramLabel = "N",
+      required = true,
+      description = "Produced messages.")
+  double messagesPerSecond;
+
+  @Option(names = "--message-bytes", paramLabel = "N", description = "After compression.")
+  double messageBytes = 1_000;
+
+  @Option(names = "--batch-bytes", paramLabel = "N", description = "Per produce request.")
+  double batchBytes = 16_384;
+
+  @Option(names = "--readers", paramLabel = "N", description = "Groups that read every message.")
+  int readers = 2;
+
+  @Option(names = "--replicas", paramLabel = "N", description = "The replication factor.")
+  int replicas = 3;
+
+  @Option(names = "--retention-days", paramLabel = "N", description = "Total retention.")
+  double retentionDays = 7;
+
+  @Option(names = "--local-hours", paramLabel = "N", description = "Local retention with tiering.")
+  double localHours = 6;
+
+  @Option(
+      names = "--partition-mb-per-second",
+      paramLabel = "N",
+      description = "Throughput of one partition; usually that of one consumer.")
+  double partitionMbPerSecond = 5;
+
+  @Option(names = "--min-partitions", paramLabel = "N", description = "Over all topics.")
+  int minPartitions = 1;
+
+  @Option(names = "--tls", description = "Clients and replication use TLS.")
+  boolean tls;
+
+  double bytesPerSecond() {
+    return messagesPerSecond * messageBytes;
+  }
+
+  double batchesPerSecond() {
+    return bytesPerSecond() / Math.max(batchBytes, messageBytes);
+  }
+
+  /// One copy of all retained messages.
+  double retainedBytes() {
+    return bytesPerSecond() * retentionDays * 86_400;
+  }
+
+  /// One copy of the messages that stay on the nodes.
+  double localBytes(boolean tiered) {
+    return tiered
+        ? Math.min(retainedBytes(), bytesPerSecond() * localHours * 3_600)
+        : retainedBytes();
+  }
+
+  long partitions() {
+    return Math.max(minPartitions, (long) Math.ceil(bytesPerSecond() / 1e6 / partitionMbPerSecond));
+  }
+}

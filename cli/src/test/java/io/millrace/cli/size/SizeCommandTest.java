@@ -1,0 +1,75 @@
+package io.millrace.cli.size;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cli.CommandRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SizeCommandTest {
+
+  @Test
+  void aWeekOfOneGigabytePerSecondIsLimitedByDiskSpace() throws IOException {
+    JsonNode sizing = untiered("");
+
+    assertThat(sizing.at("/resources/disk_space/total").asDouble()).isEqualTo(1.8144e15);
+    assertThat(sizing.path("limit").asText()).isEqualTo("disk_space");
+    assertThat(sizing.path("nodes").asInt()).as("75.6 nodes of 24 TB, in 3 zones").isEqualTo(78);
+  }
+
+  @Test
+  void theRemainingZonesCanServeAllReaders() throws IOException {
+    JsonNode sizing = untiered("--retention-days 0.01 --readers 29 --network-gbit 8");
+
+    // 30 GB/s at 0.6 GB/s per node take 50 nodes in two zones.
+    assertThat(sizing.at("/resources/network_out/nodes_needed").asDouble())
+        .isCloseTo(75, withinPercentage(0.01));
+  }
+
+  @Test
+  void unbatchedMessagesAreLimitedByCpu() throws IOException {
+    assertThat(untiered("--message-bytes 10 --batch-bytes 1").path("limit").asText())
+        .isEqualTo("cpu");
+  }
+
+  @Test
+  void twoZonesDoNotSurviveTheLossOfOne() {
+    assertThat(size("--zones 2").out()).contains("a lost zone can stop writes");
+  }
+
+  @Test
+  void aTotalNeedsEveryPrice() throws IOException {
+    assertThat(untiered("--node-price 100").path("monthly_cost")).hasToString("{\"nodes\":7800.0}");
+    assertThat(size("--node-price 100 --disk-price 10 --store-price 20 --transfer-price 0").out())
+        .contains("total: 31,200");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--zones 0", "--cores NaN", "--readers -1", "--disk-tb Infinity"})
+  void anImpossibleValueIsNamed(String option) {
+    CommandRun run = size(option);
+
+    assertThat(run.status()).isEqualTo(2);
+    assertThat(run.err()).contains(option);
+  }
+
+  @Test
+  void theManualShowsTheCurrentOutput() throws IOException {
+    assertThat(Files.readString(Path.of("../docs/scaling.md"))).contains(size("--tls").out());
+  }
+
+  private static JsonNode untiered(String options) throws IOException {
+    return new ObjectMapper().readTree(size("--json " + options).out());
+  }
+
+  private static CommandRun size(String options) {
+    return CommandRun.of(("size --messages-per-second 1000000 " + options).split(" "));
+  }
+}
