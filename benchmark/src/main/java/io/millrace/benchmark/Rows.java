@@ -18,6 +18,7 @@ import io.millrace.benchmark.replicated.RegionsRow;
 import io.millrace.benchmark.replicated.ReplicatedRow;
 import io.millrace.benchmark.replicated.SmallBatchesRow;
 import io.millrace.benchmark.replicated.SteadyRow;
+import io.millrace.benchmark.replicated.TransactionsRow;
 import io.millrace.benchmark.row.CommitsRow;
 import io.millrace.benchmark.row.FetchRow;
 import io.millrace.benchmark.row.FirstStartRow;
@@ -187,6 +188,8 @@ public final class Rows {
         new ReplicatedRow(ReplicatedRow.Pace.LATENCY),
         new SmallBatchesRow(false),
         new SmallBatchesRow(true),
+        new TransactionsRow(TransactionsRow.Kind.SMALL),
+        new TransactionsRow(TransactionsRow.Kind.PIPELINE),
         new SteadyRow(),
         new RegionsRow(),
         new EncryptedRow(
