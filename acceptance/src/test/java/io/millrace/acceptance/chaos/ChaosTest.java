@@ -1,9 +1,9 @@
 package io.millrace.acceptance.chaos;
 
-import io.millrace.acceptance.harness.Exclusive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.Suite;
 import java.time.Duration;
 import java.util.ArrayList;

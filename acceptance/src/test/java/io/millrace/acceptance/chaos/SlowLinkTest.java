@@ -1,11 +1,11 @@
 package io.millrace.acceptance.chaos;
 
-import io.millrace.acceptance.harness.Exclusive;
 import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.DumpLog;
+import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.Suite;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.millrace.acceptance.harness;
 
-import java.net.Socket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 

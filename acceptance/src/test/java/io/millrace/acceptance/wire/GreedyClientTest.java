@@ -1,9 +1,9 @@
 package io.millrace.acceptance.wire;
 
-import io.millrace.acceptance.harness.Exclusive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Broker;
+import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
