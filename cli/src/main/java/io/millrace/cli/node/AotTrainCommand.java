@@ -4,6 +4,7 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Logging;
+import io.millrace.cli.environment.KafkaEnvironment;
 import io.millrace.cli.input.NodeProperties;
 import io.millrace.console.WebConsole;
 import io.millrace.server.Node;
@@ -64,6 +65,7 @@ public final class AotTrainCommand implements Callable<Integer> {
       properties.put("console.listener", "127.0.0.1:0");
       Path file = Files.writeString(directory.resolve("server.properties"), "node.id=1\n");
       SecretAdvice.on(file, NodeProperties.read(file), List.of());
+      KafkaEnvironment.read(Map.of("KAFKA_NODE_ID", "1"), properties, directory);
       Files.delete(file);
       PlainStart.of(console, "start", "-c", "server.properties");
       PlainStart.of(console, "dev", "--port", "9092");

@@ -3,6 +3,7 @@ package io.millrace.cli.node;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Logging;
+import io.millrace.cli.environment.KafkaEnvironment;
 import io.millrace.cli.input.NodeProperties;
 import io.millrace.cli.input.TextInput;
 import io.millrace.console.WebConsole;
@@ -86,6 +87,9 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
   @Override
   public Integer call() {
     Logging.forDevelopment(console.err());
+    for (String warning : KafkaEnvironment.unusedWarning(System.getenv())) {
+      console.note("millrace: " + warning);
+    }
     if (secure) {
       return runSecure();
     }

@@ -1,6 +1,7 @@
 package io.millrace.cli.node;
 
 import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.environment.ScramUser;
 import io.millrace.cli.input.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,16 +51,28 @@ final class FirstUsers {
     return records;
   }
 
+  /// The record that creates a user of the environment.
+  static ApiMessageAndVersion record(ScramUser user) {
+    var words = Map.of("name", user.name(), "password", user.password());
+    return new ApiMessageAndVersion(
+        new FirstUsers(mechanism(user.mechanism()), words).credential(), (short) 0);
+  }
+
+  private static ScramMechanism mechanism(String name) {
+    ScramMechanism mechanism = ScramMechanism.forMechanismName(name);
+    if (mechanism == null) {
+      throw wrong("the mechanisms are SCRAM-SHA-256 and SCRAM-SHA-512");
+    }
+    return mechanism;
+  }
+
   private static FirstUsers parse(String argument) {
     String text = argument.strip();
     int equals = text.indexOf("=[");
     if (equals < 0 || !text.endsWith("]")) {
       throw wrong("the form is MECHANISM=[name=…,password-file=…]");
     }
-    ScramMechanism mechanism = ScramMechanism.forMechanismName(text.substring(0, equals));
-    if (mechanism == null) {
-      throw wrong("the mechanisms are SCRAM-SHA-256 and SCRAM-SHA-512");
-    }
+    ScramMechanism mechanism = mechanism(text.substring(0, equals));
     Map<String, String> words = new TreeMap<>();
     for (String part : text.substring(equals + 2, text.length() - 1).split(",", -1)) {
       int at = part.indexOf('=');

@@ -1,11 +1,15 @@
 package io.millrace.cli.node;
 
 import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.environment.KafkaEnvironment;
+import io.millrace.cli.environment.ScramUser;
 import io.millrace.server.FormatOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -47,6 +51,22 @@ public final class FormatChoices implements PlainStart.Options {
       description = "First start: a SCRAM user to create. Repeatable.")
   List<String> users = new ArrayList<>();
 
+  private List<ScramUser> environmentUsers = List.of();
+
+  /// Takes from the environment what the command line leaves open.
+  void fillIn(KafkaEnvironment environment, Map<String, String> properties) {
+    if (clusterId == null) {
+      clusterId =
+          Optional.ofNullable(environment.clusterId())
+              .or(() -> KafkaEnvironment.defaultClusterId(properties))
+              .orElse(null);
+    }
+    if (initialControllers == null && !noInitialControllers) {
+      initialControllers = environment.initialControllers();
+    }
+    environmentUsers = environment.users();
+  }
+
   @Override
   public boolean accept(String option, String value) {
     switch (option) {
@@ -87,12 +107,19 @@ public final class FormatChoices implements PlainStart.Options {
           "--initial-controllers and --no-initial-controllers exclude each other",
           "name the voters on a new quorum's members; name none on a node that joins");
     }
+    List<ApiMessageAndVersion> records = new ArrayList<>();
+    for (ScramUser user : environmentUsers) {
+      records.add(FirstUsers.record(user));
+    }
+    if (!users.isEmpty()) {
+      records.addAll(FirstUsers.records(users));
+    }
     return new FormatOptions(
         clusterId,
         initialControllers,
         noInitialControllers,
         featureLevels(),
         releaseVersion,
-        users.isEmpty() ? List.of() : FirstUsers.records(users));
+        records);
   }
 }

@@ -5,8 +5,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the command line of a node's start without picocli, where every word is plain: an option
-/// that takes a value, then the value. Everything else (help, flags, mistakes) is left to picocli,
-/// which knows the same options by their annotations and explains itself.
+/// that takes a value, then the value. Everything else (help, most flags, mistakes) is left to
+/// picocli, which knows the same options by their annotations and explains itself.
 public final class PlainStart {
   /// A command that can be told its options one by one.
   interface Options {
@@ -15,6 +15,13 @@ public final class PlainStart {
     /// @return false if this is no option with a value
     /// @throws IllegalArgumentException if the value is wrong
     boolean accept(String option, String value);
+
+    /// Takes an option without a value.
+    ///
+    /// @return false if this is no such option
+    default boolean acceptFlag(String option) {
+      return false;
+    }
   }
 
   private PlainStart() {}
@@ -39,6 +46,9 @@ public final class PlainStart {
   private static boolean readAll(Options command, String... args) {
     for (int i = 1; i < args.length; i++) {
       String option = args[i];
+      if (command.acceptFlag(option)) {
+        continue;
+      }
       String value;
       int equals = option.indexOf('=');
       if (option.startsWith("--") && equals > 0) {

@@ -49,10 +49,27 @@ final class SecretAdvice {
   private static void add(List<String> advice, Path file) {
     try {
       if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
-        advice.add("Other users can read " + file + ", which holds secrets: chmod o-r " + file);
+        advice.add("Other users can read " + file + ", which holds secrets: " + remedy(file));
       }
     } catch (IOException | UnsupportedOperationException _) {
       // The start says what it cannot read.
     }
+  }
+
+  private static String remedy(Path file) throws IOException {
+    Path process = Path.of("/proc/self");
+    Path owned = Files.exists(process) ? process : Path.of(System.getProperty("user.home"));
+    return remedy(file, id(owned, "uid"), id(owned, "gid"));
+  }
+
+  private static int id(Path file, String kind) throws IOException {
+    return (Integer) Files.getAttribute(file, "unix:" + kind);
+  }
+
+  /// A command that hides the file from others and keeps it readable for this user and group.
+  static String remedy(Path file, int uid, int gid) throws IOException {
+    return id(file, "uid") == uid
+        ? "chmod o-r " + file
+        : "chgrp " + gid + " " + file + " && chmod g+r,o-r " + file;
   }
 }

@@ -3,7 +3,9 @@ package io.millrace.cli.node;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Logging;
+import io.millrace.cli.environment.KafkaEnvironment;
 import io.millrace.cli.input.NodeProperties;
+import io.millrace.server.config.Secrets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,6 +48,12 @@ public final class StartCommand implements Callable<Integer>, PlainStart.Options
       description = "Validate and summarize the configuration without starting.")
   boolean check;
 
+  @Option(
+      names = "--from-env",
+      arity = "0",
+      description = "Apply KAFKA_* variables and CLUSTER_ID, as Kafka's container images do.")
+  boolean fromEnvironment;
+
   @Mixin FormatChoices format = new FormatChoices();
 
   public StartCommand(Console console) {
@@ -65,19 +73,28 @@ public final class StartCommand implements Callable<Integer>, PlainStart.Options
   }
 
   @Override
+  public boolean acceptFlag(String option) {
+    boolean known = option.equals("--from-env");
+    fromEnvironment |= known;
+    return known;
+  }
+
+  @Override
   public Integer call() {
-    if (config == null && assignments.isEmpty()) {
+    if (config == null && assignments.isEmpty() && !fromEnvironment) {
       throw CommandFailure.usage(
           "no configuration: -c FILE is missing",
-          "`millrace dev` needs none; else copy config/server.properties and edit it");
+          "`millrace dev` needs none; else edit a copy of config/server.properties, or use"
+              + " --from-env for KAFKA_* variables");
     }
     Logging.forNode(console.err());
     // Not before: SLF4J would look for its provider in every jar, which takes 80 ms.
     Logger log = LoggerFactory.getLogger(StartCommand.class);
     Map<String, String> properties =
         config == null ? new LinkedHashMap<>() : NodeProperties.read(config);
-    NodeProperties.override(properties, assignments);
-    List<String> advice = SecretAdvice.on(config, properties, assignments);
+    Path fileWithSecrets = properties.keySet().stream().anyMatch(Secrets::has) ? config : null;
+    List<String> advice = applyOverrides(properties);
+    advice.addAll(SecretAdvice.on(fileWithSecrets, properties, assignments));
     if (check) {
       advice.forEach(log::warn);
       return ConfigurationCheck.run(console, properties);
@@ -92,5 +109,21 @@ public final class StartCommand implements Callable<Integer>, PlainStart.Options
           // By now lines have the form that the properties ask for.
           advice.forEach(log::warn);
         });
+  }
+
+  /// Applies the environment, then `--set`.
+  ///
+  /// @return warnings
+  private List<String> applyOverrides(Map<String, String> properties) {
+    if (!fromEnvironment) {
+      NodeProperties.override(properties, assignments);
+      return new ArrayList<>(KafkaEnvironment.unusedWarning(System.getenv()));
+    }
+    var environment = KafkaEnvironment.read(System.getenv(), properties, Path.of("/"));
+    properties.clear();
+    properties.putAll(environment.properties());
+    NodeProperties.override(properties, assignments);
+    format.fillIn(environment, properties);
+    return new ArrayList<>(environment.warnings());
   }
 }

@@ -42,6 +42,15 @@ class SecretAdviceTest {
   }
 
   @Test
+  void aFileOfAnotherOwnerStaysReadableForTheNode() throws IOException {
+    Path config = file("server.properties", "rw-r--r--");
+    int service = (Integer) Files.getAttribute(config, "unix:uid") + 1;
+
+    assertThat(SecretAdvice.remedy(config, service, 997))
+        .isEqualTo("chgrp 997 " + config + " && chmod g+r,o-r " + config);
+  }
+
+  @Test
   void aFileWithoutSecretsMayBeReadByAll() throws IOException {
     assertThat(
             SecretAdvice.on(

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -138,16 +137,8 @@ public final class ClusterFormatter {
     }
   }
 
-  /// Whether the text is 16 bytes in URL-safe base64.
-  static boolean isClusterId(@Nullable String text) {
-    if (text == null) {
-      return false;
-    }
-    try {
-      Uuid.fromString(text);
-      return true;
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
+  /// Kafka formats with any text, and compose files use names such as `dev-cluster-1`.
+  static boolean isClusterId(String text) {
+    return text.matches("[\\w.+/=-]{1,255}");
   }
 }

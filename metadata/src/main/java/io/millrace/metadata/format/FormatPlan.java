@@ -208,7 +208,7 @@ record FormatPlan(
         problems.add(
             "--cluster-id "
                 + request.clusterId()
-                + " is not a cluster id (16 bytes in URL-safe base64). One for a new cluster: "
+                + " is not a cluster id (letters, digits and ._+/=-). One for a new cluster: "
                 + newId.get());
         return null;
       }

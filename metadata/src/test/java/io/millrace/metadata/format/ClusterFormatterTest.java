@@ -188,7 +188,7 @@ class ClusterFormatterTest {
     assertThat(refused(FormatRequests.in(A).cluster("my cluster")))
         .singleElement()
         .asString()
-        .contains("my cluster", "base64");
+        .contains("my cluster", "letters, digits");
   }
 
   @Test

@@ -246,6 +246,7 @@ final class NodeConfigParser {
     if (meant.isEmpty()) {
       (KeyPolicy.isMeaningless(key) ? ignored : unknown).add(key);
     } else if (Spelling.isGrave(listenerKeys.setting(meant.get()).orElse(meant.get()))
+        && !isUnusedSaslSetting(meant.get())
         && !properties.containsKey(meant.get())) {
       problems.add(
           key,
@@ -259,6 +260,12 @@ final class NodeConfigParser {
       warnings.add(
           key + " is unknown to Kafka and has no effect. Did you mean " + meant.get() + "?");
     }
+  }
+
+  /// Without a SASL listener, even the correct spelling would have no effect.
+  private boolean isUnusedSaslSetting(String key) {
+    return key.equals("sasl.enabled.mechanisms")
+        && properties.values().stream().noneMatch(value -> value.matches("(?is).*SASL_.*"));
   }
 
   private boolean isValid(String key, ConfigDef.ConfigKey definition, String value) {

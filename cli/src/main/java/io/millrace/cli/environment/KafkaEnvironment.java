@@ -1,0 +1,132 @@
+package io.millrace.cli.environment;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What the variables of the Apache, Confluent and Bitnami images ask of a node.
+///
+/// @param properties the node's settings
+/// @param clusterId null if no variable sets it
+/// @param initialControllers null if no variable sets them
+public record KafkaEnvironment(
+    Map<String, String> properties,
+    @Nullable String clusterId,
+    @Nullable String initialControllers,
+    List<ScramUser> users,
+    List<String> warnings) {
+
+  /// The id with which the `apache/kafka` image formats if `CLUSTER_ID` is not set.
+  private static final String DEFAULT_CLUSTER_ID = "5L6g3nShT-eMCtK--X86sw";
+
+  /// The launcher passes the JVM options on, and KRaft is the only mode.
+  private static final Set<String> HANDLED =
+      Set.of(
+          "KAFKA_OPTS",
+          "KAFKA_HEAP_OPTS",
+          "KAFKA_JVM_PERFORMANCE_OPTS",
+          "KAFKA_GC_LOG_OPTS",
+          "KAFKA_ENABLE_KRAFT");
+
+  /// A warning for a node that was started without `--from-env`; empty if no variable is set.
+  public static List<String> unusedWarning(Map<String, String> environment) {
+    Set<String> names = new Variables(environment).remaining().keySet();
+    return names.isEmpty()
+        ? List.of()
+        : List.of(
+            "These environment variables are ignored without `start --from-env`: "
+                + String.join(", ", names));
+  }
+
+  /// @param file the settings of the configuration file, which variables override
+  /// @param root the directory that has `etc/kafka/secrets` and Bitnami's folders
+  public static KafkaEnvironment read(
+      Map<String, String> environment, Map<String, String> file, Path root) {
+    Variables variables = new Variables(environment);
+    Set<String> names = variables.remaining().keySet();
+    boolean bitnami =
+        names.stream().anyMatch(name -> name.startsWith(SettingVariables.BITNAMI_PREFIX));
+    List<String> unsupported =
+        names.stream().filter(name -> name.matches("KAFKA_(JMX|LOG4J|TOOLS_LOG4J)_.*")).toList();
+    unsupported.forEach(names::remove);
+    names.removeAll(HANDLED);
+
+    String clusterId = null;
+    for (String name : List.of("KAFKA_KRAFT_CLUSTER_ID", "KAFKA_CLUSTER_ID", "CLUSTER_ID")) {
+      clusterId = variables.take(name).map(String::strip).orElse(clusterId);
+    }
+    String controllers = variables.take("KAFKA_INITIAL_CONTROLLERS").orElse(null);
+    Map<String, String> stores = secrets(variables, root.resolve("etc/kafka/secrets"));
+    BitnamiTls tls = new BitnamiTls(variables, root);
+    BitnamiSasl sasl = new BitnamiSasl(variables);
+
+    Map<String, String> properties = new LinkedHashMap<>(file);
+    SettingVariables.apply(variables.remaining(), properties);
+    properties.putAll(stores);
+    fillIn(properties, environment);
+    if (bitnami || tls.isSet()) {
+      tls.apply(properties);
+    }
+    List<ScramUser> users = sasl.apply(properties);
+
+    List<String> warnings = new ArrayList<>();
+    if (!unsupported.isEmpty()) {
+      warnings.add(
+          "These variables configure JMX or Log4j, and have no effect: "
+              + String.join(", ", unsupported));
+    }
+    return new KafkaEnvironment(properties, clusterId, controllers, users, warnings);
+  }
+
+  /// The cluster id for a node without one; empty if it has data, since that may have another id.
+  public static Optional<String> defaultClusterId(Map<String, String> properties) {
+    String logDir = properties.getOrDefault("log.dir", "/tmp/kafka-logs");
+    boolean formatted =
+        Stream.of(
+                properties.getOrDefault("log.dirs", logDir),
+                properties.getOrDefault("metadata.log.dir", ""))
+            .flatMap(list -> Arrays.stream(list.split(",")))
+            .filter(directory -> !directory.isBlank())
+            .anyMatch(directory -> Files.exists(Path.of(directory.strip(), "meta.properties")));
+    return formatted ? Optional.empty() : Optional.of(DEFAULT_CLUSTER_ID);
+  }
+
+  private static Map<String, String> secrets(Variables variables, Path folder) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    Map.of("KEYSTORE", "ssl.keystore.location", "TRUSTSTORE", "ssl.truststore.location")
+        .forEach((store, key) ->
+            variables
+                .take("KAFKA_SSL_" + store + "_FILENAME")
+                .ifPresent(name -> settings.put(key, folder.resolve(name).toString())));
+    Map.of(
+            "KAFKA_SSL_KEY_CREDENTIALS", "ssl.key.password",
+            "KAFKA_SSL_KEYSTORE_CREDENTIALS", "ssl.keystore.password",
+            "KAFKA_SSL_TRUSTSTORE_CREDENTIALS", "ssl.truststore.password")
+        .forEach((variable, key) ->
+            variables
+                .take(variable)
+                .ifPresent(
+                    name -> settings.put(key, Variables.read(variable, folder.resolve(name)))));
+    return settings;
+  }
+
+  private static void fillIn(Map<String, String> properties, Map<String, String> environment) {
+    properties.remove("advertised.listeners", "");
+    String advertised = properties.get("advertised.listeners");
+    if (advertised != null) {
+      properties.putIfAbsent("listeners", advertised.replaceAll("://[^,]*:", "://0.0.0.0:"));
+    }
+    String dataDirectory = environment.get("MILLRACE_DATA_DIR");
+    if (dataDirectory != null && !properties.containsKey("log.dir")) {
+      properties.putIfAbsent("log.dirs", dataDirectory);
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.millrace.cli.environment;
+
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.input.TextFile;
+import io.millrace.cli.input.TextInput;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The `KAFKA_*` variables and `CLUSTER_ID`. Variables with a special meaning are taken out one by
+/// one; those that remain are broker settings.
+final class Variables {
+  private final SortedMap<String, String> remaining = new TreeMap<>();
+
+  Variables(Map<String, String> environment) {
+    environment.forEach((name, value) -> {
+      if (name.equals("CLUSTER_ID") || (name.startsWith("KAFKA_") && !isUnrelated(name, value))) {
+        remaining.put(name, value);
+      }
+    });
+  }
+
+  /// Kubernetes injects variables for each service, such as `kafka` or `kafka-ui`.
+  private static boolean isUnrelated(String name, String value) {
+    return name.matches("KAFKA_(HOME|VERSION)")
+        || name.matches(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_\\d+_(TCP|UDP|SCTP)(_.+)?)")
+        || (name.endsWith("_PORT") && value.matches("(tcp|udp|sctp)://.*"));
+  }
+
+  /// Removes a variable and returns its value, or the content of the file that `NAME_FILE` names.
+  Optional<String> take(String name) {
+    String value = remaining.remove(name);
+    String file = remaining.remove(name + "_FILE");
+    if (file != null && !file.isBlank()) {
+      value = read(name + "_FILE", Path.of(file));
+    }
+    return Optional.ofNullable(value).filter(text -> !text.isBlank());
+  }
+
+  SortedMap<String, String> remaining() {
+    return remaining;
+  }
+
+  /// The text of a file without its final line breaks.
+  static String read(String variable, Path file) {
+    try {
+      return TextFile.read(file).replaceFirst("[\r\n]+\\z", "");
+    } catch (IOException e) {
+      throw CommandFailure.usage(
+          variable + ": cannot read " + file + ": " + TextInput.reason(e),
+          "mount the file, and make it readable for the node's user");
+    }
+  }
+}
