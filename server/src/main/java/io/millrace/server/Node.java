@@ -97,6 +97,7 @@ public final class Node implements AutoCloseable {
     NodeRoutes all =
         new NodeRoutes(
             this::state,
+            () -> assembly.syncState(state()),
             new NodeMetrics(world, assembly.requestPath(), sources),
             new MetricsSecurity(config.properties()));
     routes = all;

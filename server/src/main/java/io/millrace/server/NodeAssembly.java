@@ -34,6 +34,7 @@ import io.millrace.server.config.ModuleSettings;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.feature.FeatureInstance;
 import io.millrace.server.http.NodeState;
+import io.millrace.server.http.SyncState;
 import io.millrace.server.metrics.BorrowedMetrics;
 import io.millrace.server.metrics.source.ClusterFigures;
 import io.millrace.server.metrics.source.ControllerFigures;
@@ -410,6 +411,17 @@ public final class NodeAssembly {
         quorumNode.raft().client().leaderAndEpoch().leaderId().isPresent()
             && !quorumNode.raft().hasLostLeader();
     return hasLeader ? NodeState.READY : NodeState.NO_QUORUM_LEADER;
+  }
+
+  /// Any thread.
+  NodeState syncState(NodeState state) {
+    QuorumNode quorumNode = Invariant.present(quorum, "quorum");
+    return SyncState.of(
+        state,
+        config.nodeId(),
+        config.roles().controller(),
+        quorumNode.raft().membership(),
+        quorumNode.image().topics());
   }
 
   /// The port of each listener.

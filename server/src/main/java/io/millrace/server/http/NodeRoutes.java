@@ -9,19 +9,26 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Builds the route table that the metrics listener serves and the console extends.
-public record NodeRoutes(Supplier<NodeState> state, NodeMetrics metrics, MetricsSecurity security) {
+///
+/// @param syncState see [SyncState]
+public record NodeRoutes(
+    Supplier<NodeState> state,
+    Supplier<NodeState> syncState,
+    NodeMetrics metrics,
+    MetricsSecurity security) {
 
   /// @param withMetrics false on an address other than `metrics.listener`
   public HttpRoutes table(boolean withMetrics) {
     // Liveness ignores the rest of the cluster: restarting this node would not repair a quorum.
     HttpRoutes routes =
         new HttpRoutes()
-            .get("/livez", probe(now -> now != NodeState.FAILED))
-            .get("/readyz", probe(now -> now == NodeState.READY));
+            .get("/livez", probe(state, now -> now != NodeState.FAILED))
+            .get("/readyz", probe(state, now -> now == NodeState.READY))
+            .get("/syncz", probe(syncState, now -> now == NodeState.READY));
     return withMetrics ? routes.get("/metrics", new MetricsRoute(metrics, security)) : routes;
   }
 
-  private HttpRoute probe(Predicate<NodeState> passes) {
+  private static HttpRoute probe(Supplier<NodeState> state, Predicate<NodeState> passes) {
     return (_, _) -> {
       NodeState now = state.get();
       Answer response =

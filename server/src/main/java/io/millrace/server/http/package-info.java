@@ -1,4 +1,4 @@
-/// The HTTP routes of every node: `/metrics`, `/livez` and `/readyz`.
+/// The HTTP routes of every node: `/metrics`, `/livez`, `/readyz` and `/syncz`.
 ///
 /// Outside the deterministic core: a scrape blocks a virtual thread of its own.
 @NullMarked

@@ -78,7 +78,9 @@ class NodeRoutesTest {
             "127.0.0.1",
             0,
             null,
-            () -> new NodeRoutes(() -> state, metrics, new MetricsSecurity(properties)).table(true),
+            () ->
+                new NodeRoutes(() -> state, () -> state, metrics, new MetricsSecurity(properties))
+                    .table(true),
             Limits.USUAL);
   }
 
