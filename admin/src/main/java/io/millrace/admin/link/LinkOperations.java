@@ -1,0 +1,46 @@
+package io.millrace.admin.link;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.millrace.admin.api.Operation;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The operations on cluster links. Changes go to the cluster that has the mirror topics.
+public final class LinkOperations {
+  public record LinkName(String name) {}
+
+  /// @param name null for all links
+  public record LinkQuery(@Nullable String name) {}
+
+  public static final Operation<LinkSpec, LinkPlan> CREATE =
+      Operation.change("links/create", "Mirrors topics of a remote cluster.", LinkSpec.class, new TypeReference<>() {});
+
+  public static final Operation<LinkName, LinkPlan> PAUSE = change("pause", "Pauses mirroring.");
+
+  public static final Operation<LinkName, LinkPlan> RESUME =
+      change("resume", "Resumes mirroring, or cancels a planned switch.");
+
+  public static final Operation<LinkName, LinkPlan> DELETE =
+      change("delete", "Deletes a link and keeps its topics.");
+
+  public static final Operation<LinkName, LinkPlan> PROMOTE =
+      change("promote", "Makes the mirror writable after it has copied everything.");
+
+  public static final Operation<LinkName, LinkPlan> REVERSE =
+      change("reverse", "Exchanges the roles of source and mirror without loss.");
+
+  public static final Operation<LinkName, LinkPlan> FAILOVER =
+      change("failover", "Makes the mirror writable without waiting for the source.");
+
+  public static final Operation<LinkQuery, List<LinkStatus>> STATUS =
+      Operation.status("links/status", "State, lag and RPO of cluster links.", LinkQuery.class, new TypeReference<>() {});
+
+  public static final Operation<LinkName, LinkReport> REPORT =
+      Operation.status("links/report", "The records that failovers have moved to side topics.", LinkName.class, new TypeReference<>() {});
+
+  private LinkOperations() {}
+
+  private static Operation<LinkName, LinkPlan> change(String verb, String summary) {
+    return Operation.change("links/" + verb, summary, LinkName.class, new TypeReference<>() {});
+  }
+}

@@ -1,0 +1,41 @@
+package io.millrace.admin.link;
+
+import java.util.List;
+
+/// The records that failovers have removed from the topics of a link, in both clusters.
+///
+/// @param complete false while more records may be added to the report
+/// @param pending why the report is not complete
+public record LinkReport(String name, boolean complete, List<String> pending, List<SavedTail> tails) {
+
+  /// A side topic has the name of its topic with this suffix, and the same partitions.
+  public static final String SIDE_TOPIC_SUFFIX = ".diverged";
+
+  // Headers that follow a saved record's own. Their values are text.
+  public static final String OFFSET_HEADER = "millrace.link.offset";
+  public static final String LEADER_EPOCH_HEADER = "millrace.link.leader.epoch";
+  public static final String PRODUCER_HEADER = "millrace.link.producer.id";
+
+  /// `none`, `committed` or `open`. Records of aborted transactions are not saved.
+  public static final String TRANSACTION_HEADER = "millrace.link.transaction";
+
+  /// One truncation of one partition.
+  ///
+  /// @param clusterId the cluster that has the side topic
+  /// @param fromOffset the offset at which the log was truncated
+  /// @param toOffset the log end before that
+  /// @param records the number saved, including records below `fromOffset` whose transaction the
+  ///   failover aborted
+  /// @param producerIds at most 100
+  public record SavedTail(
+      String clusterId,
+      String topic,
+      int partition,
+      long fromOffset,
+      long toOffset,
+      long records,
+      long committedTransactions,
+      List<Long> producerIds,
+      String sideTopic,
+      long savedAtMs) {}
+}

@@ -1,0 +1,36 @@
+package io.millrace.admin.link;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The definition of a link. Filters are names in which `*` matches any text. An empty include list
+/// selects everything, except topics whose names begin with `__`.
+///
+/// @param remote the NAME of the broker settings `link.remote.NAME.*`
+/// @param prefix prepended to the names of mirror topics
+/// @param settingsExclude topic settings that are not copied
+/// @param replicationFactor of mirror topics; by default the source's, at most the number of brokers
+public record LinkSpec(
+    String name,
+    String remote,
+    List<String> topicsInclude,
+    List<String> topicsExclude,
+    List<String> groupsInclude,
+    List<String> groupsExclude,
+    List<String> settingsExclude,
+    @Nullable String prefix,
+    @Nullable Boolean acls,
+    @Nullable Boolean quotas,
+    @Nullable Integer replicationFactor) {
+
+  /// A link for these topics and all groups.
+  public static LinkSpec of(String name, String remote, List<String> topics) {
+    return new LinkSpec(
+        name, remote, topics, List.of(), List.of(), List.of(), List.of(), null, null, null, null);
+  }
+
+  public LinkSpec withRemote(String other) {
+    return new LinkSpec(name, other, topicsInclude, topicsExclude, groupsInclude, groupsExclude,
+        settingsExclude, prefix, acls, quotas, replicationFactor);
+  }
+}

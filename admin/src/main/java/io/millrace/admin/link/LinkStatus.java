@@ -1,0 +1,58 @@
+package io.millrace.admin.link;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A link as this cluster sees it. Lag and RPO are null if unknown for any partition.
+///
+/// @param epoch rises with each attempt to change the primary cluster
+/// @param writable whether the leaders of all partitions accept writes
+/// @param lag offsets that the source had at the last contact, and that the mirror lacks
+/// @param rpoMs a failover now would keep all records that the source committed this long ago
+/// @param atomicity of transactions at a failover
+/// @param waitingFor the condition for leaving a transitional state
+/// @param problems errors that need attention; empty for a healthy link
+/// @param skipped selected topics and groups that are not copied, each with the reason
+public record LinkStatus(
+    LinkSpec link,
+    String remoteClusterId,
+    LinkState state,
+    int epoch,
+    long stateSinceMs,
+    boolean writable,
+    @Nullable Long lag,
+    @Nullable Long rpoMs,
+    String atomicity,
+    @Nullable String waitingFor,
+    List<String> problems,
+    List<String> skipped,
+    List<LinkedTopicStatus> topics) {
+
+  public static final String PER_PARTITION = "per partition";
+
+  /// @param failure why this topic is no longer mirrored; its data is kept
+  /// @param partitions those whose leaders have reported
+  public record LinkedTopicStatus(
+      String topic,
+      int partitionCount,
+      @Nullable String failure,
+      @Nullable Long lag,
+      @Nullable Long rpoMs,
+      List<LinkedPartitionStatus> partitions) {}
+
+  /// @param endOffset the high watermark in this cluster
+  /// @param switchOffset the first offset that this cluster wrote after it became the primary
+  /// @param drained writes are refused, all records are replicated, and no transaction is open
+  /// @param verified the source has confirmed that this log is a prefix of its own
+  public record LinkedPartitionStatus(
+      String topic,
+      int partition,
+      long endOffset,
+      @Nullable Long switchOffset,
+      @Nullable Long lag,
+      @Nullable Long rpoMs,
+      boolean writable,
+      boolean drained,
+      boolean verified,
+      @Nullable String error) {}
+}
