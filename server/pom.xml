@@ -17,6 +17,7 @@
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-coordination</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-tiering</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-linking</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-network</artifactId></dependency>
     <dependency><groupId>org.apache.datasketches</groupId><artifactId>datasketches-java</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>

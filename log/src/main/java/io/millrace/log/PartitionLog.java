@@ -162,6 +162,11 @@ public final class PartitionLog {
     original.log.epochs.forEach(log.epochs::assign);
   }
 
+  /// The wall clock that this log uses for timestamps.
+  public long nowMs() {
+    return log.nowMs();
+  }
+
   public LeaderEpochs epochs() {
     return log.epochs;
   }

@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import io.millrace.log.producer.ActiveProducer;
+import io.millrace.log.producer.ProducerState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,10 @@ public final class ProducerStates {
   /// All producers that have not expired, in the order in which they appeared.
   public List<ActiveProducer> activeProducers() {
     return log.producers.active();
+  }
+
+  public @Nullable ProducerState state(long producerId) {
+    return log.producers.producer(producerId);
   }
 
   public int count() {

@@ -5,6 +5,7 @@ import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.metadata.image.ImageListener;
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.fetcher.ReplicaFetchers;
@@ -118,7 +119,8 @@ public final class Partitions implements ImageListener {
     this.brokerId = brokerId;
     this.directories = directories;
     this.environment = environment;
-    this.settings = settings;
+    this.settings =
+        (image, topic) -> settings.of(image, topic).withLink(LinkedTopic.of(image, topic));
     this.services =
         new BrokerServices(
             brokerId,
@@ -297,7 +299,7 @@ public final class Partitions implements ImageListener {
     }
     ConfigurationsDelta configs = delta.configsDelta();
     if (configs != null) {
-      reconfigure(configs, image);
+      reconfigure(configs, delta.image(), image);
     }
     fetchers.begin();
   }
@@ -418,7 +420,7 @@ public final class Partitions implements ImageListener {
     logs.delete(partition);
   }
 
-  private void reconfigure(ConfigurationsDelta configs, MetadataImage image) {
+  private void reconfigure(ConfigurationsDelta configs, MetadataImage before, MetadataImage image) {
     boolean all = false;
     for (ConfigResource resource : configs.changes().keySet()) {
       all |= resource.type() == ConfigResource.Type.BROKER;
@@ -428,6 +430,7 @@ public final class Partitions implements ImageListener {
     }
     for (HostedTopic topic : table.topics()) {
       if (all
+          || LinkedTopic.differs(before, image, topic.name())
           || configs
               .changes()
               .containsKey(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))) {

@@ -73,6 +73,26 @@ public final class NodeCredentials {
     return read(listener, CONTROLLERS, mechanism, settings);
   }
 
+  /// For another cluster.
+  ///
+  /// @param settings parsed `sasl.*` settings of a Kafka client
+  /// @throws ConfigException if they name no usable identity
+  public static PeerCredentials ofClient(Map<String, ?> settings) {
+    String mechanism = mechanism(SaslConfigs.SASL_MECHANISM, settings);
+    AppConfigurationEntry entry;
+    try {
+      entry = JaasContext.loadClientContext(settings).configurationEntries().getFirst();
+    } catch (IllegalArgumentException _) {
+      // Its message may quote parts of a password.
+      throw new ConfigException("sasl.jaas.config is missing or malformed");
+    }
+    if (hasPassword(mechanism)
+        && !entry.getOptions().keySet().containsAll(List.of("username", "password"))) {
+      throw new ConfigException("sasl.jaas.config needs a username and a password");
+    }
+    return credentials(mechanism, entry, settings);
+  }
+
   private static String mechanism(String key, Map<String, ?> settings) {
     String mechanism = String.valueOf(settings.get(key));
     if (!MECHANISMS.contains(mechanism)) {
@@ -147,7 +167,11 @@ public final class NodeCredentials {
 
   private static PeerCredentials read(
       ListenerName listener, String key, String mechanism, Map<String, ?> settings) {
-    AppConfigurationEntry entry = entry(listener, key, mechanism, settings);
+    return credentials(mechanism, entry(listener, key, mechanism, settings), settings);
+  }
+
+  private static PeerCredentials credentials(
+      String mechanism, AppConfigurationEntry entry, Map<String, ?> settings) {
     return hasPassword(mechanism)
         ? new PasswordCredentials(
             mechanism,

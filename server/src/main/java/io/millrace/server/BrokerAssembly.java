@@ -77,6 +77,7 @@ final class BrokerAssembly {
       ClientClusterView clients,
       Authorization authorization,
       List<FeatureInstance> extensions,
+      UserRequests local,
       EventLoop dutyLoop,
       BiConsumer<String, Throwable> onFault,
       Runnable onServing) {
@@ -146,6 +147,9 @@ final class BrokerAssembly {
             quorum,
             peers.brokers(),
             partitions,
+            coordinators.groups(),
+            coordinators.transactions(),
+            request -> local.askAsNode(configs.node().listeners().interBroker(), request),
             dutyLoop);
     Features.ALL.forEach(feature -> features.add(feature.create(context)));
     features.addAll(extensions);

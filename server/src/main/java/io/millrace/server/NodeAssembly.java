@@ -332,6 +332,7 @@ public final class NodeAssembly {
               clients,
               rights.authorization(),
               extensions,
+              userRequests,
               dutyLoop,
               onFault,
               () -> serveClients(rights, onReady));

@@ -10,11 +10,16 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.security.Caller;
 import io.millrace.security.ClientIdentity;
+import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
 /// Requests that a part of this process makes for a user. The node's own handlers answer them, so
@@ -56,6 +61,20 @@ final class UserRequests {
       }
     });
     return answer;
+  }
+
+  /// A request on the node's own account.
+  CompletableFuture<ApiMessage> askAsNode(ListenerName listener, ApiMessage body) {
+    var caller =
+        new Caller(
+            ApiKeys.forId(body.apiKey()),
+            KafkaPrincipal.ANONYMOUS,
+            listener,
+            SecurityProtocol.PLAINTEXT,
+            InetAddress.getLoopbackAddress(),
+            "millrace-node",
+            ClientInformation.EMPTY);
+    return ask(caller.node(), body);
   }
 
   private static short latest(ApiKeys api) {

@@ -35,6 +35,7 @@ class ArchitectureTest {
           "replication",
           "coordination",
           "tiering",
+          "linking",
           "server");
 
   /// Shells: they run the core in a process and may touch the world.
@@ -51,6 +52,7 @@ class ArchitectureTest {
                       "replication",
                       "coordination",
                       "tiering",
+                      "linking",
                       "server")
                   && !isIn(type, "tiering.store.real", "network.http", "server.http")
                   && !type.getName().startsWith("io.millrace.server.Node$")

@@ -2,7 +2,11 @@ package io.millrace.simulation;
 
 import static io.millrace.simulation.SharedLoader.RUNS;
 
+import io.millrace.simulation.scene.LinkSecurityScenes;
+import io.millrace.simulation.scene.LinkStorageScenes;
+import io.millrace.simulation.scene.MirrorScenes;
 import io.millrace.simulation.scene.SeparateClusterScenes;
+import io.millrace.simulation.scene.SwitchScenes;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -19,7 +23,12 @@ class LinkScenesTest {
 
   static Stream<Method> scenes() {
     Pattern selected = Pattern.compile(System.getProperty("simulation.scene", ""));
-    return Stream.of(SeparateClusterScenes.class)
+    return Stream.of(
+            SeparateClusterScenes.class,
+            MirrorScenes.class,
+            SwitchScenes.class,
+            LinkStorageScenes.class,
+            LinkSecurityScenes.class)
         .flatMap(scenes -> Arrays.stream(scenes.getDeclaredMethods()))
         .filter(method -> Modifier.isPublic(method.getModifiers()))
         .filter(method -> selected.matcher(method.toString()).find())

@@ -69,6 +69,20 @@ public final class ApiJson {
     }
   }
 
+  /// Reads what [#write] has written, ignoring unknown fields.
+  ///
+  /// @throws SerializationException if `json` is malformed
+  public static <T> T read(Class<T> type, String json) {
+    try {
+      return MAPPER
+          .readerFor(type)
+          .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .readValue(json);
+    } catch (JsonProcessingException e) {
+      throw new SerializationException("Malformed " + type.getSimpleName(), e);
+    }
+  }
+
   static String fieldName(RecordComponent component) {
     return NAMES.translate(component.getName());
   }

@@ -13,7 +13,11 @@ public final class LinkOperations {
   public record LinkQuery(@Nullable String name) {}
 
   public static final Operation<LinkSpec, LinkPlan> CREATE =
-      Operation.change("links/create", "Mirrors topics of a remote cluster.", LinkSpec.class, new TypeReference<>() {});
+      Operation.change(
+          "links/create",
+          "Mirrors topics of a remote cluster.",
+          LinkSpec.class,
+          new TypeReference<>() {});
 
   public static final Operation<LinkName, LinkPlan> PAUSE = change("pause", "Pauses mirroring.");
 
@@ -33,10 +37,18 @@ public final class LinkOperations {
       change("failover", "Makes the mirror writable without waiting for the source.");
 
   public static final Operation<LinkQuery, List<LinkStatus>> STATUS =
-      Operation.status("links/status", "State, lag and RPO of cluster links.", LinkQuery.class, new TypeReference<>() {});
+      Operation.status(
+          "links/status",
+          "State, lag and RPO of cluster links.",
+          LinkQuery.class,
+          new TypeReference<>() {});
 
   public static final Operation<LinkName, LinkReport> REPORT =
-      Operation.status("links/report", "The records that failovers have moved to side topics.", LinkName.class, new TypeReference<>() {});
+      Operation.status(
+          "links/report",
+          "The records that failovers have moved to side topics.",
+          LinkName.class,
+          new TypeReference<>() {});
 
   private LinkOperations() {}
 

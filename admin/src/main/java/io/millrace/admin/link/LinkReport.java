@@ -6,7 +6,8 @@ import java.util.List;
 ///
 /// @param complete false while more records may be added to the report
 /// @param pending why the report is not complete
-public record LinkReport(String name, boolean complete, List<String> pending, List<SavedTail> tails) {
+public record LinkReport(
+    String name, boolean complete, List<String> pending, List<SavedTail> tails) {
 
   /// A side topic has the name of its topic with this suffix, and the same partitions.
   public static final String SIDE_TOPIC_SUFFIX = ".diverged";

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// @param remote the NAME of the broker settings `link.remote.NAME.*`
 /// @param prefix prepended to the names of mirror topics
 /// @param settingsExclude topic settings that are not copied
-/// @param replicationFactor of mirror topics; by default the source's, at most the number of brokers
+/// @param replicationFactor of mirror topics; by default the source's, at most the number of
+///   brokers
 public record LinkSpec(
     String name,
     String remote,
@@ -30,7 +31,17 @@ public record LinkSpec(
   }
 
   public LinkSpec withRemote(String other) {
-    return new LinkSpec(name, other, topicsInclude, topicsExclude, groupsInclude, groupsExclude,
-        settingsExclude, prefix, acls, quotas, replicationFactor);
+    return new LinkSpec(
+        name,
+        other,
+        topicsInclude,
+        topicsExclude,
+        groupsInclude,
+        groupsExclude,
+        settingsExclude,
+        prefix,
+        acls,
+        quotas,
+        replicationFactor);
   }
 }

@@ -7,6 +7,7 @@ import io.millrace.log.inspect.PartitionReport;
 import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.metadata.format.DirectoryChecks;
 import io.millrace.metadata.format.MetaPropertiesFile;
+import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.raft.MetadataLog;
 import io.millrace.metadata.raft.QuorumStateFile;
 import io.millrace.metadata.stored.Admission;
@@ -111,7 +112,8 @@ final class Examination {
         .configs()
         .resourceData()
         .forEach((resource, settings) -> {
-          if (resource.type() == ConfigResource.Type.TOPIC) {
+          if (resource.type() == ConfigResource.Type.TOPIC
+              && !LinkStore.isStoredName(resource.name())) {
             OutdatedSettings.of(settings.toMap())
                 .forEach((name, value) ->
                     findings.add(

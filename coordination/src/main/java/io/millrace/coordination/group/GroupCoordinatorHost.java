@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -154,6 +155,25 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   /// The groups of one partition of the offsets topic; fails if it is not loaded here. Any thread.
   public CompletableFuture<List<GroupView>> groups(TopicPartition shard) {
     return runtime.scheduleReadOperation("look-at-groups", shard, GroupView::of);
+  }
+
+  /// Stores offsets regardless of group membership. Any thread.
+  ///
+  /// @param decide gets the shard's groups, on its loop, and returns the offsets to store
+  public CompletableFuture<Void> importOffsets(
+      int shard, Function<List<GroupView>, List<ImportedOffset>> decide) {
+    return runtime.scheduleWriteOperation(
+        "import-offsets",
+        new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, shard),
+        state -> {
+          long nowMs = hosting.time().milliseconds();
+          List<CoordinatorRecord> records =
+              decide.apply(GroupView.of(state, Long.MAX_VALUE)).stream()
+                  .map(offset -> offset.toRecord(nowMs))
+                  .toList();
+          return new CoordinatorResult<>(
+              records, null, null, /* replayRecords= */ true, /* isAtomic= */ false);
+        });
   }
 
   public GroupCoordinatorConfig config() {

@@ -88,6 +88,20 @@ public record LogConfig(
     return tier.copies() && own != TierConfig.AS_RETENTION ? own : whole;
   }
 
+  /// This without retention by time or size. Segments with a remote copy still leave the disk.
+  public LogConfig withoutRetention() {
+    return with(
+        Map.of(
+            TopicConfig.RETENTION_MS_CONFIG,
+            "-1",
+            TopicConfig.RETENTION_BYTES_CONFIG,
+            "-1",
+            TopicConfig.LOCAL_LOG_RETENTION_MS_CONFIG,
+            String.valueOf(localRetentionMs()),
+            TopicConfig.LOCAL_LOG_RETENTION_BYTES_CONFIG,
+            String.valueOf(localRetentionBytes())));
+  }
+
   /// Whether nothing is acknowledged before it is synced.
   public boolean syncsBeforeAck() {
     return flushMessages <= 1;

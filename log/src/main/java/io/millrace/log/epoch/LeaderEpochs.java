@@ -115,6 +115,20 @@ public final class LeaderEpochs {
     return new EpochEnd(higher == 0 ? epoch : epochs[higher - 1], starts[higher]);
   }
 
+  /// Like [#endOffsetFor], for a log whose leader does not record its own epoch: an epoch above the
+  /// latest ends at the log end.
+  public EpochEnd mirroredEndOffsetFor(int epoch, long logEndOffset) {
+    return epoch > latestEpoch()
+        ? new EpochEnd(count == 0 ? epoch : latestEpoch(), logEndOffset)
+        : endOffsetFor(epoch, logEndOffset);
+  }
+
+  /// The first offset with this epoch or a later one.
+  public long startOffsetFor(int epoch, long logEndOffset) {
+    int index = firstHigher(epoch - 1);
+    return index == count ? logEndOffset : starts[index];
+  }
+
   /// The epoch that the record at `offset` has, -1 when the offset lies before all that is known.
   public int epochForOffset(long offset) {
     int found = Arrays.binarySearch(starts, 0, count, offset);

@@ -22,6 +22,9 @@ public final class ProducerState {
   /// -1 when no transaction is open.
   long currentTxnFirstOffset = -1;
 
+  /// -1 if unknown: snapshots do not have it.
+  long lastMarkerOffset = -1;
+
   private final int[] lastSequences = new int[BATCHES];
   private final long[] lastOffsets = new long[BATCHES];
   private final int[] offsetDeltas = new int[BATCHES];
@@ -70,6 +73,11 @@ public final class ProducerState {
 
   public long lastOffset() {
     return count == 0 ? -1 : lastOffsets[slot(count - 1)];
+  }
+
+  /// The offset of the last batch or marker; -1 if unknown.
+  long lastWriteOffset() {
+    return Math.max(lastOffset(), lastMarkerOffset);
   }
 
   public int lastOffsetDelta() {

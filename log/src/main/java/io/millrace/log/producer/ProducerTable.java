@@ -298,6 +298,7 @@ public final class ProducerTable {
     state.toEpoch(epoch);
     state.coordinatorEpoch = control.coordinatorEpoch;
     state.lastTimestampMs = timestamp;
+    state.lastMarkerOffset = BatchHeader.baseOffset(bytes, at);
     long firstOffset = state.currentTxnFirstOffset;
     if (firstOffset < 0) {
       return null;

@@ -27,7 +27,7 @@ public final class ProducerIds {
   /// The next block is fetched when no more than this many ids are left.
   private static final int PREFETCH_AT = 100;
 
-  private static final long ERA = 1L << 40;
+  public static final long ERA = 1L << 40;
   private static final long RETRY_NANOS = 50_000_000;
 
   private final EventLoop loop;

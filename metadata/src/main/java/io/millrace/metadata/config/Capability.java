@@ -21,6 +21,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 /// The constants' names are stored: do not rename them.
 public enum Capability {
   REGIONS("A region setting"),
+  LINKS("A cluster link"),
   TIER_STORE("Tiering to tier.store", false);
 
   private static final String PREFIX = "millrace.";

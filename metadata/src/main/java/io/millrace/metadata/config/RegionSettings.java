@@ -1,5 +1,6 @@
 package io.millrace.metadata.config;
 
+import io.millrace.metadata.link.LinkStore;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -89,7 +90,8 @@ public record RegionSettings(int minInSyncRacks, @Nullable String preferredLeade
   /// Kafka's checker with these names added. Images drop every setting that it does not support.
   public static SupportedConfigChecker supportedConfigs() {
     SupportedConfigChecker kafka = new DefaultSupportedConfigChecker();
-    return (type, name) -> KEYS.containsKey(name) || kafka.isSupported(type, name);
+    return (type, name) ->
+        KEYS.containsKey(name) || LinkStore.isStoredName(name) || kafka.isSupported(type, name);
   }
 
   private static Object resolve(String name, Map<?, ?>[] layers) {

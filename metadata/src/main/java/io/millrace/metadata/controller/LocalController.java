@@ -20,12 +20,14 @@ import org.apache.kafka.common.message.ControllerRegistrationRequestData;
 import org.apache.kafka.common.message.ControllerRegistrationResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
+import org.apache.kafka.controller.LinkRecords;
 import org.apache.kafka.metadata.BrokerHeartbeatReply;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +92,8 @@ public final class LocalController {
                           new CreateTopicsRequest(create, version)
                               .getErrorResponse(failure)
                               .data());
+          case IncrementalAlterConfigsRequestData links ->
+              LinkRecords.write(controller, context(request, version, 0), links);
           default -> throw new IllegalArgumentException("no request of a broker: " + request);
         };
     response.thenAccept(onAnswer::accept);

@@ -42,32 +42,51 @@ public final class RestoredTopics {
             return created;
           }
           List<ApiMessageAndVersion> records = new ArrayList<>(created.records());
-          for (ApiMessageAndVersion record : records) {
-            if (record.message() instanceof TopicRecord topic) {
-              topic.setTopicId(topicId);
-            } else if (record.message() instanceof PartitionRecord partition) {
-              partition.setTopicId(topicId).setLeaderEpoch(leaderEpoch);
-            }
-          }
-          if (nextProducerId(controller) < firstProducerId) {
-            records.add(
-                new ApiMessageAndVersion(
-                    new ProducerIdsRecord()
-                        .setBrokerId(-1)
-                        .setBrokerEpoch(-1)
-                        .setNextProducerId(firstProducerId),
-                    (short) 0));
-          }
+          assign(records, topicId, leaderEpoch);
+          skipProducerIds(controller, firstProducerId, records);
           created.response().topics().forEach(topic -> topic.setTopicId(topicId));
           return ControllerResult.atomicOf(records, created.response());
         });
   }
 
+  /// Replaces the topic id and the leader epoch in the records of new partitions.
+  static void assign(List<ApiMessageAndVersion> records, Uuid topicId, int leaderEpoch) {
+    for (ApiMessageAndVersion record : records) {
+      if (record.message() instanceof TopicRecord topic) {
+        topic.setTopicId(topicId);
+      } else if (record.message() instanceof PartitionRecord partition) {
+        partition.setTopicId(topicId).setLeaderEpoch(leaderEpoch);
+      }
+    }
+  }
+
+  static void skipProducerIds(
+      QuorumController controller, long firstProducerId, List<ApiMessageAndVersion> records)
+      throws ReflectiveOperationException {
+    if (nextProducerId(controller) < firstProducerId) {
+      records.add(
+          new ApiMessageAndVersion(
+              new ProducerIdsRecord()
+                  .setBrokerId(-1)
+                  .setBrokerEpoch(-1)
+                  .setNextProducerId(firstProducerId),
+              (short) 0));
+    }
+  }
+
   /// An image may lag, and a record that lowers the id would stop every controller.
   private static long nextProducerId(QuorumController controller)
       throws ReflectiveOperationException {
-    Field field = QuorumController.class.getDeclaredField("producerIdControlManager");
+    return part(controller, "producerIdControlManager", ProducerIdControlManager.class)
+        .nextProducerBlock()
+        .firstProducerId();
+  }
+
+  /// A part of the controller that has no accessor.
+  static <T> T part(QuorumController controller, String name, Class<T> type)
+      throws ReflectiveOperationException {
+    Field field = QuorumController.class.getDeclaredField(name);
     field.setAccessible(true);
-    return ((ProducerIdControlManager) field.get(controller)).nextProducerBlock().firstProducerId();
+    return type.cast(field.get(controller));
   }
 }

@@ -36,12 +36,12 @@ public final class FetchResponseReader {
   }
 
   /// Of the session that the leader keeps, 0 when it keeps none.
-  int sessionId() {
+  public int sessionId() {
     return sessionId;
   }
 
   /// How long the leader held the request; -1 unless the session is pipelined.
-  long heldNanos() {
+  public long heldNanos() {
     return heldNanos;
   }
 

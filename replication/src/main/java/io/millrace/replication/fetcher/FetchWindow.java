@@ -6,13 +6,13 @@ package io.millrace.replication.fetcher;
 /// [#REQUESTS_PER_ROUND_TRIP] requests over each round trip while records flow, so that a new batch
 /// waits for a small part of one. Together they ask for twice what the link recently delivered in a
 /// round trip: the window doubles until the link is full, and shrinks when the link slows down.
-final class FetchWindow {
+public final class FetchWindow {
 
   /// Paced requests and acknowledgements together.
-  static final int MAX_IN_FLIGHT = 32;
+  public static final int MAX_IN_FLIGHT = 32;
 
-  static final int MIN_REQUEST_BYTES = 128 << 10;
-  static final int MAX_REQUEST_BYTES = 4 << 20;
+  public static final int MIN_REQUEST_BYTES = 128 << 10;
+  public static final int MAX_REQUEST_BYTES = 4 << 20;
 
   private static final int REQUESTS_PER_ROUND_TRIP = 16;
 
@@ -42,15 +42,15 @@ final class FetchWindow {
   private long bytesPerRoundTrip;
 
   /// The state of the link when a request was sent.
-  record Sent(long nanos, long receivedBytes) {}
+  public record Sent(long nanos, long receivedBytes) {}
 
-  Sent onRequest(long nowNanos) {
+  public Sent onRequest(long nowNanos) {
     lastRequestNanos = nowNanos;
     return new Sent(nowNanos, receivedBytes);
   }
 
   /// @param heldNanos how long the leader held the request
-  void onResponse(Sent sent, long heldNanos, int bytes, long nowNanos) {
+  public void onResponse(Sent sent, long heldNanos, int bytes, long nowNanos) {
     receivedBytes += bytes;
     long sample = Math.max(1, nowNanos - sent.nanos - heldNanos);
     boolean bulk = receivedBytes - sent.receivedBytes >= MIN_REQUEST_BYTES;
@@ -76,20 +76,20 @@ final class FetchWindow {
     return roundTripNanos;
   }
 
-  void onRecords(long nowNanos) {
+  public void onRecords(long nowNanos) {
     hadRecords = true;
     lastRecordsNanos = nowNanos;
   }
 
   /// Lower on a link that is too narrow for so many responses of the minimum size.
-  int maxInFlight() {
+  public int maxInFlight() {
     return congested
         ? Math.clamp(2 * bytesPerRoundTrip / requestBytes(), 2, MAX_IN_FLIGHT)
         : MAX_IN_FLIGHT;
   }
 
   /// The time until the next paced request, 0 if it is due, or -1 if none is needed.
-  long delayNanos(int inFlight, long nowNanos) {
+  public long delayNanos(int inFlight, long nowNanos) {
     if (!hadRecords
         || roundTripNanos < MIN_PACED_ROUND_TRIP_NANOS
         || inFlight >= MAX_PACED_IN_FLIGHT
@@ -101,7 +101,7 @@ final class FetchWindow {
   }
 
   /// The response size limit for a request that is sent while others are in flight.
-  int requestBytes() {
+  public int requestBytes() {
     long requests = Math.clamp(roundTripNanos / MIN_INTERVAL_NANOS, 1, REQUESTS_PER_ROUND_TRIP);
     return Math.clamp(2 * bytesPerRoundTrip / requests, MIN_REQUEST_BYTES, MAX_REQUEST_BYTES);
   }

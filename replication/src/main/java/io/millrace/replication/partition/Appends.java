@@ -4,6 +4,7 @@ import io.millrace.log.ProducerStates;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.format.BatchHeader;
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.waiting.AckWaiter;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,22 +43,37 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
         answer.refuse(Errors.NOT_ENOUGH_REPLICAS, notEnoughReplicas());
         return;
       }
-      if (origin.isClient() && mayOvertakeFirstBatch(bytes, position, length)) {
-        replica.traffic.onProduce(origin, Errors.NOT_LEADER_OR_FOLLOWER);
-        answer.refuse(Errors.NOT_LEADER_OR_FOLLOWER, null);
-        return;
-      }
       effects = replica.begin();
-      AppendOutcome outcome =
-          replica.log.appendAsLeader(
-              bytes, position, length, replica.state.leaderEpoch(), origin, produceVersion);
-      answer.error = outcome.match(this, answer);
-      if (answer.opening == null) {
-        replica.traffic.onProduce(origin, answer.error);
+      LinkedTopic linked = replica.linked;
+      if (linked == null
+          || new LinkedAppends(replica, linked).admits(bytes, position, length, origin, answer)) {
+        write(bytes, position, length, origin, produceVersion, answer);
       }
       effects.end(replica);
     }
     effects.run(partition, replica);
+  }
+
+  private void write(
+      ByteBuffer bytes,
+      int position,
+      int length,
+      AppendOrigin origin,
+      short produceVersion,
+      AppendAnswer answer) {
+    if (origin.isClient() && mayOvertakeFirstBatch(bytes, position, length)) {
+      replica.traffic.onProduce(origin, Errors.NOT_LEADER_OR_FOLLOWER);
+      answer.refuse(Errors.NOT_LEADER_OR_FOLLOWER, null);
+      return;
+    }
+
+    AppendOutcome outcome =
+        replica.log.appendAsLeader(
+            bytes, position, length, replica.state.leaderEpoch(), origin, produceVersion);
+    answer.error = outcome.match(this, answer);
+    if (answer.opening == null) {
+      replica.traffic.onProduce(origin, answer.error);
+    }
   }
 
   @Override
@@ -112,6 +128,10 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
 
   Verification beginVerification(
       long producerId, short epoch, int firstSequence, boolean bumps, Object token) {
+    Errors refusal = checkLink(producerId);
+    if (refusal != Errors.NONE) {
+      return Verification.refused(refusal);
+    }
     synchronized (replica) {
       Errors error = replica.leaderError();
       if (error != Errors.NONE) {
@@ -124,6 +144,22 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
               Errors.NONE,
               producers.beginVerification(producerId, epoch, firstSequence, bumps, token));
     }
+  }
+
+  private Errors checkLink(long producerId) {
+    Effects effects;
+    Errors error;
+    synchronized (replica) {
+      LinkedTopic linked = replica.linked;
+      if (linked == null || !replica.isLeading()) {
+        return Errors.NONE;
+      }
+      effects = replica.begin();
+      error = new LinkedAppends(replica, linked).beforeTransaction(producerId);
+      effects.end(replica);
+    }
+    effects.run(partition, replica);
+    return error;
   }
 
   void confirm(long producerId, Object token) {

@@ -103,6 +103,13 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
   /// The offset to cut at, or to begin again at.
   long decideCut(CutPoint point) {
     long target = point.target(this);
+    if (replica.isMirror()
+        && replica.log.config().compact()
+        && !(point instanceof CutPoint.Unlike)
+        && target < Math.min(replica.highWatermark(), replica.log.activeSegmentBaseOffset())) {
+      // Compaction may have removed older values in favor of records that are truncated now.
+      target = Math.min(target, replica.log.logStartOffset());
+    }
     long end = replica.log.logEndOffset();
     if (target < replica.highWatermark()) {
       LOG.warn(

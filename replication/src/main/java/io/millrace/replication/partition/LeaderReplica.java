@@ -34,6 +34,7 @@ final class LeaderReplica implements ReplicaRole {
   private final long maxLagNanos;
   private final long sinceNanos;
   private final int leaderEpoch;
+  private final boolean mirror;
   private final RefusedProducers refusedProducers = new RefusedProducers();
   private final RefusedProducers unknownProducers = new RefusedProducers();
   private FollowerProgress[] followers = {};
@@ -49,6 +50,7 @@ final class LeaderReplica implements ReplicaRole {
     this.maxLagNanos = host.settings().lagTimeMaxNanos();
     this.sinceNanos = host.nanos();
     this.leaderEpoch = replica.state.leaderEpoch();
+    this.mirror = replica.isMirror();
   }
 
   @Override
@@ -59,6 +61,11 @@ final class LeaderReplica implements ReplicaRole {
   @Override
   public String describe() {
     return "leader";
+  }
+
+  /// Whether a cluster link appends in this leader epoch.
+  boolean isMirror() {
+    return mirror;
   }
 
   /// Whether this leader epoch began a moment ago.
@@ -110,9 +117,13 @@ final class LeaderReplica implements ReplicaRole {
 
   private void beginEpoch() {
     epochStart = replica.log.logEndOffset();
-    // Even without a record: a follower may have entries of an epoch that this log lacks, and
-    // must find that the epoch ended here.
-    replica.log.epochs().assign(replica.state.leaderEpoch(), epochStart);
+    if (mirror) {
+      replica.log.epochs().truncateFromEnd(epochStart);
+    } else {
+      // Even without a record: a follower may have entries of an epoch that this log lacks, and
+      // must find that the epoch ended here.
+      replica.log.epochs().assign(replica.state.leaderEpoch(), epochStart);
+    }
     long now = host.nanos();
     for (FollowerProgress follower : followers) {
       follower.onLeaderEpoch(epochStart, replica.state.isInSync(follower.brokerId()), now);

@@ -1,6 +1,7 @@
 package io.millrace.replication.partition;
 
 import io.millrace.log.append.AppendOrigin;
+import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogOwner;
 import io.millrace.replication.follower.CutPoint;
@@ -413,6 +414,16 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// What is corrupt in its log.
   public PartitionCorruption corruption() {
     return corruption;
+  }
+
+  /// The operations of a cluster link.
+  public PartitionLink link() {
+    return new PartitionLink(this, replica, following);
+  }
+
+  /// Where a leader epoch ends in this log. Call it within a [#query].
+  public EpochEnd endOfEpoch(int epoch) {
+    return replica.endOfEpoch(epoch);
   }
 
   /// Its remote segments.

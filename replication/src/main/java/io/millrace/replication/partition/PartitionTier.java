@@ -60,10 +60,16 @@ public final class PartitionTier {
         && replica.log.tierable().mayNeedPrefix();
   }
 
+  /// A truncated mirror must not get its records back from remote storage. Under the guard.
+  void skipCheck(int leaderEpoch) {
+    checkedEpoch = leaderEpoch;
+  }
+
   /// The leader epoch in which this replica waits for [#leadBehind]; -1 where it does not.
   public int waitingEpoch() {
     synchronized (replica) {
-      boolean elected = replica.state.leader() == replica.brokerId && !replica.stopped;
+      boolean elected =
+          replica.state.leader() == replica.brokerId && !replica.stopped && !replica.hasResigned();
       return elected && replica.isUsable() && !replica.isLeading()
           ? replica.state.leaderEpoch()
           : -1;
@@ -76,11 +82,13 @@ public final class PartitionTier {
   public void leadBehind(@Nullable LogPrefix stored, int leaderEpoch) {
     LeaderState state;
     LogPrefix prefix;
+    boolean mirror;
     synchronized (replica) {
       if (waitingEpoch() != leaderEpoch) {
         return;
       }
       state = replica.state;
+      mirror = replica.isMirror();
       prefix =
           stored == null
               ? null
@@ -96,7 +104,9 @@ public final class PartitionTier {
           prefix.endOffset(),
           () -> {
             replica.log.tierable().beginBehind(prefix);
-            abortOpenTransactions(leaderEpoch);
+            if (!mirror) {
+              abortOpenTransactions(leaderEpoch);
+            }
             synchronized (replica) {
               checkedEpoch = leaderEpoch;
             }

@@ -100,17 +100,19 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
 
   /// Whether the reader's last epoch ended in this log as it did in the reader's (KIP-595).
   private Errors compareEpochs(ReadRequest request, ReadAnswer answer) {
-    EpochEnd end =
-        replica.log.epochs().endOffsetFor(request.lastFetchedEpoch, replica.log.logEndOffset());
+    EpochEnd end = replica.endOfEpoch(request.lastFetchedEpoch);
     if (!end.isDefined() || request.fetchOffset < replica.log.logStartOffset()) {
       return request.fetchOffset < replica.log.logStartOffset()
           ? Errors.OFFSET_OUT_OF_RANGE
-          : beyondLog();
+          : beyondLog(request);
     }
     if (end.epoch() < request.lastFetchedEpoch || end.endOffset() < request.fetchOffset) {
       if (end.endOffset() > replica.log.knownEnd()) {
         // The reader may have just what is damaged here, and must not be told to cut it.
         return Errors.KAFKA_STORAGE_ERROR;
+      }
+      if (readsMirror(request) && end.endOffset() == replica.log.logEndOffset()) {
+        return beyondLog(request);
       }
       answer.diverging = end;
     }
@@ -120,13 +122,21 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   /// What to say to a reader that has read more than this replica has. A leader that was replaced
   /// without hearing of it would be wrong to call that impossible: a client that knows no leader
   /// epochs (before KIP-320) would give up, or begin anew, although the new leader has it all.
-  private Errors beyondLog() {
+  private Errors beyondLog(ReadRequest request) {
+    if (readsMirror(request)) {
+      return Errors.NOT_LEADER_OR_FOLLOWER;
+    }
     if (replica.log.knownEnd() < replica.log.logEndOffset()) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
     return replica.leader() == null || replica.host.hearsOfMetadata()
         ? Errors.OFFSET_OUT_OF_RANGE
         : Errors.NOT_LEADER_OR_FOLLOWER;
+  }
+
+  /// A client may have read more at the source than the mirror has so far. It must retry.
+  private boolean readsMirror(ReadRequest request) {
+    return request.replicaId < 0 && replica.isMirror();
   }
 
   /// A follower that catches up waits while this broker has sent as much as it may.
@@ -175,7 +185,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       boolean beyond =
           replica.effects.isDiskSound() && request.fetchOffset > replica.log.logEndOffset();
       answer.release();
-      answer.refuse(beyond ? beyondLog() : error);
+      answer.refuse(beyond ? beyondLog(request) : error);
       return;
     }
     if (answer.slice != null) {
@@ -206,7 +216,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
     long localStart = replica.log.localStartOffset();
     boolean committed = request.isolation == ReadRequest.Isolation.COMMITTED;
     switch (remote.read(
-        request.fetchOffset,
+        request.readOffset(),
         Math.min(limit, localStart),
         request.maxBytes,
         request.minOneBatch,

@@ -1,6 +1,8 @@
 package io.millrace.replication.partition;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.log.epoch.EpochEnd;
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.PartitionStatus;
@@ -77,6 +79,12 @@ final class Replica {
 
   /// Whether this replica's catching up is limited.
   boolean throttledAsFollower;
+
+  /// Null unless the topic is part of a cluster link.
+  @Nullable LinkedTopic linked;
+
+  /// The leader epoch in which this replica stopped leading to truncate its mirror.
+  int resignedEpoch = Integer.MIN_VALUE;
 
   private ReplicaRole role = ReplicaRole.None.NONE;
 
@@ -175,6 +183,34 @@ final class Replica {
             && follower.leaderEpoch() == leaderEpoch
         ? follower
         : null;
+  }
+
+  boolean hasResigned() {
+    return resignedEpoch == state.leaderEpoch();
+  }
+
+  boolean isMirror() {
+    return linked != null && linked.isMirror();
+  }
+
+  /// Whether this partition was a mirror, and has reached a leader epoch in which it is none.
+  boolean isPromoted() {
+    return linked != null
+        && !linked.isMirror()
+        && linked.sinceLeaderEpoch() > 0
+        && state.leaderEpoch() >= linked.sinceLeaderEpoch();
+  }
+
+  /// The first offset that was not mirrored. Meaningful if [#isPromoted].
+  long switchOffset() {
+    return log.epochs()
+        .startOffsetFor(linked == null ? 0 : linked.sinceLeaderEpoch(), log.logEndOffset());
+  }
+
+  EpochEnd endOfEpoch(int epoch) {
+    return isMirror()
+        ? log.epochs().mirroredEndOffsetFor(epoch, log.logEndOffset())
+        : log.epochs().endOffsetFor(epoch, log.logEndOffset());
   }
 
   boolean maySoonLead() {

@@ -28,6 +28,7 @@ final class RoleTransitions {
 
   /// Under the guard.
   private void take(TopicSettings settings) {
+    replica.linked = settings.linked();
     replica.minInSyncReplicas(settings.minInSyncReplicas());
     replica.racks.configure(settings.minInSyncRacks());
     replica.throttledAsLeader = settings.throttledLeaders().includes(replica.id.partition());
@@ -55,11 +56,19 @@ final class RoleTransitions {
       if (!replica.isLeading()) {
         effects.fail(replica.acks.takeAll(), Errors.NOT_LEADER_OR_FOLLOWER);
       } else {
+        endMirroredTransactions();
         serveWhatIsThere(effects);
       }
       effects.end(replica);
     }
     effects.run(partition, replica);
+  }
+
+  /// Repeated on each tick, because a full disk can refuse the markers.
+  private void endMirroredTransactions() {
+    if (replica.isPromoted() && replica.log.producers().firstUnstableOffset() >= 0) {
+      new PromotedProducers(replica).endMirroredTransactions();
+    }
   }
 
   /// The log may have a tail that is not synced, or damage that its start has found.
@@ -87,7 +96,7 @@ final class RoleTransitions {
       // What followers had in an earlier epoch says nothing: another leader may have been between.
       boolean sameEpoch = previous.leaderEpoch() == next.leaderEpoch();
       LeaderReplica same = sameEpoch ? replica.leader() : null;
-      if (!replica.isLeading() && partition.tier().mustCheck()) {
+      if (replica.hasResigned() || (!replica.isLeading() && partition.tier().mustCheck())) {
         return ReplicaRole.None.NONE;
       }
       LeaderReplica leader = same != null ? same : new LeaderReplica(replica, replica.host);
@@ -132,6 +141,7 @@ final class RoleTransitions {
       effects = replica.begin();
       replica.advance(effects);
       leader.onTick();
+      endMirroredTransactions();
       if (!again && replica.state.isr().length < replica.state.replicas().length) {
         // Whoever might not join may do so now: its fetches are looked at again.
         replica.progress++;

@@ -1,24 +1,51 @@
 package io.millrace.replication.state;
 
 import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.limits.ThrottledReplicas;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 
 /// A topic's effective settings (its own, over the broker's dynamic and static ones, over Kafka's
 /// defaults), as far as partitions care.
 ///
 /// @param throttledLeaders replicas here that send to catching-up followers within a limit
 /// @param throttledFollowers replicas here that catch up within a limit
+/// @param linked null unless the topic is part of a cluster link
 public record TopicSettings(
     LogConfig log,
     int minInSyncReplicas,
     ThrottledReplicas throttledLeaders,
     ThrottledReplicas throttledFollowers,
-    int minInSyncRacks) {
+    int minInSyncRacks,
+    @Nullable LinkedTopic linked) {
+
+  /// Without a cluster link.
+  public TopicSettings(
+      LogConfig log,
+      int minInSyncReplicas,
+      ThrottledReplicas throttledLeaders,
+      ThrottledReplicas throttledFollowers,
+      int minInSyncRacks) {
+    this(log, minInSyncReplicas, throttledLeaders, throttledFollowers, minInSyncRacks, null);
+  }
 
   /// With nothing throttled, and no regions required.
   public TopicSettings(LogConfig log, int minInSyncReplicas) {
     this(log, minInSyncReplicas, ThrottledReplicas.NONE, ThrottledReplicas.NONE, 1);
+  }
+
+  /// Only the primary cluster applies retention.
+  public TopicSettings withLink(@Nullable LinkedTopic topic) {
+    return topic == null
+        ? this
+        : new TopicSettings(
+            topic.mode() == LinkedTopic.Mode.WRITABLE ? log : log.withoutRetention(),
+            minInSyncReplicas,
+            throttledLeaders,
+            throttledFollowers,
+            minInSyncRacks,
+            topic);
   }
 
   /// Where effective settings come from. Thread-safe.

@@ -165,6 +165,7 @@ final class KeyPolicy {
     return !AbstractKafkaConfig.CONFIG_DEF.names().contains(key)
         && !key.startsWith("config.providers.")
         && !key.startsWith("rsm.config.")
+        && !key.startsWith("link.remote.")
         && !key.startsWith("rlmm.config.")
         && !key.startsWith("listener.name.")
         && !key.equals(MetricsAddress.KEY)

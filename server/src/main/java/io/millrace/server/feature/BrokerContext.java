@@ -1,5 +1,7 @@
 package io.millrace.server.feature;
 
+import io.millrace.coordination.group.GroupCoordinatorHost;
+import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.peer.Peers;
@@ -7,9 +9,12 @@ import io.millrace.replication.Partitions;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /// The parts of a broker that features may use.
 ///
@@ -17,6 +22,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 /// @param settings the current settings, including dynamic changes
 /// @param onSettingsChange registers a listener, which runs on the `metadata` loop
 /// @param brokers opens connections to brokers, usually for a `BrokerConnections`
+/// @param localApis calls this broker's Kafka API handlers with the node's own identity
 public record BrokerContext(
     World world,
     int nodeId,
@@ -26,6 +32,9 @@ public record BrokerContext(
     QuorumNode quorum,
     Peers brokers,
     Partitions partitions,
+    GroupCoordinatorHost groups,
+    TransactionCoordinator transactions,
+    Function<ApiMessage, CompletableFuture<ApiMessage>> localApis,
     EventLoop dutyLoop) {
 
   /// A broker's effective settings at one moment.

@@ -1,5 +1,6 @@
 package io.millrace.admin.records.mask;
 
+import io.millrace.admin.text.Glob;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -2,6 +2,7 @@ package io.millrace.admin.records.mask;
 
 import io.millrace.admin.records.mask.MaskRule.Part;
 import io.millrace.admin.records.value.Mask;
+import io.millrace.admin.text.Glob;
 import java.util.List;
 import java.util.Locale;
 

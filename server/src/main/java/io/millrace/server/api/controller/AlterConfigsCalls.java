@@ -1,5 +1,6 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.config.BrokerLoggers;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.controller.Controller;
+import org.apache.kafka.controller.LinkRecords;
 import org.jspecify.annotations.Nullable;
 
 /// AlterConfigs and IncrementalAlterConfigs at the controller: each resource once, and only for
@@ -113,6 +115,10 @@ final class AlterConfigsCalls {
 
   CompletionStage<? extends ApiMessage> alterIncrementally(
       Request request, IncrementalAlterConfigsRequestData body, boolean forwarded) {
+    if (!forwarded && LinkUpdate.isIn(body)) {
+      authorization.requireOnCluster(request.caller(), AclOperation.CLUSTER_ACTION);
+      return LinkRecords.write(controller, contexts.of(request), body);
+    }
     IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
     List<IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse> ofLoggers =
         new ArrayList<>();

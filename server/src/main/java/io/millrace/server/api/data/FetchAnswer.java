@@ -94,7 +94,7 @@ final class FetchAnswer extends Answer {
     this.session = context.incremental() ? context.session() : null;
     this.partitions = context.partitions();
     this.results = answers(partitions.size());
-    this.pipelined = request.pipelining && request.fromFollower() && context.session() != null;
+    this.pipelined = request.pipelining && context.session() != null;
     this.receivedNanos = pipelined ? sessions.clock().nanos() : 0;
     ask.replicaId = request.replicaId;
     ask.replicaEpoch = request.replicaEpoch;
@@ -348,7 +348,7 @@ final class FetchAnswer extends Answer {
   /// has come to be urgent. Consumers wait in order, as with Kafka.
   @Override
   protected void onSuccessor() {
-    if (request.fromFollower()) {
+    if (request.fromFollower() || pipelined) {
       onTimeout();
     }
   }
@@ -400,6 +400,12 @@ final class FetchAnswer extends Answer {
   /// its first fetch begins without a session, as Kafka's clients expect.
   @Override
   protected void withhold() {
+    for (int i = 0; pipelined && i < results.length; i++) {
+      if (results[i].bytes() > 0) {
+        FetchPartition unsent = partitions.get(i);
+        unsent.sentOffset = Math.min(unsent.sentOffset, results[i].readOffset());
+      }
+    }
     releaseAll();
     partitions = List.of();
     results = answers(0);

@@ -72,7 +72,7 @@ public final class OffsetForLeaderEpochHandler
         partition.query(
             asked.currentLeaderEpoch(),
             (log, found) -> {
-              EpochEnd end = log.epochs().endOffsetFor(asked.leaderEpoch(), log.logEndOffset());
+              EpochEnd end = partition.endOfEpoch(asked.leaderEpoch());
               if (end.endOffset() > log.knownEnd()) {
                 found.refuse(Errors.KAFKA_STORAGE_ERROR);
               } else {

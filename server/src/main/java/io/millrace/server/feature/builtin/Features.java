@@ -2,6 +2,7 @@ package io.millrace.server.feature.builtin;
 
 import io.millrace.server.feature.Feature;
 import io.millrace.server.feature.InternalTopic;
+import io.millrace.server.feature.linking.LinkingFeature;
 import io.millrace.server.feature.tiering.TieringFeature;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import org.apache.kafka.common.config.ConfigDef;
 public final class Features {
 
   /// Features start and receive images in this order, and stop in reverse order.
-  public static final List<Feature> ALL = List.of(new TieringFeature());
+  public static final List<Feature> ALL = List.of(new TieringFeature(), new LinkingFeature());
 
   private Features() {}
 

@@ -1,9 +1,9 @@
-package io.millrace.admin.records.mask;
+package io.millrace.admin.text;
 
 /// A text in which `*` stands for any characters.
-record Glob(String pattern) {
+public record Glob(String pattern) {
 
-  boolean matches(String text) {
+  public boolean matches(String text) {
     int at = 0;
     int in = 0;
     int star = -1;
@@ -29,7 +29,7 @@ record Glob(String pattern) {
   }
 
   /// Whether some text that starts with `prefix` matches.
-  boolean matchesPrefix(String prefix) {
+  public boolean matchesPrefix(String prefix) {
     int star = pattern.indexOf('*');
     return pattern.startsWith(prefix)
         || (star >= 0 && prefix.startsWith(pattern.substring(0, star)));

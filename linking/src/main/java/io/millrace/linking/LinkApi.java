@@ -1,0 +1,115 @@
+package io.millrace.linking;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkPlan;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.operation.LinkChanges;
+import io.millrace.linking.operation.PeerHandler;
+import io.millrace.linking.operation.ReportReader;
+import io.millrace.linking.operation.StatusReader;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.BrokerOperations;
+import io.millrace.linking.state.BrokerOperations.BrokerStatus;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations;
+import io.millrace.linking.sync.OffsetImporter;
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.network.management.ChangeHandler;
+import io.millrace.network.management.OperationContext;
+import io.millrace.network.management.OperationHandler;
+import io.millrace.network.management.OperationRegistry;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+
+/// Registers the operations of links. Their handlers run on the loop `links`.
+record LinkApi(LinkHost host, OperationRegistry registry) {
+
+  void register(Function<String, BrokerStatus> brokerStatus) {
+    var changes = new LinkChanges(host);
+    change(LinkOperations.CREATE, LinkSpec::name, changes::create);
+    change(LinkOperations.PAUSE, changes::pause);
+    change(LinkOperations.RESUME, changes::resume);
+    change(LinkOperations.DELETE, changes::delete);
+    change(LinkOperations.PROMOTE, changes::promote);
+    change(LinkOperations.REVERSE, changes::reverse);
+    change(LinkOperations.FAILOVER, changes::failover);
+    read(LinkOperations.STATUS, new StatusReader(host)::read);
+    read(LinkOperations.REPORT, new ReportReader(host)::read);
+
+    read(
+        PeerOperations.HANDSHAKE,
+        (context, request) -> completedFuture(new PeerHandler(host).handshake(context, request)));
+    read(
+        PeerOperations.NOTIFY,
+        (context, notice) ->
+            host.update(LinkUpdate.of())
+                .thenCompose(_ -> new PeerHandler(host).onNotice(context, notice)));
+    read(PeerOperations.REPORT, new ReportReader(host)::local);
+
+    read(
+        BrokerOperations.STATUS,
+        (_, request) -> completedFuture(brokerStatus.apply(request.name())));
+    read(BrokerOperations.IMPORT_OFFSETS, (_, request) -> new OffsetImporter(host).handle(request));
+    read(
+        BrokerOperations.PROBE,
+        (_, request) ->
+            host.remote(request.remote())
+                .metadata(Requests.clusterId(), null)
+                .thenApply(RemoteMetadata::clusterId));
+  }
+
+  <Q, R> void read(Operation<Q, R> operation, OperationHandler<Q, R> handler) {
+    registry.read(
+        operation,
+        (context, request) ->
+            completedFuture(request)
+                .thenComposeAsync(_ -> handler.handle(context, request), host.loop()));
+  }
+
+  private void change(
+      Operation<LinkName, LinkPlan> operation,
+      Function<Link, CompletableFuture<LinkPlan>> planner) {
+    change(
+        operation,
+        LinkName::name,
+        request -> planner.apply(Link.require(host.image(), request.name())));
+  }
+
+  private <Q> void change(
+      Operation<Q, LinkPlan> operation,
+      Function<Q, String> name,
+      Function<Q, CompletableFuture<LinkPlan>> planner) {
+    registry.change(
+        operation,
+        new ChangeHandler<>() {
+          @Override
+          public CompletionStage<LinkPlan> plan(OperationContext context, Q request) {
+            return completedFuture(request).thenComposeAsync(planner, host.loop());
+          }
+
+          @Override
+          public CompletionStage<?> apply(OperationContext context, String id, LinkPlan plan) {
+            return completedFuture(plan)
+                .thenComposeAsync(_ -> new LinkChanges(host).apply(plan), host.loop());
+          }
+
+          @Override
+          public ChangeHandler.AuditEntry auditEntry(Q request) {
+            return new ChangeHandler.AuditEntry(
+                ResourceType.CLUSTER,
+                Resource.CLUSTER_NAME,
+                operation.name() + " " + RequestParser.quote(name.apply(request)));
+          }
+        });
+  }
+}

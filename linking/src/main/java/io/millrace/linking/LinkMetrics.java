@@ -1,0 +1,58 @@
+package io.millrace.linking;
+
+import io.millrace.linking.mirror.LinkMirror;
+import io.millrace.runtime.metrics.Labels;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSource;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/// The metrics of this broker's part in each link.
+final class LinkMetrics implements MetricSource {
+
+  /// @param coordinatorProblems 0 unless this broker is the coordinator
+  record Row(LinkMirror mirror, int coordinatorProblems) {}
+
+  private volatile List<Row> rows = List.of();
+
+  void publish(List<Row> current) {
+    rows = current;
+  }
+
+  @Override
+  public void write(MetricSink out) {
+    out.family(
+        "millrace_link_state", MetricSink.Kind.GAUGE, "1 for the current state of a cluster link.");
+    rows.forEach(row ->
+        out.sample(1, "link", row.mirror.link().name(), "state", row.mirror.link().state().name()));
+    samples(
+        out.family(
+            "millrace_link_lag_records",
+            MetricSink.Kind.GAUGE,
+            "Offsets that this broker's mirror partitions lacked at the last contact."),
+        row -> row.mirror.lag());
+    samples(
+        out.family(
+            "millrace_link_rpo_ms",
+            MetricSink.Kind.GAUGE,
+            "Time since this broker's mirror partitions were last known to be complete."),
+        row -> row.mirror.rpoMs());
+    samples(
+        out.family(
+            "millrace_link_problems",
+            MetricSink.Kind.GAUGE,
+            "Failing partitions and failing steps of a cluster link."),
+        row -> row.mirror.failingPartitions() + row.coordinatorProblems);
+    samples(
+        out.family(
+            "millrace_link_fetched_bytes_total",
+            MetricSink.Kind.COUNTER,
+            "Record bytes fetched from the source cluster."),
+        row -> row.mirror.fetchedBytes());
+  }
+
+  private void samples(MetricSink family, ToLongFunction<Row> value) {
+    rows.forEach(row ->
+        family.sampleAt(Labels.of("link", row.mirror.link().name()), value.applyAsLong(row)));
+  }
+}

@@ -1,0 +1,189 @@
+package io.millrace.linking;
+
+import io.millrace.admin.link.LinkState;
+import io.millrace.coordination.transaction.TransactionCoordinator;
+import io.millrace.linking.coordinator.LinkCoordinator;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.host.LinkSettings;
+import io.millrace.linking.host.LocalBroker;
+import io.millrace.linking.mirror.LinkMirror;
+import io.millrace.linking.state.BrokerOperations.BrokerStatus;
+import io.millrace.linking.state.BrokerOperations.LinkProgress;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.tail.TailSaver;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.LinkedTopic.Mode;
+import io.millrace.network.management.OperationRegistry;
+import io.millrace.replication.Partitions;
+import io.millrace.replication.hosted.HostedTopic;
+import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.metrics.MetricSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.coordinator.transaction.TransactionState;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+
+/// A broker's part in all cluster links. It does no work in a cluster that has no linked topic.
+public final class Links {
+  private static final int TICK_MS = 500;
+
+  private final LinkHost host;
+  private final LinkCoordinator coordinator;
+  private final TailSaver tails;
+  private final LinkMetrics metrics = new LinkMetrics();
+  private final AtomicBoolean updateRequested = new AtomicBoolean();
+  private Map<String, LinkMirror> mirrors = new TreeMap<>();
+  private boolean ticking;
+
+  /// The links whose topics were fenced at the last tick.
+  private Set<String> fenced = Set.of();
+
+  /// @param sharedLoop used instead of a thread if no remote is configured
+  public Links(LocalBroker broker, LinkSettings settings, EventLoop sharedLoop) {
+    host =
+        new LinkHost(
+            broker,
+            settings,
+            settings.remotes().isEmpty() ? sharedLoop : broker.world().dedicatedLoop("links"));
+    coordinator = new LinkCoordinator(host);
+    tails = new TailSaver(host);
+  }
+
+  public void register(OperationRegistry registry) {
+    new LinkApi(host, registry)
+        .register(name ->
+            new BrokerStatus(
+                mirrors.get(name) instanceof LinkMirror mirror ? mirror.status() : List.of(),
+                coordinator.progress(name)));
+  }
+
+  public MetricSource metrics() {
+    return metrics;
+  }
+
+  /// On the metadata loop.
+  public void onImage(MetadataDelta delta, MetadataImage image) {
+    host.onImage(image);
+    boolean relevant =
+        delta.topicsDelta() != null
+            || delta.clusterDelta() != null
+            || LinkStore.isChanged(delta, Link.TABLE)
+            || LinkStore.isChanged(delta, LinkedTopic.TABLE);
+    if (relevant
+        && (isInUse(image) || isInUse(delta.image()))
+        && updateRequested.compareAndSet(false, true)) {
+      host.loop().execute(this::update);
+    }
+  }
+
+  private static boolean isInUse(MetadataImage image) {
+    return !LinkStore.isEmpty(image, Link.TABLE) || !LinkStore.isEmpty(image, LinkedTopic.TABLE);
+  }
+
+  private void update() {
+    updateRequested.set(false);
+    if (host.isClosed()) {
+      return;
+    }
+    MetadataImage image = host.image();
+    List<Link> links = Link.all(image);
+    Map<String, List<Partition>> led = ledByLink(image);
+    Map<String, LinkMirror> next = new TreeMap<>();
+    for (Link link : links) {
+      LinkMirror mirror =
+          Objects.requireNonNullElseGet(
+              mirrors.remove(link.name()), () -> new LinkMirror(host, link, tails));
+      mirror.update(link, led.getOrDefault(link.name(), List.of()));
+      next.put(link.name(), mirror);
+    }
+    mirrors.values().forEach(LinkMirror::close);
+    mirrors = next;
+    coordinator.update(links);
+    metrics.publish(
+        next.values().stream()
+            .map(mirror ->
+                new LinkMetrics.Row(
+                    mirror,
+                    coordinator.progress(mirror.link().name()) instanceof LinkProgress progress
+                        ? progress.problems().size()
+                        : 0))
+            .toList());
+    if (!ticking && isInUse(image)) {
+      ticking = true;
+      host.after(TICK_MS, () -> onTick(led));
+    }
+  }
+
+  private Map<String, List<Partition>> ledByLink(MetadataImage image) {
+    Partitions partitions = host.broker().partitions();
+    Map<String, List<Partition>> led = new TreeMap<>();
+    for (HostedTopic topic : partitions.table().topics()) {
+      if (LinkedTopic.of(image, topic.name()) instanceof LinkedTopic linked) {
+        for (int index = 0; index < topic.bound(); index++) {
+          if (topic.partition(index) instanceof Partition partition
+              && partitions.isElected(partition.topicPartition())) {
+            led.computeIfAbsent(linked.link(), _ -> new ArrayList<>()).add(partition);
+          }
+        }
+      }
+    }
+    return led;
+  }
+
+  private void onTick(Map<String, List<Partition>> led) {
+    ticking = false;
+    update();
+    led.values().forEach(partitions -> partitions.forEach(tails::resume));
+    if (!fenced.isEmpty()) {
+      abortTransactions(fenced);
+    }
+    fenced =
+        mirrors.values().stream()
+            .map(LinkMirror::link)
+            .filter(link -> link.state() == LinkState.FENCED || link.state() == LinkState.DEMOTED)
+            .map(Link::name)
+            .collect(Collectors.toSet());
+  }
+
+  /// A transaction on a fenced topic has one tick to end. It would delay the switch until its
+  /// timeout.
+  private void abortTransactions(Set<String> links) {
+    TransactionCoordinator transactions = host.broker().transactions();
+    Predicate<TopicPartition> isFenced =
+        id ->
+            LinkedTopic.of(host.image(), id.topic()) instanceof LinkedTopic topic
+                && topic.mode() == Mode.FENCED
+                && links.contains(topic.link());
+    transactions
+        .list(it ->
+            it.state() == TransactionState.ONGOING && it.partitions().stream().anyMatch(isFenced))
+        .thenAccept(open ->
+            open.forEach(it ->
+                transactions.begin(
+                    it.transactionalId(),
+                    it.timeoutMs(),
+                    RecordBatch.NO_PRODUCER_ID,
+                    RecordBatch.NO_PRODUCER_EPOCH)));
+  }
+
+  /// Any thread.
+  public void close() {
+    host.loop()
+        .execute(() -> {
+          mirrors.values().forEach(LinkMirror::close);
+          host.close();
+        });
+  }
+}

@@ -1,0 +1,165 @@
+package io.millrace.linking.coordinator;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.link.LinkState;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.BrokerOperations.LinkProgress;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.sync.AclSync;
+import io.millrace.linking.sync.GroupSync;
+import io.millrace.linking.sync.QuotaSync;
+import io.millrace.linking.sync.TopicSelection;
+import io.millrace.linking.sync.TopicSync;
+import io.millrace.network.request.ErrorResponses;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.ApiException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Repeats the work of one link in one state. A new state gets a new driver, so a failover never
+/// waits for a request to an unreachable source.
+final class LinkDriver {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkDriver.class);
+  private static final int TRANSITION_INTERVAL_MS = 100;
+
+  /// Settings, ACLs and quotas are copied once in so many sync intervals.
+  private static final int SETTINGS_INTERVALS = 5;
+
+  private final LinkHost host;
+  private final Link link;
+  private final GroupSync groups;
+  private final Switchover switchover;
+
+  /// The error of each step whose last attempt has failed.
+  private final Map<String, String> errors = new TreeMap<>();
+
+  /// The same for steps that have failed twice in a row. Elections cause single failures.
+  private final Map<String, String> problems = new TreeMap<>();
+
+  private TopicSelection selection = new TopicSelection(Map.of(), Map.of(), Map.of(), Map.of());
+  private long settingsDueNanos = Long.MIN_VALUE;
+  private boolean stopped;
+
+  LinkDriver(LinkHost host, Link link, @Nullable LinkDriver previous) {
+    this.host = host;
+    this.link = link;
+    this.groups =
+        previous != null && !previous.link.state().acceptsWrites()
+            ? previous.groups
+            : new GroupSync(host);
+    this.switchover = new Switchover(host, link, groups);
+    LOG.info("Link {} is {} in epoch {}", link.name(), link.state(), link.epoch());
+    host.after(0, this::run);
+  }
+
+  Link link() {
+    return link;
+  }
+
+  void stop() {
+    stopped = true;
+  }
+
+  LinkProgress progress() {
+    return new LinkProgress(
+        switchover.waitingFor(),
+        problems.values().stream().distinct().toList(),
+        Stream.concat(selection.describeSkipped().stream(), groups.describeSkipped().stream())
+            .toList(),
+        selection.failures());
+  }
+
+  private void run() {
+    if (!stopped) {
+      attempt("state", () -> new TopicModes(host, link).apply().thenCompose(_ -> advance()))
+          .thenRun(() -> {
+            boolean urgent =
+                problems.isEmpty()
+                    && (switchover.waitingFor() != null
+                        || (!errors.isEmpty() && link.state() != LinkState.MIRRORING));
+            host.after(
+                urgent ? TRANSITION_INTERVAL_MS : host.settings().syncIntervalMs(), this::run);
+          });
+    }
+  }
+
+  private CompletableFuture<?> advance() {
+    return switch (link.state()) {
+      case MIRRORING -> host.metadata(link).thenCompose(this::sync);
+      case PROMOTING, REVERSING ->
+          host.metadata(link)
+              .thenCompose(source ->
+                  sync(source)
+                      .thenCompose(_ ->
+                          errors.containsKey("topics") || errors.containsKey("partitions")
+                              ? completedFuture(null)
+                              : switchover.switchOver(source)));
+      case CANCELLING -> switchover.cancel();
+      case FAILING_OVER -> switchover.failOver();
+      case FAILED_OVER -> switchover.demoteRemote();
+      case DEMOTED -> switchover.becomeMirror();
+      case PAUSED, PRIMARY, STOPPED, FENCED -> completedFuture(null);
+    };
+  }
+
+  private CompletableFuture<Void> sync(RemoteMetadata source) {
+    var topics = new TopicSync(host, link, source);
+    return topics
+        .select()
+        .thenCompose(selected -> {
+          selection = selected;
+          return attempt("topics", () -> topics.addTopics(selected))
+              .thenCompose(_ ->
+                  CompletableFuture.allOf(
+                      attempt("partitions", () -> topics.addPartitions(selected)),
+                      attempt("groups", () -> groups.sync(link, source, false)),
+                      maybeCopySettings(topics)));
+        });
+  }
+
+  private CompletableFuture<Void> maybeCopySettings(TopicSync topics) {
+    if (host.nanos() < settingsDueNanos && selection.added().isEmpty()) {
+      return completedFuture(null);
+    }
+    settingsDueNanos =
+        host.nanos() + SETTINGS_INTERVALS * 1_000_000L * host.settings().syncIntervalMs();
+    return CompletableFuture.allOf(
+        attempt("settings", () -> topics.copySettings(selection)),
+        Boolean.TRUE.equals(link.spec().acls())
+            ? attempt("acls", new AclSync(host, link)::run)
+            : completedFuture(null),
+        Boolean.TRUE.equals(link.spec().quotas())
+            ? attempt("quotas", new QuotaSync(host, link)::run)
+            : completedFuture(null));
+  }
+
+  /// Never fails.
+  private CompletableFuture<Void> attempt(String step, Supplier<CompletableFuture<?>> work) {
+    return completedFuture(step)
+        .thenCompose(_ -> work.get())
+        .handle((_, failure) -> failure)
+        .thenAccept(failure -> {
+          if (failure == null) {
+            errors.remove(step);
+            problems.remove(step);
+          } else if (!stopped) {
+            String reason = Requests.reason(failure);
+            if (errors.put(step, reason) != null && problems.put(step, reason) == null) {
+              LOG.warn(
+                  "Link {}: {}",
+                  link.name(),
+                  reason,
+                  ErrorResponses.unwrap(failure) instanceof ApiException ? null : failure);
+            }
+          }
+        });
+  }
+}

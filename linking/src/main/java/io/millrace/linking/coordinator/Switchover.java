@@ -1,0 +1,216 @@
+package io.millrace.linking.coordinator;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.RemoteCluster;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.state.LeaderEpochSteps;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations.NoticeResult;
+import io.millrace.linking.state.PeerOperations.PeerTopic;
+import io.millrace.linking.sync.GroupSync;
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.TopicChange;
+import io.millrace.metadata.link.LinkedTopic;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
+
+/// The steps that change the primary cluster. Each one stores the link's next state, or notes the
+/// condition that it is waiting for.
+final class Switchover {
+  /// How long a source that cannot be fenced must have had no writes.
+  private static final long QUIET_NANOS = 5_000_000_000L;
+
+  private final LinkHost host;
+  private final Link link;
+  private final GroupSync groups;
+  private Map<TopicIdPartition, Long> lastEnds = Map.of();
+  private long quietSinceNanos;
+  private @Nullable String waitingFor;
+
+  Switchover(LinkHost host, Link link, GroupSync groups) {
+    this.host = host;
+    this.link = link;
+    this.groups = groups;
+  }
+
+  @Nullable String waitingFor() {
+    return waitingFor;
+  }
+
+  /// PROMOTING and REVERSING.
+  CompletableFuture<?> switchOver(RemoteMetadata source) {
+    List<TopicIdPartition> partitions = link.partitions(host.image());
+    return link.controlsRemote() ? fence(source, partitions) : awaitQuiet(source, partitions);
+  }
+
+  private CompletableFuture<?> fence(RemoteMetadata source, List<TopicIdPartition> partitions) {
+    return host.notifyRemote(link, false)
+        .thenCompose(result -> {
+          if (result.waitingFor() instanceof String condition) {
+            return waitFor(condition);
+          }
+          Map<TopicIdPartition, Long> ends = new LinkedHashMap<>();
+          for (TopicIdPartition id : partitions) {
+            if (!(result.topics().get(id.topicId().toString()) instanceof PeerTopic topic)) {
+              return waitFor("the source to report " + id.topic());
+            }
+            ends.put(
+                id,
+                id.partition() < topic.partitions() ? topic.endOffsets().get(id.partition()) : 0);
+          }
+          boolean hasAll =
+              result.topics().values().stream().mapToInt(PeerTopic::partitions).sum()
+                  <= ends.size();
+          return hasAll ? finish(source, ends) : waitFor("the source's new partitions");
+        });
+  }
+
+  private CompletableFuture<?> awaitQuiet(
+      RemoteMetadata source, List<TopicIdPartition> partitions) {
+    RemoteCluster remote = host.remote(link);
+    return remote
+        .listOffsets(
+            source, partitions, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_COMMITTED)
+        .thenCompose(stable ->
+            remote
+                .listOffsets(
+                    source,
+                    partitions,
+                    ListOffsetsRequest.LATEST_TIMESTAMP,
+                    IsolationLevel.READ_UNCOMMITTED)
+                .thenCompose(ends -> {
+                  if (!ends.equals(lastEnds)) {
+                    lastEnds = ends;
+                    quietSinceNanos = host.nanos();
+                  }
+                  if (host.nanos() - quietSinceNanos < QUIET_NANOS) {
+                    return waitFor("5 s without writes at the source; stop its producers");
+                  }
+                  return ends.equals(stable)
+                      ? finish(source, ends)
+                      : waitFor("the open transactions at the source");
+                }));
+  }
+
+  private CompletableFuture<Void> finish(RemoteMetadata source, Map<TopicIdPartition, Long> ends) {
+    return host.brokers()
+        .partitions(link)
+        .thenCompose(logs -> {
+          for (var end : ends.entrySet()) {
+            TopicPartition id = end.getKey().topicPartition();
+            if (!(logs.get(id) instanceof LinkedPartitionStatus log)
+                || log.endOffset() != end.getValue()
+                || (!log.verified() && log.endOffset() > 0)) {
+              return waitFor(id + " to reach offset " + end.getValue());
+            }
+          }
+          return groups
+              .sync(link, source, true)
+              .thenCompose(complete ->
+                  complete
+                      ? moveTo(
+                          link.state() == LinkState.REVERSING
+                              ? LinkState.FAILED_OVER
+                              : LinkState.STOPPED)
+                      : waitFor("the last group offsets"));
+        });
+  }
+
+  /// CANCELLING.
+  CompletableFuture<?> cancel() {
+    waitingFor = "the source to accept writes again";
+    return host.notifyRemote(link, false).thenCompose(_ -> moveTo(LinkState.MIRRORING));
+  }
+
+  /// FAILING_OVER.
+  CompletableFuture<?> failOver() {
+    return moveTo(link.controlsRemote() ? LinkState.FAILED_OVER : LinkState.STOPPED);
+  }
+
+  /// FAILED_OVER.
+  CompletableFuture<?> demoteRemote() {
+    waitingFor = Objects.requireNonNullElse(waitingFor, "the former primary to become the mirror");
+    return host.notifyRemote(link, false)
+        .thenCompose(result ->
+            result.waitingFor() instanceof String condition
+                ? waitFor(condition)
+                : host.update(link, cover(result)).thenCompose(_ -> moveTo(LinkState.PRIMARY)));
+  }
+
+  /// The former primary finds its divergence only in partitions that exist here with a higher
+  /// epoch.
+  private List<LinkUpdate> cover(NoticeResult result) {
+    List<LinkUpdate> updates = new ArrayList<>();
+    result
+        .topics()
+        .forEach((id, remote) -> {
+          if (host.image().topics().getTopic(Uuid.fromString(id)) instanceof TopicImage topic) {
+            int lowest = LeaderEpochSteps.of(topic).getMin();
+            if (lowest < remote.leaderEpoch() || topic.partitions().size() < remote.partitions()) {
+              updates.add(
+                  LinkUpdate.of(
+                      TopicChange.atLeast(
+                          topic, remote.partitions(), Math.max(lowest, remote.leaderEpoch()))));
+            }
+          }
+        });
+    return updates;
+  }
+
+  /// DEMOTED. Transactions end first, so that the log shows which of them were acknowledged.
+  CompletableFuture<?> becomeMirror() {
+    return host.brokers()
+        .partitions(link)
+        .thenCompose(logs -> {
+          MetadataImage image = host.image();
+          for (TopicIdPartition id : link.partitions(image)) {
+            if (LinkedTopic.of(image, id.topic()) instanceof LinkedTopic topic
+                && !topic.isMirror()
+                && !(logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log
+                    && log.drained())) {
+              return waitFor("the replicas and open transactions of " + id.topicPartition());
+            }
+          }
+          waitingFor = "a remote that leads to the new primary";
+          return host.findRemote(link.remoteClusterId())
+              .thenCompose(remote ->
+                  store(
+                      new Link(
+                          link.spec().withRemote(remote.name()),
+                          link.remoteClusterId(),
+                          true,
+                          LinkState.MIRRORING,
+                          link.epoch(),
+                          host.nowMs())));
+        });
+  }
+
+  private CompletableFuture<Void> waitFor(String condition) {
+    waitingFor = condition;
+    return completedFuture(null);
+  }
+
+  private CompletableFuture<Void> moveTo(LinkState state) {
+    return store(link.to(state, host.nowMs()));
+  }
+
+  private CompletableFuture<Void> store(Link next) {
+    return host.update(LinkUpdate.of(link.replace(host.image(), next)));
+  }
+}

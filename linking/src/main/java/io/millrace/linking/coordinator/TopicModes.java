@@ -1,0 +1,74 @@
+package io.millrace.linking.coordinator;
+
+import io.millrace.admin.link.LinkState;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.state.LeaderEpochSteps;
+import io.millrace.linking.state.Link;
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.link.LinkUpdate.TopicChange;
+import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.LinkedTopic.Mode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+
+/// Gives each topic the mode that its link's state requires.
+public record TopicModes(LinkHost host, Link link) {
+
+  public boolean areApplied() {
+    return link.topics(host.image()).values().stream()
+        .allMatch(topic -> topic.mode() == mode(topic));
+  }
+
+  CompletableFuture<?> apply() {
+    MetadataImage image = host.image();
+    List<LinkUpdate> updates = new ArrayList<>();
+    link.topics(image)
+        .forEach((name, topic) -> {
+          if (topic.mode() != mode(topic) || topic.switching() != isSwitching()) {
+            updates.add(change(image, image.topics().getTopic(name), topic));
+          }
+        });
+    return host.update(link, updates);
+  }
+
+  private boolean isSwitching() {
+    return link.state().isSwitching() || link.state() == LinkState.FAILING_OVER;
+  }
+
+  private Mode mode(LinkedTopic topic) {
+    return switch (link.state()) {
+      case MIRRORING, PAUSED, PROMOTING, REVERSING, CANCELLING -> Mode.MIRROR;
+      case FAILED_OVER, PRIMARY, STOPPED -> Mode.WRITABLE;
+      case FENCED, DEMOTED, FAILING_OVER -> topic.isMirror() ? Mode.MIRROR : Mode.FENCED;
+    };
+  }
+
+  private LinkUpdate change(MetadataImage image, TopicImage topic, LinkedTopic before) {
+    Mode mode = mode(before);
+    boolean newEpoch = before.isMirror() != (mode == Mode.MIRROR);
+    // The random part separates two mirrors of one source that both fail over.
+    int step =
+        mode == Mode.MIRROR
+            ? LeaderEpochSteps.MARGIN
+            : LeaderEpochSteps.JUMP + host.random(LeaderEpochSteps.JUMP);
+    int epoch =
+        newEpoch
+            ? Math.addExact(LeaderEpochSteps.of(topic).getMax(), step)
+            : before.sinceLeaderEpoch();
+    Put put =
+        Put.of(
+            image,
+            LinkedTopic.TABLE,
+            topic.name(),
+            new LinkedTopic(link.name(), topic.id(), mode, epoch, isSwitching()).text());
+    return newEpoch
+        ? LinkUpdate.of(
+            new TopicChange(topic.id().toString(), topic.partitions().size(), epoch, true, null),
+            put)
+        : LinkUpdate.of(put);
+  }
+}

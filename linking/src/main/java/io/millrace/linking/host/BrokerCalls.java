@@ -1,0 +1,104 @@
+package io.millrace.linking.host;
+
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.KafkaTransport;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.state.BrokerOperations;
+import io.millrace.linking.state.BrokerOperations.BrokerStatus;
+import io.millrace.linking.state.BrokerOperations.RemoteName;
+import io.millrace.linking.state.Link;
+import io.millrace.network.management.BrokerFanOut;
+import io.millrace.runtime.EventLoop;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.image.MetadataImage;
+
+/// Requests to the brokers of this cluster, including this one. Futures complete on the loop
+/// `links`.
+public final class BrokerCalls {
+  private static final int STATUS_TIMEOUT_MS = 3_000;
+  private static final int TIMEOUT_MS = 20_000;
+
+  private final LocalBroker broker;
+  private final EventLoop loop;
+
+  // Separate connections, because responses arrive in order.
+  private final BrokerFanOut quick;
+  private final BrokerFanOut slow;
+
+  BrokerCalls(LocalBroker broker, EventLoop loop, Supplier<MetadataImage> image) {
+    this.broker = broker;
+    this.loop = loop;
+    EventLoop connections = broker.world().loops().getLast();
+    quick =
+        new BrokerFanOut(
+            broker.nodeId(), image, broker.brokers(), connections, loop, STATUS_TIMEOUT_MS);
+    slow =
+        new BrokerFanOut(broker.nodeId(), image, broker.brokers(), connections, loop, TIMEOUT_MS);
+  }
+
+  public boolean isCoordinator() {
+    return quick.isSelf(quick.firstBroker());
+  }
+
+  /// Calls an operation that every broker answers from memory.
+  public <Q, R> CompletableFuture<ClusterReport<R>> collect(Operation<Q, R> operation, Q request) {
+    return quick.collect(id -> call(quick, id, operation, request));
+  }
+
+  /// The cluster id that each broker finds behind a remote.
+  public CompletableFuture<ClusterReport<String>> probe(String remote) {
+    return slow.collect(id -> call(id, BrokerOperations.PROBE, new RemoteName(remote)));
+  }
+
+  /// The partitions of a link whose leaders have responded.
+  public CompletableFuture<Map<TopicPartition, LinkedPartitionStatus>> partitions(Link link) {
+    return collect(BrokerOperations.STATUS, new LinkName(link.name()))
+        .thenApply(BrokerCalls::partitions);
+  }
+
+  public static Map<TopicPartition, LinkedPartitionStatus> partitions(
+      ClusterReport<BrokerStatus> report) {
+    Map<TopicPartition, LinkedPartitionStatus> all = new LinkedHashMap<>();
+    report
+        .brokers()
+        .values()
+        .forEach(status ->
+            status
+                .partitions()
+                .forEach(it -> all.put(new TopicPartition(it.topic(), it.partition()), it)));
+    return all;
+  }
+
+  public <Q, R> CompletableFuture<R> call(int brokerId, Operation<Q, R> operation, Q request) {
+    return call(slow, brokerId, operation, request);
+  }
+
+  private <Q, R> CompletableFuture<R> call(
+      BrokerFanOut connections, int brokerId, Operation<Q, R> operation, Q request) {
+    ApiMessage message = KafkaTransport.read(operation, request);
+    return (connections.isSelf(brokerId)
+            ? broker.apis().apply(message)
+            : connections.send(brokerId, message))
+        .whenCompleteAsync((_, _) -> {}, loop)
+        .thenApply(
+            response -> KafkaTransport.response(operation, (DescribeConfigsResponseData) response));
+  }
+
+  /// Sends a Kafka request with this broker's credentials.
+  public CompletableFuture<ApiMessage> send(int brokerId, ApiMessage request) {
+    return slow.send(brokerId, request).whenCompleteAsync((_, _) -> {}, loop);
+  }
+
+  void close() {
+    quick.close();
+    slow.close();
+  }
+}

@@ -1,0 +1,184 @@
+package io.millrace.linking.mirror;
+
+import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.tail.TailSaver;
+import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionLink;
+import io.millrace.runtime.EventLoop;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/// The partitions of one link that this broker leads.
+public final class LinkMirror {
+  private static final int MIN_METADATA_INTERVAL_MS = 200;
+
+  /// Without a response for this long, a source broker may have been replaced.
+  private static final int STALE_MS = 2_000;
+
+  private final LinkHost host;
+  private final TailSaver tails;
+  private final List<MirrorShard> shards = new ArrayList<>();
+  private final LongAdder fetchedBytes = new LongAdder();
+  private final AtomicBoolean refreshing = new AtomicBoolean();
+  private List<Partition> led = List.of();
+  private @Nullable RemoteMetadata source;
+  private volatile Link link;
+  private volatile Map<Partition, MirrorPartition> mirrored = Map.of();
+  private volatile String metadataError = "The source has not responded yet.";
+
+  public LinkMirror(LinkHost host, Link link, TailSaver tails) {
+    this.host = host;
+    this.link = link;
+    this.tails = tails;
+    List<EventLoop> loops = host.broker().world().loops();
+    for (int i = 0; i < host.settings().fetchers(); i++) {
+      shards.add(
+          new MirrorShard(
+              host, this, loops.get(Math.floorMod(link.name().hashCode() + i, loops.size()))));
+    }
+  }
+
+  /// Follows the metadata. Also called periodically.
+  public void update(Link current, List<Partition> partitions) {
+    if (!current.remoteClusterId().equals(link.remoteClusterId())) {
+      source = null;
+      mirrored = Map.of();
+    }
+    link = current;
+    led = partitions;
+    Map<Partition, MirrorPartition> next = new LinkedHashMap<>();
+    for (Partition partition : partitions) {
+      if (LinkedTopic.of(host.image(), partition.id().topic()) instanceof LinkedTopic topic
+          && topic.isMirror()) {
+        next.put(
+            partition,
+            Objects.requireNonNullElseGet(
+                mirrored.get(partition), () -> new MirrorPartition(partition, host.nanos())));
+      }
+    }
+    mirrored = next;
+    assign();
+    if (link.state().fetches() && rpoMs() > STALE_MS) {
+      requestMetadata();
+    }
+  }
+
+  private void assign() {
+    List<Set<MirrorPartition>> shares =
+        shards.stream().<Set<MirrorPartition>>map(_ -> new LinkedHashSet<>()).toList();
+    if (link.state().fetches()) {
+      for (MirrorPartition partition : mirrored.values()) {
+        shares
+            .get(
+                Math.floorMod(
+                    partition.key.topicId().hashCode() + partition.key.index(), shares.size()))
+            .add(partition);
+      }
+    }
+    RemoteMetadata metadata = source;
+    for (int i = 0; i < shards.size(); i++) {
+      MirrorShard shard = shards.get(i);
+      Set<MirrorPartition> share = shares.get(i);
+      shard.loop().execute(() -> shard.assign(share, metadata));
+    }
+  }
+
+  /// Any thread.
+  void requestMetadata() {
+    if (refreshing.compareAndSet(false, true)) {
+      host.after(
+          0,
+          () ->
+              host.metadata(link)
+                  .whenComplete((metadata, failure) -> {
+                    if (failure != null) {
+                      metadataError = Requests.reason(failure);
+                    } else if (metadata.clusterId().equals(link.remoteClusterId())) {
+                      source = metadata;
+                      assign();
+                    }
+                    host.after(MIN_METADATA_INTERVAL_MS, () -> refreshing.set(false));
+                  }));
+    }
+  }
+
+  String metadataError() {
+    return metadataError;
+  }
+
+  void onBytes(int bytes) {
+    fetchedBytes.add(bytes);
+  }
+
+  Truncation truncation(
+      Partition partition, PartitionLink.Position position, RemoteMetadata metadata) {
+    return new Truncation(host, link, metadata, tails, partition, position);
+  }
+
+  public List<LinkedPartitionStatus> status() {
+    List<LinkedPartitionStatus> rows = new ArrayList<>();
+    for (Partition partition : led) {
+      if (partition.link().position() instanceof PartitionLink.Position log) {
+        MirrorPartition mirror = mirrored.get(partition);
+        rows.add(
+            new LinkedPartitionStatus(
+                partition.id().topic(),
+                partition.id().partition(),
+                log.highWatermark(),
+                log.switchOffset() < 0 ? null : log.switchOffset(),
+                mirror == null ? null : mirror.lag(),
+                mirror == null ? null : mirror.rpoMs(host.nanos()),
+                log.writable(),
+                log.drained(),
+                mirror != null && mirror.verified,
+                mirror == null ? null : mirror.error));
+      }
+    }
+    return rows;
+  }
+
+  // For metrics, on any thread.
+
+  public Link link() {
+    return link;
+  }
+
+  public long fetchedBytes() {
+    return fetchedBytes.sum();
+  }
+
+  public long lag() {
+    return mirrored.values().stream()
+        .mapToLong(partition -> Objects.requireNonNullElse(partition.lag(), 0L))
+        .sum();
+  }
+
+  public long rpoMs() {
+    long now = host.nanos();
+    return mirrored.values().stream()
+        .mapToLong(partition -> partition.minRpoMs(now))
+        .max()
+        .orElse(0);
+  }
+
+  public long failingPartitions() {
+    return mirrored.values().stream().filter(partition -> partition.error != null).count();
+  }
+
+  public void close() {
+    update(link, List.of());
+  }
+}

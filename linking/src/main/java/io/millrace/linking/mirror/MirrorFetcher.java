@@ -1,0 +1,271 @@
+package io.millrace.linking.mirror;
+
+import io.millrace.linking.remote.RemoteCluster;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.log.epoch.EpochEnd;
+import io.millrace.metadata.peer.PeerConnection;
+import io.millrace.metadata.peer.PeerFailure;
+import io.millrace.metadata.peer.PeerObserver;
+import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.replication.fetcher.FetchResponseReader;
+import io.millrace.replication.fetcher.FetchWindow;
+import io.millrace.replication.follower.CutPoint;
+import io.millrace.replication.follower.FetchedPartition;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
+
+/// Fetches from one source broker over one connection, as a `read_uncommitted` consumer. Records go
+/// from the receive buffer to the log. A Millrace source pipelines its responses; Apache Kafka gets
+/// one request at a time. Any failure ends the fetcher and returns its partitions to the shard.
+final class MirrorFetcher {
+  private static final int TIMEOUT_MS = 30_000;
+
+  private final MirrorShard shard;
+  private final Node broker;
+  private final PeerConnection connection;
+  private final SequencedMap<MirrorPartition.Key, MirrorPartition> partitions =
+      new LinkedHashMap<>();
+  private final MirrorSession session = new MirrorSession();
+  private final FetchResponseReader reader = new FetchResponseReader();
+  private final FetchWindow window = new FetchWindow();
+  private long requests;
+  private int inFlight;
+  private boolean ready;
+  private boolean pipelined;
+  private boolean pacing;
+  private boolean restarted;
+  private volatile long readNanos = Long.MIN_VALUE;
+
+  MirrorFetcher(MirrorShard shard, Node broker, RemoteMetadata source) {
+    this.shard = shard;
+    this.broker = broker;
+    this.connection =
+        source
+            .peers()
+            .connection(
+                broker.host(),
+                broker.port(),
+                shard.loop(),
+                RemoteCluster.CLIENT_ID,
+                RemoteCluster.TIMEOUT_MS,
+                FetchWindow.MAX_IN_FLIGHT,
+                PeerObserver.NONE);
+    shard.loop().execute(() -> checkCluster(source.clusterId()));
+  }
+
+  /// Linked clusters share topic ids, so a host name that has moved would go unnoticed otherwise.
+  private void checkCluster(String clusterId) {
+    connection.send(
+        PeerRequest.of(Requests.clusterId()),
+        RemoteCluster.TIMEOUT_MS,
+        ResponseHandler.parsed(
+            ApiKeys.METADATA,
+            response -> {
+              ready = clusterId.equals(((MetadataResponseData) response).clusterId());
+              if (ready) {
+                fetch();
+              } else {
+                fail("it belongs to another cluster");
+              }
+            },
+            failure -> fail(failure.reason())));
+  }
+
+  Node broker() {
+    return broker;
+  }
+
+  /// No later than the time at which the source built the last response. Any thread.
+  long readNanos() {
+    return readNanos;
+  }
+
+  /// Starts or restarts reading at the partition's log end, with the next request.
+  void add(MirrorPartition partition) {
+    partitions.put(partition.key, partition);
+    partition.freeze();
+    partition.fetcher = this;
+    partition.restartedIn = requests;
+    partition.streaming = false;
+    session.update(partition);
+    restarted = true;
+  }
+
+  void remove(MirrorPartition partition) {
+    partitions.remove(partition.key, partition);
+    partition.freeze();
+    partition.fetcher = null;
+    session.forget(partition);
+  }
+
+  boolean isEmpty() {
+    return partitions.isEmpty();
+  }
+
+  void close() {
+    ready = false;
+    shard.onClosed(this);
+    connection.close();
+  }
+
+  void fetch() {
+    if (!ready) {
+      return;
+    }
+    if (inFlight == 0) {
+      send(MirrorSession.MAX_BYTES);
+    } else if (hasRoom() && (restarted || window.delayNanos(inFlight, shard.nanos()) == 0)) {
+      send(window.requestBytes());
+    }
+    long delay = hasRoom() && !pacing ? window.delayNanos(inFlight, shard.nanos()) : -1;
+    if (delay >= 0) {
+      pacing = true;
+      shard
+          .loop()
+          .schedule(
+              delay,
+              () -> {
+                pacing = false;
+                fetch();
+              });
+    }
+  }
+
+  private boolean hasRoom() {
+    return pipelined && inFlight < window.maxInFlight();
+  }
+
+  private void send(int maxBytes) {
+    long number = requests++;
+    inFlight++;
+    FetchRequestData request = session.next(maxBytes, !restarted);
+    restarted = false;
+    FetchWindow.Sent sent = window.onRequest(shard.nanos());
+    connection.send(
+        Requests.byTopicId(request),
+        TIMEOUT_MS,
+        new ResponseHandler() {
+          @Override
+          public void onResponse(short version, ByteBuffer body) {
+            inFlight--;
+            read(number, sent, body);
+          }
+
+          @Override
+          public void onFailure(PeerFailure failure) {
+            fail(failure.reason());
+          }
+        });
+  }
+
+  private void read(long number, FetchWindow.Sent sent, ByteBuffer body) {
+    long receivedNanos = shard.nanos();
+    int bytes = body.remaining();
+    boolean throttled = bytes >= Integer.BYTES && body.getInt(body.position()) > 0;
+    reader.read(
+        body,
+        (fetched, records) -> {
+          if (partitions.get(new MirrorPartition.Key(fetched.topicId, fetched.index))
+                  instanceof MirrorPartition partition
+              && partition.restartedIn <= number) {
+            onFetched(partition, fetched, records, sent.nanos());
+          }
+        });
+    if (reader.error() != Errors.NONE) {
+      fail(reader.error().name());
+      return;
+    }
+    session.onResponse(reader.sessionId(), partitions.values());
+    pipelined = reader.heldNanos() >= 0 && reader.sessionId() != FetchMetadata.INVALID_SESSION_ID;
+    if (pipelined) {
+      window.onResponse(sent, reader.heldNanos(), bytes, receivedNanos);
+    }
+    // A throttled response is empty even if there are new records.
+    if (!throttled) {
+      readNanos = sent.nanos() + Math.max(0, reader.heldNanos());
+    }
+    fetch();
+  }
+
+  private void onFetched(
+      MirrorPartition partition, FetchedPartition fetched, ByteBuffer records, long sentNanos) {
+    boolean outOfRange = fetched.error == Errors.OFFSET_OUT_OF_RANGE;
+    if (partition.streaming && (outOfRange || fetched.divergingEpoch >= 0)) {
+      // Only a response about the current log end may truncate.
+      add(partition);
+    } else if (outOfRange) {
+      shard.repair(partition, Truncation::toSourceStart);
+    } else if (fetched.error != Errors.NONE) {
+      shard.retry(partition, "The source responds with " + fetched.error + ".");
+    } else if (fetched.divergingEpoch >= 0) {
+      long offset =
+          partition.link.divergence(
+              new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset));
+      shard.repair(partition, truncation -> truncation.toDivergence(offset));
+    } else {
+      append(partition, fetched, records, sentNanos);
+    }
+  }
+
+  private void append(
+      MirrorPartition partition, FetchedPartition fetched, ByteBuffer records, long sentNanos) {
+    long offset = fetched.readOffset >= 0 ? fetched.readOffset : partition.sentOffset;
+    if (!partition.uninterrupted
+        && MissedTombstones.arePossible(partition, offset, fetched, records, shard.nanos())) {
+      shard.repair(partition, Truncation::copyAgain);
+      return;
+    }
+    switch (partition.link.append(
+        partition.leaderEpoch, offset, records, fetched.recordsAt, fetched.recordsLength)) {
+      case TAKEN -> onAppended(partition, fetched, sentNanos);
+      case STALE -> shard.delay(partition, 0);
+      case SPANS_START -> {
+        CutPoint within = CutPoint.Within.firstOf(offset, fetched, records);
+        shard.repair(partition, truncation -> truncation.cut(within));
+      }
+      case REFUSED, FAILED, REFILLS, UNLIKE ->
+          shard.retry(
+              partition,
+              "Cannot append at offset "
+                  + offset
+                  + ": the disk is full, or a batch is corrupt or older than message format 2.");
+    }
+  }
+
+  private void onAppended(MirrorPartition partition, FetchedPartition fetched, long sentNanos) {
+    long end = partition.partition.logEndOffset();
+    partition.onFetched(end, fetched, sentNanos);
+    if (fetched.recordsLength == 0) {
+      return;
+    }
+    shard.onBytes(fetched.recordsLength);
+    // Without a session, the order of the request decides which partitions get room.
+    partitions.putLast(partition.key, partition);
+    long waitNanos = partition.partition.appendWaitNanos();
+    if (waitNanos > 0) {
+      shard.delay(partition, waitNanos);
+    } else if (fetched.readOffset >= 0 && end != fetched.nextOffset) {
+      add(partition);
+    } else {
+      partition.streaming = fetched.readOffset >= 0;
+      session.update(partition);
+      window.onRecords(shard.nanos());
+    }
+  }
+
+  private void fail(String reason) {
+    String error = "Cannot fetch from " + connection.address() + ": " + reason;
+    List.copyOf(partitions.values()).forEach(partition -> shard.retry(partition, error));
+    close();
+  }
+}

@@ -1,0 +1,131 @@
+package io.millrace.linking.mirror;
+
+import io.millrace.replication.follower.FetchedPartition;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionLink;
+import java.util.Objects;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// The fetch state of one mirror partition that this broker leads. Confined to the loop of its
+/// [MirrorShard]; any thread may read the status.
+final class MirrorPartition {
+  private static final long NEVER = Long.MIN_VALUE;
+
+  record Key(Uuid topicId, int index) {}
+
+  final Partition partition;
+  final PartitionLink link;
+  final Key key;
+
+  @Nullable MirrorFetcher fetcher;
+  int leaderEpoch;
+  int sourceEpoch;
+  long sourceStart;
+  int failures;
+  long retryNanos;
+
+  /// The log end that the source was last told.
+  long sentOffset;
+
+  /// The request with which reading last restarted. Earlier responses do not count.
+  long restartedIn;
+
+  /// Whether a pipelined source has sent records since then.
+  boolean streaming;
+
+  /// Whether the log was empty or complete at some time since the last interruption.
+  boolean uninterrupted;
+
+  volatile boolean verified;
+  volatile @Nullable String error;
+
+  private final long createdNanos;
+  private volatile long sourceEnd = -1;
+
+  /// The mirror has all records that the source had committed at this time.
+  private volatile long completeNanos = NEVER;
+
+  /// While the mirror is complete, each response of its fetcher confirms that by omitting it.
+  private volatile @Nullable MirrorFetcher confirmedBy;
+
+  // A high watermark that a lagging mirror has yet to reach, and its time.
+  private long targetOffset = -1;
+  private long targetNanos;
+  private long contactNanos = NEVER;
+
+  MirrorPartition(Partition partition, long nowNanos) {
+    this.partition = partition;
+    this.link = partition.link();
+    this.key = new Key(partition.id().topicId(), partition.id().partition());
+    this.createdNanos = nowNanos;
+  }
+
+  /// @param readNanos no later than the time at which the source read the partition
+  void onFetched(long endOffset, FetchedPartition fetched, long readNanos) {
+    freeze();
+    failures = 0;
+    error = null;
+    verified = true;
+    sourceEnd = fetched.highWatermark;
+    sourceStart = fetched.logStartOffset;
+    if (endOffset >= sourceEnd) {
+      completeNanos = readNanos;
+      confirmedBy = fetcher;
+      targetOffset = -1;
+      uninterrupted = true;
+    } else if (endOffset >= targetOffset) {
+      if (targetOffset >= 0) {
+        completeNanos = targetNanos;
+      }
+      targetOffset = sourceEnd;
+      targetNanos = readNanos;
+    }
+    if (uninterrupted) {
+      contactNanos = readNanos;
+    }
+  }
+
+  /// Later responses say nothing about this partition.
+  void freeze() {
+    completeNanos = completeNanos();
+    contactNanos = Math.max(contactNanos, completeNanos);
+    confirmedBy = null;
+  }
+
+  /// The source's log does not continue this one.
+  void onMismatch() {
+    confirmedBy = null;
+    verified = false;
+    sourceEnd = -1;
+    sourceStart = 0;
+    targetOffset = -1;
+    completeNanos = NEVER;
+  }
+
+  private long completeNanos() {
+    return confirmedBy instanceof MirrorFetcher current
+        ? Math.max(completeNanos, current.readNanos())
+        : completeNanos;
+  }
+
+  /// Null if this broker has not mirrored the partition before.
+  @Nullable Long interruptedMs(long nowNanos) {
+    return contactNanos == NEVER ? null : (nowNanos - contactNanos) / 1_000_000;
+  }
+
+  @Nullable Long rpoMs(long nowNanos) {
+    long complete = completeNanos();
+    return complete == NEVER ? null : Math.max(0, nowNanos - complete) / 1_000_000;
+  }
+
+  /// For alerts, an unknown RPO is at least the time for which it has been unknown.
+  long minRpoMs(long nowNanos) {
+    return Objects.requireNonNullElse(rpoMs(nowNanos), (nowNanos - createdNanos) / 1_000_000);
+  }
+
+  @Nullable Long lag() {
+    long end = sourceEnd;
+    return end < 0 ? null : Math.max(0, end - partition.highWatermark());
+  }
+}

@@ -1,0 +1,209 @@
+package io.millrace.linking.mirror;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.LeaderEpochSteps;
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.EpochRaise;
+import io.millrace.replication.partition.PartitionLink;
+import io.millrace.runtime.EventLoop;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.jspecify.annotations.Nullable;
+
+/// A share of a link's partitions on one connection loop. Each partition is in a fetcher, or waits
+/// for a retry, or is with the loop `links` for a truncation or a new leader epoch.
+final class MirrorShard {
+  private static final long FIRST_BACKOFF_NANOS = 50_000_000L;
+  private static final int MAX_DOUBLINGS = 4;
+
+  /// A change of leader at the source causes fewer failures, and is not reported.
+  private static final int REPORTED_FAILURES = 5;
+
+  private final LinkHost host;
+  private final LinkMirror mirror;
+  private final EventLoop loop;
+  private final Map<Node, MirrorFetcher> fetchers = new LinkedHashMap<>();
+  private final Set<MirrorPartition> waiting = new LinkedHashSet<>();
+  private Set<MirrorPartition> assigned = new LinkedHashSet<>();
+  private @Nullable RemoteMetadata source;
+  private long sweepNanos = Long.MAX_VALUE;
+
+  MirrorShard(LinkHost host, LinkMirror mirror, EventLoop loop) {
+    this.host = host;
+    this.mirror = mirror;
+    this.loop = loop;
+  }
+
+  EventLoop loop() {
+    return loop;
+  }
+
+  long nanos() {
+    return host.nanos();
+  }
+
+  void onBytes(int bytes) {
+    mirror.onBytes(bytes);
+  }
+
+  /// Also called periodically, to follow the source's log start.
+  void assign(Set<MirrorPartition> next, @Nullable RemoteMetadata metadata) {
+    source = metadata;
+    for (MirrorPartition partition : assigned) {
+      if (!next.contains(partition)) {
+        detach(partition);
+        partition.uninterrupted = false;
+        partition.error = null;
+      }
+    }
+    for (MirrorPartition partition : next) {
+      if (!assigned.contains(partition) || (partition.fetcher != null && isOutdated(partition))) {
+        delay(partition, 0);
+      } else if (partition.fetcher != null
+          && partition.sourceStart > partition.partition.logStartOffset()) {
+        partition.partition.tier().raiseStart(partition.sourceStart);
+      }
+    }
+    assigned = next;
+    if (waiting.isEmpty()) {
+      List.copyOf(fetchers.values()).stream()
+          .filter(MirrorFetcher::isEmpty)
+          .forEach(MirrorFetcher::close);
+    }
+  }
+
+  private boolean isOutdated(MirrorPartition partition) {
+    return partition.leaderEpoch != partition.partition.leaderEpoch()
+        || (atSource(partition) instanceof MetadataResponsePartition known
+            && known.leaderEpoch() > partition.sourceEpoch);
+  }
+
+  private @Nullable MetadataResponsePartition atSource(MirrorPartition partition) {
+    return source == null ? null : source.partition(partition.key.topicId(), partition.key.index());
+  }
+
+  private void route(MirrorPartition partition) {
+    RemoteMetadata metadata = source;
+    MetadataResponsePartition remote = atSource(partition);
+    if (!(partition.link.position() instanceof PartitionLink.Position position)) {
+      delay(partition, FIRST_BACKOFF_NANOS);
+    } else if (metadata == null) {
+      retry(partition, mirror.metadataError());
+    } else if (remote == null
+        || !(metadata.brokers().get(remote.leaderId()) instanceof Node leader)) {
+      retry(partition, "The source has no leader for the partition.");
+    } else if (remote.leaderEpoch() > position.leaderEpoch()) {
+      raiseEpoch(partition, remote.leaderEpoch() + LeaderEpochSteps.MARGIN);
+    } else {
+      partition.leaderEpoch = position.leaderEpoch();
+      partition.sourceEpoch = remote.leaderEpoch();
+      fetchers
+          .computeIfAbsent(leader, _ -> new MirrorFetcher(this, leader, metadata))
+          .add(partition);
+    }
+  }
+
+  private void raiseEpoch(MirrorPartition partition, int leaderEpoch) {
+    handOver(
+        partition,
+        () ->
+            host.update(
+                LinkUpdate.of(
+                    new EpochRaise(
+                        partition.partition.id().topic(), partition.key.index(), leaderEpoch))));
+  }
+
+  /// Stops fetching until the log has been truncated.
+  void repair(MirrorPartition partition, Function<Truncation, CompletableFuture<?>> action) {
+    if (source instanceof RemoteMetadata metadata
+        && partition.link.position() instanceof PartitionLink.Position position
+        && position.leaderEpoch() == partition.leaderEpoch) {
+      partition.onMismatch();
+      handOver(
+          partition,
+          () -> action.apply(mirror.truncation(partition.partition, position, metadata)));
+    } else {
+      delay(partition, 0);
+    }
+  }
+
+  private void handOver(MirrorPartition partition, Supplier<CompletableFuture<?>> work) {
+    detach(partition);
+    completedFuture(partition)
+        .thenComposeAsync(_ -> work.get(), host.loop())
+        .whenCompleteAsync(
+            (_, failure) -> {
+              if (assigned.contains(partition) && failure == null) {
+                delay(partition, 0);
+              } else if (assigned.contains(partition)) {
+                retry(partition, Requests.reason(failure));
+              }
+            },
+            loop);
+  }
+
+  void retry(MirrorPartition partition, String error) {
+    delay(partition, FIRST_BACKOFF_NANOS << Math.min(MAX_DOUBLINGS, partition.failures++));
+    partition.uninterrupted = false;
+    if (partition.failures >= REPORTED_FAILURES) {
+      partition.error = error;
+    }
+    mirror.requestMetadata();
+  }
+
+  void delay(MirrorPartition partition, long delayNanos) {
+    detach(partition);
+    waiting.add(partition);
+    partition.retryNanos = nanos() + delayNanos;
+    scheduleSweep(partition.retryNanos);
+  }
+
+  private void scheduleSweep(long dueNanos) {
+    if (dueNanos < sweepNanos) {
+      sweepNanos = dueNanos;
+      loop.schedule(
+          Math.max(0, dueNanos - nanos()),
+          () -> {
+            if (sweepNanos == dueNanos) {
+              sweep();
+            }
+          });
+    }
+  }
+
+  private void sweep() {
+    sweepNanos = Long.MAX_VALUE;
+    for (MirrorPartition partition : List.copyOf(waiting)) {
+      if (partition.retryNanos <= nanos()) {
+        waiting.remove(partition);
+        route(partition);
+      } else {
+        scheduleSweep(partition.retryNanos);
+      }
+    }
+    List.copyOf(fetchers.values()).forEach(MirrorFetcher::fetch);
+  }
+
+  private void detach(MirrorPartition partition) {
+    waiting.remove(partition);
+    if (partition.fetcher instanceof MirrorFetcher fetcher) {
+      fetcher.remove(partition);
+    }
+  }
+
+  void onClosed(MirrorFetcher fetcher) {
+    fetchers.remove(fetcher.broker(), fetcher);
+  }
+}

@@ -1,0 +1,117 @@
+package io.millrace.linking.mirror;
+
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.tail.TailSaver;
+import io.millrace.replication.follower.CutPoint;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionLink;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The repairs of a mirror whose log the source does not continue. Each has no effect on a log that
+/// has changed since `log`.
+record Truncation(
+    LinkHost host,
+    Link link,
+    RemoteMetadata source,
+    TailSaver tails,
+    Partition partition,
+    PartitionLink.Position log) {
+  private static final Logger LOG = LoggerFactory.getLogger(Truncation.class);
+
+  /// The source has other records from this offset on: after a failover or an unclean election.
+  CompletableFuture<?> toDivergence(long offset) {
+    return sourceStart()
+        .thenCompose(start -> {
+          if (offset <= start && start > 0 && endsWithLocalWrites()) {
+            // The source has deleted the records that would show where the logs diverged.
+            return tails.truncate(partition, log, log.startOffset(), Map.of());
+          }
+          return abortedAcross(Math.max(offset, start))
+              .thenCompose(aborted -> tails.truncate(partition, log, offset, aborted));
+        });
+  }
+
+  /// The source has refused the log end as out of range.
+  CompletableFuture<?> toSourceStart() {
+    return sourceStart()
+        .thenCompose(start -> {
+          if (start <= log.endOffset()) {
+            throw new OffsetOutOfRangeException(
+                "The mirror has records that the source does not know, and keeps them.");
+          }
+          if (endsWithLocalWrites()) {
+            return tails.truncate(partition, log, log.startOffset(), Map.of());
+          }
+          LOG.info("{}: the source has deleted all offsets below {}", partition, start);
+          return cut(new CutPoint.LeaderStartsAbove(log.endOffset(), start));
+        });
+  }
+
+  CompletableFuture<?> copyAgain() {
+    LOG.warn(
+        "{} is copied again, because mirroring was interrupted for longer than delete.retention.ms",
+        partition);
+    return cut(new CutPoint.LeaderEndsBelow(log.endOffset(), log.startOffset()));
+  }
+
+  CompletableFuture<Void> cut(CutPoint point) {
+    return tails.cut(partition, log, point);
+  }
+
+  private boolean endsWithLocalWrites() {
+    return log.endOffset() > log.startOffset()
+        && log.topic().isFormerPrimary()
+        && log.lastEpoch() < log.topic().sinceLeaderEpoch();
+  }
+
+  private CompletableFuture<Long> sourceStart() {
+    return host.remote(link)
+        .listOffsets(
+            source,
+            List.of(partition.id()),
+            ListOffsetsRequest.EARLIEST_TIMESTAMP,
+            IsolationLevel.READ_UNCOMMITTED)
+        .thenApply(offsets -> offsets.values().iterator().next());
+  }
+
+  /// The transactions that begin below the offset and that the source has aborted at or above it:
+  /// their first offsets by producer id.
+  private CompletableFuture<Map<Long, Long>> abortedAcross(long offset) {
+    TopicIdPartition id = partition.id();
+    return host.remote(link)
+        .send(
+            source.leader(id),
+            Requests.byTopicId(
+                Requests.oneBatch(
+                    id.topicId(), id.partition(), offset, IsolationLevel.READ_COMMITTED)))
+        .thenApply(response -> {
+          var fetched = Requests.fetched(response, "read the source's aborted transactions");
+          if (fetched.lastStableOffset() < offset
+              || (fetched.lastStableOffset() > offset && FetchResponse.recordsSize(fetched) == 0)) {
+            throw Errors.OFFSET_NOT_AVAILABLE.exception(
+                "The source has not yet ended the transactions below offset " + offset + ".");
+          }
+          Map<Long, Long> aborted = new TreeMap<>();
+          if (fetched.abortedTransactions() != null) {
+            fetched.abortedTransactions().stream()
+                .filter(it -> it.firstOffset() < offset)
+                .forEach(it -> aborted.put(it.producerId(), it.firstOffset()));
+          }
+          return aborted;
+        });
+  }
+}

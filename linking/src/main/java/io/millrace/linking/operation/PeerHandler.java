@@ -1,0 +1,243 @@
+package io.millrace.linking.operation;
+
+import static io.millrace.linking.operation.Preflight.require;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations.Handshake;
+import io.millrace.linking.state.PeerOperations.Notice;
+import io.millrace.linking.state.PeerOperations.NoticeResult;
+import io.millrace.linking.state.PeerOperations.PeerInfo;
+import io.millrace.linking.state.PeerOperations.PeerTopic;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.LinkedTopic.Mode;
+import io.millrace.network.management.OperationContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Follows the other cluster of a link when that takes the primary role. Notices may be repeated,
+/// delayed, or cross each other; the link epoch orders them.
+public record PeerHandler(LinkHost host) {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerHandler.class);
+
+  public PeerInfo handshake(OperationContext context, Handshake request) {
+    MetadataImage image = host.image();
+    Link link = Link.find(image, request.name());
+    List<String> mirrors = new ArrayList<>();
+    for (String name : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
+      if (LinkedTopic.of(image, name) instanceof LinkedTopic topic
+          && topic.isMirror()
+          && context.seesTopic(name)) {
+        mirrors.add(topic.topicId().toString());
+      }
+    }
+    return new PeerInfo(
+        link == null ? 0 : link.epoch(),
+        link != null
+            && link.controlsRemote()
+            && !(link.remoteClusterId().equals(request.clusterId())
+                && link.state().acceptsWrites()),
+        !request.tierStore().isEmpty() && request.tierStore().equals(host.settings().tierStore()),
+        mirrors);
+  }
+
+  public CompletableFuture<NoticeResult> onNotice(OperationContext context, Notice notice) {
+    MetadataImage image = host.image();
+    Link remote = notice.link();
+    require(
+        host.clusterId().equals(remote.remoteClusterId()),
+        "The notice is for another cluster than " + host.clusterId() + ".");
+    Link current = Link.find(image, remote.name());
+    require(
+        current == null
+            || (current.remoteClusterId().equals(notice.clusterId()) && current.prefix().isEmpty()),
+        "In cluster "
+            + host.clusterId()
+            + " the name '"
+            + remote.name()
+            + "' belongs to another link.");
+    LinkChanges.requireSupport(host);
+    Link next = decide(current, notice);
+    List<LinkUpdate> adoptions =
+        next.state().acceptsWrites() ? List.of() : adoptions(image, notice);
+    if (notice.dryRun()) {
+      return (remote.state() == LinkState.REVERSING ? checkReverse(notice) : completedFuture(null))
+          .thenApply(_ -> new NoticeResult(Map.of(), null));
+    }
+    // The topics come first: without them, the coordinator would find nothing to drain.
+    CompletableFuture<?> stored = Requests.forAll(adoptions, host::update);
+    if (!next.equals(current)) {
+      LOG.info(
+          "Link {} becomes {} at the request of {} in cluster {}",
+          next.name(),
+          next.state(),
+          context.caller().principal(),
+          notice.clusterId());
+      stored = stored.thenCompose(_ -> LinkChanges.store(host, image, next));
+    }
+    return stored
+        .thenCompose(_ -> host.brokers().partitions(next))
+        .thenApply(logs -> result(next, notice, logs));
+  }
+
+  private Link decide(@Nullable Link current, Notice notice) {
+    Link remote = notice.link();
+    LinkState wanted =
+        switch (remote.state()) {
+          case PROMOTING, REVERSING -> LinkState.FENCED;
+          case CANCELLING -> LinkState.PRIMARY;
+          case FAILED_OVER -> LinkState.DEMOTED;
+          default ->
+              throw new InvalidRequestException("Unexpected link state " + remote.state() + ".");
+        };
+    if (current != null && !changes(current, wanted, notice)) {
+      return current;
+    }
+    // The name of the remote is looked up when this cluster starts to mirror.
+    LinkSpec spec = remote.spec().withRemote(current == null ? "" : current.spec().remote());
+    return new Link(spec, notice.clusterId(), true, wanted, remote.epoch(), host.nowMs());
+  }
+
+  /// @throws InvalidRequestException if this cluster's own claim takes precedence
+  private boolean changes(Link current, LinkState wanted, Notice notice) {
+    int order = Integer.compare(notice.link().epoch(), current.epoch());
+    LinkState state = current.state();
+    String refusal =
+        "In cluster "
+            + host.clusterId()
+            + " the link is "
+            + state
+            + " in epoch "
+            + current.epoch()
+            + ", which takes precedence.";
+    if (wanted == LinkState.PRIMARY) {
+      return order > 0 && (state == LinkState.FENCED || state == LinkState.PRIMARY);
+    }
+    if (wanted == LinkState.FENCED) {
+      require(state == LinkState.FENCED ? order >= 0 : order > 0 && state.acceptsWrites(), refusal);
+      return order > 0;
+    }
+    if (state.acceptsWrites() || state == LinkState.FAILING_OVER) {
+      require(
+          order > 0 || (order == 0 && notice.clusterId().compareTo(host.clusterId()) > 0), refusal);
+      return true;
+    }
+    return order > 0 || (order == 0 && state == LinkState.FENCED);
+  }
+
+  private static List<TopicImage> topics(MetadataImage image, Notice notice) {
+    return notice.topicIds().stream()
+        .map(id -> image.topics().getTopic(Uuid.fromString(id)))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  /// Adds the topics to this cluster's side of the link, whose coordinator then sets their mode.
+  private static List<LinkUpdate> adoptions(MetadataImage image, Notice notice) {
+    String link = notice.link().name();
+    List<LinkUpdate> updates = new ArrayList<>();
+    for (TopicImage topic : topics(image, notice)) {
+      LinkedTopic linked = LinkedTopic.of(image, topic.name());
+      if (linked == null || !linked.link().equals(link)) {
+        require(
+            !Topic.isInternal(topic.name())
+                && (linked == null
+                    || linked.mode() == Mode.WRITABLE
+                    || Link.find(image, linked.link()) == null),
+            "The source is not the primary of "
+                + topic.name()
+                + ": another link controls that topic there.");
+        LinkedTopic adopted =
+            linked == null
+                ? new LinkedTopic(link, topic.id(), Mode.WRITABLE, 0, false)
+                : linked.inLink(link);
+        updates.add(LinkUpdate.of(Put.of(image, LinkedTopic.TABLE, topic.name(), adopted.text())));
+      }
+    }
+    return updates;
+  }
+
+  private CompletableFuture<?> checkReverse(Notice notice) {
+    return host.findRemote(notice.clusterId())
+        .thenCompose(remote ->
+            CompletableFuture.allOf(
+                new Preflight(host, notice.link().spec().withRemote(remote.name()))
+                    .checkBrokers(notice.clusterId()),
+                remote
+                    .metadata(
+                        new MetadataRequestData()
+                            .setTopics(null)
+                            .setIncludeTopicAuthorizedOperations(true),
+                        notice.clusterId())
+                    .thenAccept(metadata ->
+                        Preflight.checkTopicPermissions(
+                            topics(host.image(), notice).stream()
+                                .map(topic ->
+                                    metadata
+                                        .topics()
+                                        .getOrDefault(
+                                            topic.id(),
+                                            new MetadataResponseTopic()
+                                                .setName(topic.name())
+                                                .setTopicAuthorizedOperations(0)))
+                                .toList()))))
+        .exceptionally(failure -> {
+          throw new InvalidRequestException(
+              "The source could not mirror this cluster. " + Requests.reason(failure));
+        });
+  }
+
+  private NoticeResult result(
+      Link link, Notice notice, Map<TopicPartition, LinkedPartitionStatus> logs) {
+    MetadataImage image = host.image();
+    Map<String, PeerTopic> topics = new TreeMap<>();
+    String waitingFor = null;
+    for (TopicImage topic : topics(image, notice)) {
+      LinkedTopic linked = LinkedTopic.of(image, topic.name());
+      List<Long> ends = new ArrayList<>();
+      for (int index = 0;
+          link.state() == LinkState.FENCED && index < topic.partitions().size();
+          index++) {
+        var id = new TopicPartition(topic.name(), index);
+        if (logs.get(id) instanceof LinkedPartitionStatus log && log.drained()) {
+          ends.add(log.endOffset());
+        } else {
+          waitingFor = "the replicas and open transactions of " + id + " at the source";
+        }
+      }
+      if (notice.link().state() == LinkState.FAILED_OVER
+          && (linked == null || !linked.isMirror())) {
+        waitingFor =
+            "the former primary, which is " + link.state() + ", to start mirroring; see its status";
+      }
+      topics.put(
+          topic.id().toString(),
+          new PeerTopic(
+              topic.partitions().size(), linked == null ? 0 : linked.sinceLeaderEpoch(), ends));
+    }
+    return new NoticeResult(topics, waitingFor);
+  }
+}

@@ -1,0 +1,266 @@
+package io.millrace.linking.operation;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.LinkPlan;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkState;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.RemoteCluster;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.sync.AclSync;
+import io.millrace.linking.sync.QuotaSync;
+import io.millrace.linking.sync.SourceGroups;
+import io.millrace.linking.sync.TopicSelection;
+import io.millrace.linking.sync.TopicSync;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.metadata.BrokerRegistration;
+
+/// Checks that this cluster can mirror from a remote, and plans the link.
+record Preflight(LinkHost host, LinkSpec spec) {
+  private static final int MAX_NAMES = 10;
+
+  CompletableFuture<LinkPlan> plan() {
+    validate();
+    RemoteCluster remote = host.remote(spec.remote());
+    return remote
+        .metadata(Requests.clusterId(), null)
+        .thenCompose(brokers -> {
+          require(
+              !brokers.clusterId().equals(host.clusterId()),
+              "The remote '"
+                  + spec.remote()
+                  + "' is this cluster itself, or has the same cluster id.");
+          return Requests.forAll(
+                  brokers.brokers().values(),
+                  broker -> remote.send(broker, Requests.byTopicId(new FetchRequestData())))
+              .thenCompose(_ ->
+                  remote.metadata(
+                      new MetadataRequestData()
+                          .setTopics(null)
+                          .setIncludeTopicAuthorizedOperations(true),
+                      brokers.clusterId()));
+        })
+        .thenCompose(source ->
+            identify(source.clusterId())
+                .thenCompose(link ->
+                    new TopicSync(host, link, source)
+                        .select()
+                        .thenCompose(selection -> plan(link, source, selection))));
+  }
+
+  private void validate() {
+    require(
+        spec.name().matches("[\\w.-]{1,100}"), "A link name has 1 to 100 letters, digits or _ . -");
+    String prefix = Objects.requireNonNullElse(spec.prefix(), "");
+    require(
+        prefix.matches("(?!__)[\\w.-]{0,100}"),
+        "A prefix has up to 100 letters, digits or _ . - and does not begin with __");
+    require(
+        prefix.isEmpty() || !Boolean.TRUE.equals(spec.acls()),
+        "A link with a prefix cannot copy ACLs: they would apply to this cluster's own topics.");
+    Stream.concat(spec.topicsInclude().stream(), spec.topicsExclude().stream())
+        .forEach(filter ->
+            require(
+                filter.matches("[\\w.*-]+") && !filter.equals(".*"),
+                "The filter "
+                    + RequestParser.quote(filter)
+                    + " must be a topic name, in which * matches any text. It is not a regular expression."));
+    int brokers = host.image().cluster().brokers().size();
+    require(
+        !(spec.replicationFactor() instanceof Integer factor) || (factor >= 1 && factor <= brokers),
+        "The replication factor must be from 1 to " + brokers + ".");
+  }
+
+  /// Finds out whether the remote supports links. Other brokers take the operation for a topic
+  /// name.
+  private CompletableFuture<Link> identify(String clusterId) {
+    var plain = new Link(spec, clusterId, false, LinkState.MIRRORING, 0, 0);
+    return host.handshake(plain)
+        .thenApply(info -> {
+          require(
+              !info.sharesTierStore(),
+              "Both clusters have the same tier.store. A mirror has its source's topic id, so give each cluster its own bucket, prefix or folder.");
+          require(
+              !info.nameInUse(),
+              "The remote cluster has its own link named '"
+                  + spec.name()
+                  + "'. Choose another name.");
+          return new Link(spec, clusterId, true, LinkState.MIRRORING, info.epoch(), 0);
+        })
+        .exceptionallyCompose(failure ->
+            switch (Errors.forException(failure)) {
+              case INVALID_TOPIC_EXCEPTION,
+                  TOPIC_AUTHORIZATION_FAILED,
+                  UNKNOWN_TOPIC_OR_PARTITION,
+                  RESOURCE_NOT_FOUND ->
+                  completedFuture(plain);
+              default -> failedFuture(failure);
+            });
+  }
+
+  private CompletableFuture<LinkPlan> plan(
+      Link link, RemoteMetadata source, TopicSelection selection) {
+    Map<String, MetadataResponseTopic> topics = new TreeMap<>(selection.mirrored());
+    topics.putAll(selection.added());
+    for (String name : spec.topicsInclude()) {
+      require(
+          name.contains("*") || topics.containsKey(link.prefix() + name),
+          "Cannot mirror the topic "
+              + name
+              + ": "
+              + selection
+                  .skipped()
+                  .getOrDefault(
+                      name,
+                      link.selectsTopic(name)
+                          ? "the source does not have it, or the link lacks READ and DESCRIBE_CONFIGS on it"
+                          : "it is internal or excluded")
+              + ".");
+    }
+    require(
+        !topics.isEmpty() || selection.skipped().isEmpty(),
+        "No selected topic can be mirrored. " + abbreviate(selection.describeSkipped()));
+    checkTopicPermissions(topics.values());
+    List<String> warnings = new ArrayList<>(selection.describeSkipped());
+    if (topics.isEmpty()) {
+      warnings.add("No topic matches yet, or the link may not describe any.");
+    }
+    boolean acls = Boolean.TRUE.equals(spec.acls());
+    if (acls) {
+      warnings.add(
+          "Copied wildcard and prefixed ACLs also apply to this cluster's own topics and groups.");
+    }
+    return CompletableFuture.allOf(
+            checkBrokers(link.remoteClusterId()),
+            checkGroups(new SourceGroups(host, link, source), warnings),
+            acls ? new AclSync(host, link).check() : completedFuture(null),
+            Boolean.TRUE.equals(spec.quotas())
+                ? new QuotaSync(host, link).check()
+                : completedFuture(null))
+        .thenApply(_ ->
+            new LinkPlan(
+                spec,
+                link.remoteClusterId(),
+                link.remoteSupportsLinks(),
+                null,
+                LinkState.MIRRORING,
+                link.epoch(),
+                List.copyOf(topics.keySet()),
+                List.of(
+                    "Create read-only mirror topics with the source's offsets.",
+                    "Follow new topics, partitions, settings and group offsets."),
+                warnings));
+  }
+
+  static void checkTopicPermissions(Collection<MetadataResponseTopic> topics) {
+    List<String> missing = new ArrayList<>();
+    for (MetadataResponseTopic topic : topics) {
+      int allowed = topic.topicAuthorizedOperations();
+      for (AclOperation operation : List.of(AclOperation.READ, AclOperation.DESCRIBE_CONFIGS)) {
+        if (allowed != MetadataResponse.AUTHORIZED_OPERATIONS_OMITTED
+            && (allowed & (1 << operation.code())) == 0) {
+          missing.add(operation + " on topic " + topic.name());
+        }
+      }
+    }
+    requirePermissions(missing);
+  }
+
+  private CompletableFuture<?> checkGroups(SourceGroups groups, List<String> warnings) {
+    return Requests.forAll(
+            groups.source().brokers().values(),
+            broker ->
+                groups
+                    .list(broker)
+                    .thenCompose(listed -> {
+                      List<String> names =
+                          Stream.concat(
+                                  listed.stream(),
+                                  spec.groupsInclude().stream().filter(name -> !name.contains("*")))
+                              .distinct()
+                              .toList();
+                      return names.isEmpty()
+                          ? completedFuture(List.<OffsetFetchResponseGroup>of())
+                          : groups.offsets(broker, names, false);
+                    }))
+        .thenAccept(responses -> {
+          requirePermissions(
+              responses.stream()
+                  .flatMap(List::stream)
+                  .filter(group -> group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code())
+                  .map(group -> "DESCRIBE on group " + group.groupId())
+                  .distinct()
+                  .toList());
+          if (responses.stream().allMatch(List::isEmpty)) {
+            warnings.add("No group matches yet, or the link may not describe any.");
+          }
+        });
+  }
+
+  /// Any broker may come to lead a mirror partition.
+  CompletableFuture<?> checkBrokers(String clusterId) {
+    return host.brokers()
+        .probe(spec.remote())
+        .thenAccept(report -> {
+          report
+              .unavailable()
+              .forEach((id, reason) ->
+                  require(
+                      !(host.image().cluster().broker(id) instanceof BrokerRegistration broker)
+                          || broker.fenced(),
+                      "Broker " + id + ": " + reason));
+          report
+              .brokers()
+              .forEach((id, found) ->
+                  require(
+                      found.equals(clusterId),
+                      "On broker "
+                          + id
+                          + " the remote '"
+                          + spec.remote()
+                          + "' leads to cluster "
+                          + found
+                          + " instead of "
+                          + clusterId
+                          + "."));
+        });
+  }
+
+  private static void requirePermissions(List<String> missing) {
+    require(
+        missing.isEmpty(),
+        "The link lacks permissions at the source: " + abbreviate(missing) + ".");
+  }
+
+  static String abbreviate(Collection<String> items) {
+    return items.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
+        + (items.size() > MAX_NAMES ? " and " + (items.size() - MAX_NAMES) + " more" : "");
+  }
+
+  static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new InvalidRequestException(message);
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.millrace.linking.operation;
+
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkOperations.LinkQuery;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.admin.link.LinkStatus.LinkedTopicStatus;
+import io.millrace.linking.host.BrokerCalls;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.BrokerOperations;
+import io.millrace.linking.state.BrokerOperations.BrokerStatus;
+import io.millrace.linking.state.BrokerOperations.LinkProgress;
+import io.millrace.linking.state.Link;
+import io.millrace.metadata.config.Capability;
+import io.millrace.network.management.OperationContext;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
+
+/// Joins the reports of all brokers into the status of links.
+public record StatusReader(LinkHost host) {
+  private static final int MAX_ERRORS = 20;
+
+  public CompletableFuture<List<LinkStatus>> read(OperationContext context, LinkQuery query) {
+    List<Link> links =
+        query.name() instanceof String name
+            ? List.of(Link.require(host.image(), name))
+            : Link.all(host.image());
+    return Requests.forAll(
+        links,
+        link ->
+            host.brokers()
+                .collect(BrokerOperations.STATUS, new LinkName(link.name()))
+                .thenApply(report -> status(context, link, report)));
+  }
+
+  private LinkStatus status(
+      OperationContext context, Link link, ClusterReport<BrokerStatus> report) {
+    MetadataImage image = host.image();
+    LinkProgress progress =
+        report.brokers().values().stream()
+            .map(BrokerStatus::progress)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(
+                new LinkProgress(
+                    null,
+                    List.of("The link's coordinator has not reported."),
+                    List.of(),
+                    Map.of()));
+    var logs = BrokerCalls.partitions(report);
+    List<LinkedTopicStatus> topics =
+        link.topics(image).keySet().stream()
+            .map(name -> topic(image.topics().getTopic(name), logs, progress))
+            .toList();
+    List<LinkedTopicStatus> visible =
+        topics.stream().filter(topic -> context.seesTopic(topic.topic())).toList();
+    List<String> problems = new ArrayList<>(progress.problems());
+    host.broker().quorum().refusal(Capability.LINKS).ifPresent(problems::add);
+    problems.addAll(errors(visible));
+    boolean writable =
+        link.state().acceptsWrites()
+            && topics.stream()
+                .allMatch(topic ->
+                    topic.partitions().stream().filter(LinkedPartitionStatus::writable).count()
+                        == topic.partitionCount());
+    return new LinkStatus(
+        link.spec(),
+        link.remoteClusterId(),
+        link.state(),
+        link.epoch(),
+        link.stateSinceMs(),
+        writable,
+        combine(topics, LinkedTopicStatus::lag, Long::sum),
+        combine(topics, LinkedTopicStatus::rpoMs, Math::max),
+        LinkStatus.PER_PARTITION,
+        progress.waitingFor(),
+        problems,
+        progress.skipped(),
+        visible);
+  }
+
+  private static LinkedTopicStatus topic(
+      TopicImage topic, Map<TopicPartition, LinkedPartitionStatus> logs, LinkProgress progress) {
+    int count = topic.partitions().size();
+    List<LinkedPartitionStatus> reported =
+        IntStream.range(0, count)
+            .mapToObj(index -> logs.get(new TopicPartition(topic.name(), index)))
+            .filter(Objects::nonNull)
+            .toList();
+    List<LinkedPartitionStatus> all = reported.size() == count ? reported : List.of();
+    return new LinkedTopicStatus(
+        topic.name(),
+        count,
+        progress.failures().get(topic.name()),
+        combine(all, LinkedPartitionStatus::lag, Long::sum),
+        combine(all, LinkedPartitionStatus::rpoMs, Math::max),
+        reported);
+  }
+
+  /// One line for each distinct error.
+  private static List<String> errors(List<LinkedTopicStatus> topics) {
+    Map<String, List<String>> affected = new LinkedHashMap<>();
+    BiConsumer<String, String> add =
+        (error, name) -> affected.computeIfAbsent(error, _ -> new ArrayList<>()).add(name);
+    for (LinkedTopicStatus topic : topics) {
+      if (topic.failure() instanceof String failure) {
+        add.accept(failure, topic.topic());
+        continue;
+      }
+      if (topic.partitions().size() < topic.partitionCount()) {
+        add.accept("Not all partition leaders have reported.", topic.topic());
+      }
+      for (LinkedPartitionStatus partition : topic.partitions()) {
+        if (partition.error() instanceof String error) {
+          add.accept(error, topic.topic() + "-" + partition.partition());
+        }
+      }
+    }
+    return affected.entrySet().stream()
+        .limit(MAX_ERRORS)
+        .map(entry -> Preflight.abbreviate(entry.getValue()) + ": " + entry.getKey())
+        .toList();
+  }
+
+  /// Null if there is no value, or any is unknown.
+  private static <T> @Nullable Long combine(
+      List<T> parts, Function<T, @Nullable Long> value, BinaryOperator<Long> merge) {
+    return parts.stream().map(value).anyMatch(Objects::isNull)
+        ? null
+        : parts.stream().map(value).reduce(merge).orElse(null);
+  }
+}

@@ -1,0 +1,229 @@
+package io.millrace.linking.remote;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.millrace.admin.api.KafkaTransport;
+import io.millrace.admin.api.Operation;
+import io.millrace.metadata.peer.PeerConnection;
+import io.millrace.metadata.peer.PeerFailure;
+import io.millrace.metadata.peer.PeerObserver;
+import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.World;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.BrokerNotAvailableException;
+import org.apache.kafka.common.errors.InconsistentClusterIdException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/// A client for everything but the mirror's fetches. Call it on the loop `links`, where its futures
+/// also complete.
+public final class RemoteCluster {
+  public static final String CLIENT_ID = "millrace-link";
+  public static final int TIMEOUT_MS = 10_000;
+
+  private static final int MAX_IN_FLIGHT = 64;
+  private static final int MAX_ATTEMPTS = 3;
+  private static final int METADATA_TIMEOUT_MS = 5_000;
+
+  private final RemoteSettings settings;
+  private final RemoteSecurity security;
+  private final EventLoop loop;
+  private final EventLoop connectionLoop;
+
+  /// The bootstrap servers, then the brokers of the last response.
+  private List<Node> candidates;
+
+  private Node contact;
+
+  // On the connection loop.
+  private final Map<String, PeerConnection> connections = new TreeMap<>();
+  private boolean closed;
+
+  public RemoteCluster(World world, EventLoop loop, RemoteSettings settings) {
+    this.settings = settings;
+    this.security = new RemoteSecurity(world, settings);
+    this.loop = loop;
+    this.connectionLoop = world.loops().getLast();
+    this.candidates = settings.bootstrap();
+    this.contact = candidates.getFirst();
+  }
+
+  public String name() {
+    return settings.name();
+  }
+
+  /// All topics, if the remote is still this cluster.
+  public CompletableFuture<RemoteMetadata> metadata(String clusterId) {
+    return metadata(new MetadataRequestData().setTopics(null), clusterId);
+  }
+
+  /// Also selects the broker for [#send(ApiMessage)] and [#call].
+  ///
+  /// @param clusterId null for any
+  public CompletableFuture<RemoteMetadata> metadata(
+      MetadataRequestData request, @Nullable String clusterId) {
+    return security
+        .peers()
+        .handleAsync((_, _) -> request, loop)
+        .thenCompose(_ -> metadata(request, clusterId, Math.min(MAX_ATTEMPTS, candidates.size())));
+  }
+
+  private CompletableFuture<RemoteMetadata> metadata(
+      MetadataRequestData request, @Nullable String clusterId, int attempts) {
+    Node asked = contact;
+    return send(asked, PeerRequest.of(request), METADATA_TIMEOUT_MS)
+        .thenApply(response -> {
+          var metadata =
+              RemoteMetadata.of(security.peers().resultNow(), (MetadataResponseData) response);
+          if (clusterId != null && !clusterId.equals(metadata.clusterId())) {
+            throw new InconsistentClusterIdException(
+                "The remote '"
+                    + name()
+                    + "' leads to cluster "
+                    + metadata.clusterId()
+                    + ", but the link belongs to cluster "
+                    + clusterId
+                    + ".");
+          }
+          candidates =
+              Stream.concat(settings.bootstrap().stream(), metadata.brokers().values().stream())
+                  .toList();
+          return metadata;
+        })
+        .exceptionallyCompose(failure -> {
+          contact = candidates.get((candidates.indexOf(asked) + 1) % candidates.size());
+          // A new connection resolves the name again.
+          connectionLoop.execute(() -> disconnect(address(asked)));
+          return attempts > 1 ? metadata(request, clusterId, attempts - 1) : failedFuture(failure);
+        });
+  }
+
+  /// Calls a management operation of a Millrace cluster.
+  public <Q, R> CompletableFuture<R> call(Operation<Q, R> operation, Q request) {
+    return send(KafkaTransport.read(operation, request))
+        .thenApply(
+            response -> KafkaTransport.response(operation, (DescribeConfigsResponseData) response));
+  }
+
+  /// Asks the leaders, which are found by topic id. Fails unless every offset is known.
+  public CompletableFuture<Map<TopicIdPartition, Long>> listOffsets(
+      RemoteMetadata metadata,
+      Collection<TopicIdPartition> partitions,
+      long timestamp,
+      IsolationLevel isolation) {
+    Map<Node, Map<TopicPartition, TopicIdPartition>> byLeader = new LinkedHashMap<>();
+    for (TopicIdPartition id : partitions) {
+      byLeader
+          .computeIfAbsent(metadata.leader(id), _ -> new LinkedHashMap<>())
+          .put(new TopicPartition(metadata.name(id.topicId()), id.partition()), id);
+    }
+    Map<TopicIdPartition, Long> result = new LinkedHashMap<>();
+    return Requests.forAll(
+            byLeader.entrySet(),
+            led ->
+                send(
+                        led.getKey(),
+                        Requests.listOffsets(led.getValue().keySet(), timestamp, isolation))
+                    .thenApply(Requests::offsets)
+                    .thenAccept(offsets ->
+                        led.getValue()
+                            .forEach((name, id) ->
+                                result.put(id, Objects.requireNonNull(offsets.get(name))))))
+        .thenApply(_ -> result);
+  }
+
+  public CompletableFuture<ApiMessage> send(ApiMessage request) {
+    return send(contact, request);
+  }
+
+  public CompletableFuture<ApiMessage> send(Node broker, ApiMessage request) {
+    return send(broker, PeerRequest.of(request));
+  }
+
+  public CompletableFuture<ApiMessage> send(Node broker, PeerRequest request) {
+    return send(broker, request, TIMEOUT_MS);
+  }
+
+  private CompletableFuture<ApiMessage> send(Node broker, PeerRequest request, int timeoutMs) {
+    return security
+        .peers()
+        .thenComposeAsync(
+            peers -> {
+              CompletableFuture<ApiMessage> response = new CompletableFuture<>();
+              if (!closed) {
+                connections
+                    .computeIfAbsent(
+                        address(broker),
+                        _ ->
+                            peers.connection(
+                                broker.host(),
+                                broker.port(),
+                                connectionLoop,
+                                CLIENT_ID,
+                                TIMEOUT_MS,
+                                MAX_IN_FLIGHT,
+                                PeerObserver.NONE))
+                    .send(
+                        request,
+                        timeoutMs,
+                        ResponseHandler.parsed(
+                            request.api(),
+                            response::complete,
+                            failure -> response.completeExceptionally(error(broker, failure))));
+              }
+              return response;
+            },
+            connectionLoop)
+        .whenCompleteAsync((_, _) -> {}, loop);
+  }
+
+  /// Not a retriable error: an admin client would repeat the operation instead of showing the
+  /// reason.
+  private ApiException error(Node broker, PeerFailure failure) {
+    String remote = "the remote '" + name() + "' at " + address(broker);
+    return failure.kind() == PeerFailure.Kind.UNSUPPORTED
+        ? new InvalidRequestException(
+            "Links need Apache Kafka 3.1 or later, but "
+                + remote
+                + " is older: "
+                + failure.reason())
+        : new BrokerNotAvailableException("Cannot reach " + remote + ": " + failure.reason());
+  }
+
+  private static String address(Node broker) {
+    return Utils.formatAddress(broker.host(), broker.port());
+  }
+
+  private void disconnect(String address) {
+    if (connections.remove(address) instanceof PeerConnection connection) {
+      connection.close();
+    }
+  }
+
+  public void close() {
+    security.close();
+    connectionLoop.execute(() -> {
+      closed = true;
+      List.copyOf(connections.keySet()).forEach(this::disconnect);
+    });
+  }
+}

@@ -1,0 +1,82 @@
+package io.millrace.linking.remote;
+
+import io.millrace.metadata.peer.PeerCredentials;
+import io.millrace.metadata.peer.Peers;
+import io.millrace.runtime.World;
+import io.millrace.security.LoginCredentials;
+import io.millrace.security.RenewableTls;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.jspecify.annotations.Nullable;
+
+/// The TLS stores and the login of one remote. They are opened at the first use, so that a broker
+/// starts while another region's identity provider is down. Thread-safe.
+final class RemoteSecurity {
+  private static final long RELOAD_NANOS = 10_000_000_000L;
+
+  private final World world;
+  private final RemoteSettings settings;
+  private final @Nullable PeerCredentials credentials;
+  private final Executor blocking;
+  private @Nullable CompletableFuture<Peers> peers;
+  private volatile boolean closed;
+
+  RemoteSecurity(World world, RemoteSettings settings) {
+    this.world = world;
+    this.settings = settings;
+    this.credentials = settings.credentials();
+    this.blocking =
+        credentials instanceof LoginCredentials
+            ? world.dedicatedLoop("link-login-" + settings.name())
+            : world.workers();
+  }
+
+  /// Tries again after a failure.
+  synchronized CompletableFuture<Peers> peers() {
+    if (peers == null || peers.isCompletedExceptionally()) {
+      peers = CompletableFuture.supplyAsync(this::open, blocking);
+    }
+    return peers;
+  }
+
+  private Peers open() {
+    String name = RemoteSettings.PREFIX + settings.name();
+    try {
+      RenewableTls tls =
+          settings.usesTls() ? new RenewableTls(name, false, settings.values()) : null;
+      if (credentials instanceof LoginCredentials login) {
+        login.logIn(blocking);
+      }
+      if (tls != null) {
+        scheduleReload(tls);
+      }
+      return new Peers(world, name, tls, credentials);
+    } catch (KafkaException | IllegalArgumentException e) {
+      throw new InvalidConfigurationException(
+          "The broker cannot use " + name + ".*: " + RenewableTls.reason(e));
+    }
+  }
+
+  private void scheduleReload(RenewableTls tls) {
+    world
+        .loops()
+        .getLast()
+        .schedule(
+            RELOAD_NANOS,
+            () -> {
+              if (!closed) {
+                blocking.execute(() -> tls.renew(settings.values()));
+                scheduleReload(tls);
+              }
+            });
+  }
+
+  void close() {
+    closed = true;
+    if (credentials instanceof LoginCredentials login) {
+      blocking.execute(login::close);
+    }
+  }
+}

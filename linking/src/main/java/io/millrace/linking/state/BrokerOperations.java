@@ -1,0 +1,56 @@
+package io.millrace.linking.state;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// The operations that the brokers of one cluster call on each other.
+public final class BrokerOperations {
+
+  /// What the coordinator found in its last round.
+  ///
+  /// @param failures why a topic is no longer mirrored, by name
+  public record LinkProgress(
+      @Nullable String waitingFor,
+      List<String> problems,
+      List<String> skipped,
+      Map<String, String> failures) {}
+
+  /// @param partitions that the broker leads
+  /// @param progress null unless the broker is the coordinator
+  public record BrokerStatus(
+      List<LinkedPartitionStatus> partitions, @Nullable LinkProgress progress) {}
+
+  /// @param partition by its name in this cluster
+  /// @param previous the offset that was last copied; -1 if unknown
+  public record GroupOffset(
+      String group,
+      TopicPartition partition,
+      long offset,
+      int leaderEpoch,
+      String metadata,
+      long previous) {}
+
+  /// @param shard the partition of the offsets topic
+  public record OffsetImport(Link link, int shard, List<GroupOffset> offsets) {}
+
+  public record RemoteName(String remote) {}
+
+  public static final Operation<LinkName, BrokerStatus> STATUS =
+      Operation.internal("links/broker/status", LinkName.class, new TypeReference<>() {});
+
+  /// Returns the groups that were skipped because they consume in this cluster.
+  public static final Operation<OffsetImport, List<String>> IMPORT_OFFSETS =
+      Operation.internal("links/broker/offsets", OffsetImport.class, new TypeReference<>() {});
+
+  /// Returns the id of the cluster that the broker reaches under this name.
+  public static final Operation<RemoteName, String> PROBE =
+      Operation.internal("links/broker/probe", RemoteName.class, new TypeReference<>() {});
+
+  private BrokerOperations() {}
+}

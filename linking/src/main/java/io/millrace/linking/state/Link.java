@@ -1,0 +1,134 @@
+package io.millrace.linking.state;
+
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.LinkReport;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.text.Glob;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.link.LinkedTopic;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+
+/// A link as the metadata log stores it.
+///
+/// @param remoteSupportsLinks whether the remote cluster can be fenced and become a mirror
+/// @param epoch of two clusters that both claim to be the primary, the higher epoch wins
+public record Link(
+    LinkSpec spec,
+    String remoteClusterId,
+    boolean remoteSupportsLinks,
+    LinkState state,
+    int epoch,
+    long stateSinceMs) {
+
+  public static final String TABLE = "links";
+
+  public static List<Link> all(MetadataImage image) {
+    return LinkStore.table(image, TABLE).values().stream()
+        .map(json -> ApiJson.read(Link.class, json))
+        .toList();
+  }
+
+  public static @Nullable Link find(MetadataImage image, String name) {
+    return LinkStore.get(image, TABLE, name) instanceof String json
+        ? ApiJson.read(Link.class, json)
+        : null;
+  }
+
+  /// @throws ResourceNotFoundException if there is none
+  public static Link require(MetadataImage image, String name) {
+    if (find(image, name) instanceof Link link) {
+      return link;
+    }
+    throw new ResourceNotFoundException(
+        "This cluster has no link "
+            + RequestParser.quote(name)
+            + ". A link is managed in the cluster that has its mirror topics.");
+  }
+
+  public String name() {
+    return spec.name();
+  }
+
+  public String prefix() {
+    return Objects.requireNonNullElse(spec.prefix(), "");
+  }
+
+  /// Whether a switch or a failover takes the primary role from the remote cluster. With a prefix,
+  /// the source topic remains another region's own.
+  public boolean controlsRemote() {
+    return remoteSupportsLinks && prefix().isEmpty();
+  }
+
+  public Link to(LinkState next, long nowMs) {
+    return new Link(spec, remoteClusterId, remoteSupportsLinks, next, epoch, nowMs);
+  }
+
+  /// The existing topics of this link, by name.
+  public SortedMap<String, LinkedTopic> topics(MetadataImage image) {
+    SortedMap<String, LinkedTopic> topics = new TreeMap<>();
+    for (String topic : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
+      if (LinkedTopic.of(image, topic) instanceof LinkedTopic linked
+          && linked.link().equals(name())) {
+        topics.put(topic, linked);
+      }
+    }
+    return topics;
+  }
+
+  public List<TopicIdPartition> partitions(MetadataImage image) {
+    return topics(image).keySet().stream()
+        .map(image.topics()::getTopic)
+        .flatMap(topic ->
+            IntStream.range(0, topic.partitions().size())
+                .mapToObj(index -> new TopicIdPartition(topic.id(), index, topic.name())))
+        .toList();
+  }
+
+  public boolean selectsTopic(String sourceName) {
+    boolean internal =
+        Topic.isInternal(sourceName)
+            || ((sourceName.startsWith("__") || sourceName.endsWith(LinkReport.SIDE_TOPIC_SUFFIX))
+                && !spec.topicsInclude().contains(sourceName));
+    return !internal && selects(spec.topicsInclude(), spec.topicsExclude(), sourceName);
+  }
+
+  public boolean selectsGroup(String group) {
+    return selects(spec.groupsInclude(), spec.groupsExclude(), group);
+  }
+
+  private static boolean selects(List<String> include, List<String> exclude, String name) {
+    return (include.isEmpty() || matches(include, name)) && !matches(exclude, name);
+  }
+
+  public static boolean matches(List<String> patterns, String name) {
+    return patterns.stream().anyMatch(pattern -> new Glob(pattern).matches(name));
+  }
+
+  /// Replaces this link. With `this`, it only makes an update conditional.
+  ///
+  /// @throws ApiException if the image already has another state
+  public Put replace(MetadataImage image, Link next) {
+    requireCurrent(image);
+    return Put.of(image, TABLE, name(), ApiJson.write(next));
+  }
+
+  public void requireCurrent(MetadataImage image) {
+    if (!equals(find(image, name()))) {
+      throw Errors.INVALID_UPDATE_VERSION.exception(
+          "The link was changed concurrently. Try again.");
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.millrace.linking.state;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkReport;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
+
+/// The operations that one cluster calls on another.
+public final class PeerOperations {
+
+  /// @param tierStore a hash of the caller's `tier.store`; empty if it has none
+  public record Handshake(String name, String clusterId, String tierStore) {}
+
+  /// @param epoch of the link of that name; 0 if there is none
+  /// @param nameInUse the name belongs to a link that the caller cannot share
+  /// @param mirrors the ids of topics that are mirrors themselves
+  public record PeerInfo(
+      int epoch, boolean nameInUse, boolean sharesTierStore, List<String> mirrors) {}
+
+  /// The state of the caller's link. It is repeated until the receiver has followed.
+  ///
+  /// @param link `remoteClusterId` is the receiver
+  /// @param dryRun only checks that the receiver could follow
+  public record Notice(Link link, String clusterId, List<String> topicIds, boolean dryRun) {}
+
+  /// @param topics by topic id
+  /// @param waitingFor null if the receiver has followed completely
+  public record NoticeResult(Map<String, PeerTopic> topics, @Nullable String waitingFor) {}
+
+  /// @param leaderEpoch above all epochs in which the receiver has written, once it is a mirror
+  /// @param endOffsets by partition; final once the receiver is fenced and drained
+  public record PeerTopic(int partitions, int leaderEpoch, List<Long> endOffsets) {}
+
+  /// Needs no cluster ACL, because a link may have only read permissions on topics.
+  public static final Operation<Handshake, PeerInfo> HANDSHAKE =
+      peer("handshake", Handshake.class, new TypeReference<>() {}, null);
+
+  public static final Operation<Notice, NoticeResult> NOTIFY =
+      peer("notify", Notice.class, new TypeReference<>() {}, AclOperation.ALTER);
+
+  /// The receiver's part of a report.
+  public static final Operation<LinkName, LinkReport> REPORT =
+      peer("report", LinkName.class, new TypeReference<>() {}, AclOperation.DESCRIBE);
+
+  private PeerOperations() {}
+
+  private static <Q, R> Operation<Q, R> peer(
+      String name, Class<Q> request, TypeReference<R> response, @Nullable AclOperation acl) {
+    return new Operation<>(
+        "links/peer/" + name,
+        1,
+        Operation.Kind.INTERNAL,
+        "",
+        request,
+        response,
+        acl == null ? null : Operation.Permission.onCluster(acl));
+  }
+}

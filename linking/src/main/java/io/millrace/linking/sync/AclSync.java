@@ -1,0 +1,147 @@
+package io.millrace.linking.sync;
+
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.CreateAclsRequest;
+import org.apache.kafka.common.requests.DeleteAclsRequest;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/// Copies the ACLs that apply to a link's topics and groups, and those of transactional ids. ACLs
+/// on the cluster are never copied.
+public record AclSync(LinkHost host, Link link) {
+
+  record Acl(
+      ResourceType type,
+      String name,
+      PatternType pattern,
+      String principal,
+      String host,
+      AclOperation operation,
+      AclPermissionType permission) {
+    static Acl of(AclBinding acl) {
+      return new Acl(
+          acl.pattern().resourceType(),
+          acl.pattern().name(),
+          acl.pattern().patternType(),
+          acl.entry().principal(),
+          acl.entry().host(),
+          acl.entry().operation(),
+          acl.entry().permissionType());
+    }
+
+    AclBinding binding() {
+      return new AclBinding(
+          new ResourcePattern(type, name, pattern),
+          new AccessControlEntry(principal, host, operation, permission));
+    }
+  }
+
+  /// Fails unless both clusters have an authorizer, and the link may read the source's ACLs.
+  public CompletableFuture<?> check() {
+    return source().thenCompose(_ -> local());
+  }
+
+  public CompletableFuture<?> run() {
+    Set<String> topics = link.topics(host.image()).keySet();
+    return source()
+        .thenCompose(source ->
+            local()
+                .thenCompose(local ->
+                    new CopiedItems<>(host, link, Acl.class, "acls")
+                        .sync(
+                            // Denials first, so that no principal has more rights than at the
+                            // source in between.
+                            source.stream()
+                                .filter(acl -> applies(acl, topics))
+                                .sorted(Comparator.comparing(Acl::permission))
+                                .toList(),
+                            new HashSet<>(local)::contains,
+                            this::create,
+                            this::delete)));
+  }
+
+  private boolean applies(Acl acl, Set<String> topics) {
+    boolean wildcard = acl.name.equals(ResourcePattern.WILDCARD_RESOURCE);
+    boolean prefixed = acl.pattern == PatternType.PREFIXED;
+    return switch (acl.type) {
+      case TOPIC ->
+          wildcard
+              || (prefixed
+                  ? topics.stream().anyMatch(topic -> topic.startsWith(acl.name))
+                  : topics.contains(acl.name));
+      case GROUP -> wildcard || prefixed || link.selectsGroup(acl.name);
+      default -> acl.type == ResourceType.TRANSACTIONAL_ID;
+    };
+  }
+
+  private CompletableFuture<List<Acl>> source() {
+    return describe(
+        host.remote(link)::send, "read the source's ACLs, which needs DESCRIBE on its cluster");
+  }
+
+  private CompletableFuture<List<Acl>> local() {
+    return describe(host::local, "read this cluster's ACLs, which needs an authorizer");
+  }
+
+  private static CompletableFuture<List<Acl>> describe(
+      Function<ApiMessage, CompletableFuture<ApiMessage>> cluster, String action) {
+    return cluster
+        .apply(new DescribeAclsRequest.Builder(AclBindingFilter.ANY).build().data())
+        .thenApply(message -> {
+          var response = (DescribeAclsResponseData) message;
+          Requests.check(response.errorCode(), action);
+          return DescribeAclsResponse.aclBindings(response.resources()).stream()
+              .map(Acl::of)
+              .sorted(Comparator.comparing(Acl::toString))
+              .toList();
+        });
+  }
+
+  private CompletableFuture<?> create(List<Acl> acls) {
+    return host.local(
+            new CreateAclsRequestData()
+                .setCreations(
+                    acls.stream()
+                        .map(acl -> CreateAclsRequest.aclCreation(acl.binding()))
+                        .toList()))
+        .thenAccept(response ->
+            ((CreateAclsResponseData) response)
+                .results()
+                .forEach(result -> Requests.check(result.errorCode(), "create an ACL")));
+  }
+
+  private CompletableFuture<?> delete(List<Acl> acls) {
+    return host.local(
+            new DeleteAclsRequestData()
+                .setFilters(
+                    acls.stream()
+                        .map(acl -> DeleteAclsRequest.deleteAclsFilter(acl.binding().toFilter()))
+                        .toList()))
+        .thenAccept(response ->
+            ((DeleteAclsResponseData) response)
+                .filterResults()
+                .forEach(result -> Requests.check(result.errorCode(), "delete an ACL")));
+  }
+}

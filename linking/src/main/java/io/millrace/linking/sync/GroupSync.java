@@ -1,0 +1,147 @@
+package io.millrace.linking.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.BrokerOperations;
+import io.millrace.linking.state.BrokerOperations.GroupOffset;
+import io.millrace.linking.state.BrokerOperations.OffsetImport;
+import io.millrace.linking.state.Link;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.image.TopicImage;
+
+/// Sends a source's group offsets to this cluster's group coordinators: those that have changed,
+/// and all of them before they would expire. An offset never passes the mirror's high watermark.
+public final class GroupSync {
+  /// Stays below the size limit of an operation with 4 KB of metadata each.
+  private static final int OFFSETS_PER_REQUEST = 500;
+
+  private record Key(String group, TopicPartition partition) {
+    Key(GroupOffset offset) {
+      this(offset.group(), offset.partition());
+    }
+  }
+
+  private record Copied(long offset, String metadata, long nanos) {}
+
+  private final LinkHost host;
+  private final Map<Key, Copied> copied = new HashMap<>();
+  private final SortedSet<String> skipped = new TreeSet<>();
+
+  public GroupSync(LinkHost host) {
+    this.host = host;
+  }
+
+  public List<String> describeSkipped() {
+    return skipped.stream()
+        .map(group ->
+            "Group "
+                + group
+                + " is not copied: it has consumed in this cluster. Delete it here to copy it again.")
+        .toList();
+  }
+
+  /// Fetches and commits.
+  ///
+  /// @param last whether every offset must be final and stored
+  public CompletableFuture<Boolean> sync(Link link, RemoteMetadata source, boolean last) {
+    return new SourceGroups(host, link, source)
+        .fetch(last)
+        .thenCompose(offsets -> {
+          copied.keySet().retainAll(offsets.stream().map(Key::new).collect(Collectors.toSet()));
+          skipped.retainAll(offsets.stream().map(GroupOffset::group).collect(Collectors.toSet()));
+          return commit(link, last ? offsets : offsets.stream().filter(this::isDue).toList());
+        });
+  }
+
+  private boolean isDue(GroupOffset offset) {
+    return !(copied.get(new Key(offset)) instanceof Copied last)
+        || last.offset != offset.offset()
+        || !last.metadata.equals(offset.metadata())
+        || (host.nanos() - last.nanos) / 1_000_000 > host.settings().offsetRetentionMs() / 4;
+  }
+
+  /// @return false if some offsets must be sent again, because a partition was not ready
+  public CompletableFuture<Boolean> commit(Link link, List<GroupOffset> offsets) {
+    if (offsets.isEmpty()) {
+      return completedFuture(true);
+    }
+    if (!(host.image().topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME)
+        instanceof TopicImage shards)) {
+      // The lookup creates the topic.
+      return host.local(
+              new FindCoordinatorRequestData()
+                  .setCoordinatorKeys(List.of(offsets.getFirst().group())))
+          .thenApply(_ -> false);
+    }
+    return host.brokers()
+        .partitions(link)
+        .thenCompose(partitions -> {
+          Map<Integer, List<GroupOffset>> byShard = new TreeMap<>();
+          for (GroupOffset offset : offsets) {
+            if (partitions.get(offset.partition()) instanceof LinkedPartitionStatus log
+                && (log.verified() || !link.state().fetches())) {
+              byShard
+                  .computeIfAbsent(
+                      host.broker().groups().service().partitionFor(offset.group()),
+                      _ -> new ArrayList<>())
+                  .add(within(log, offset));
+            }
+          }
+          return Requests.forAll(
+                  byShard.entrySet(),
+                  shard ->
+                      Requests.inChunks(
+                              shard.getValue(),
+                              OFFSETS_PER_REQUEST,
+                              chunk -> send(shards, new OffsetImport(link, shard.getKey(), chunk)))
+                          .thenApply(_ -> shard.getValue().size()))
+              .thenApply(
+                  counts -> counts.stream().mapToInt(Integer::intValue).sum() == offsets.size());
+        });
+  }
+
+  private GroupOffset within(LinkedPartitionStatus log, GroupOffset offset) {
+    return new GroupOffset(
+        offset.group(),
+        offset.partition(),
+        Math.min(offset.offset(), log.endOffset()),
+        offset.offset() > log.endOffset() ? -1 : offset.leaderEpoch(),
+        offset.metadata(),
+        copied.get(new Key(offset)) instanceof Copied last ? last.offset : -1);
+  }
+
+  private CompletableFuture<?> send(TopicImage shards, OffsetImport request) {
+    int leader = Objects.requireNonNull(shards.partitions().get(request.shard())).leader;
+    return host.brokers()
+        .call(leader, BrokerOperations.IMPORT_OFFSETS, request)
+        .whenComplete((refused, failure) -> {
+          for (GroupOffset offset : request.offsets()) {
+            if (failure != null) {
+              copied.remove(new Key(offset));
+            } else if (refused.contains(offset.group())) {
+              skipped.add(offset.group());
+            } else {
+              skipped.remove(offset.group());
+              copied.put(
+                  new Key(offset), new Copied(offset.offset(), offset.metadata(), host.nanos()));
+            }
+          }
+        });
+  }
+}

@@ -1,0 +1,117 @@
+package io.millrace.linking.sync;
+
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.BrokerOperations.GroupOffset;
+import io.millrace.linking.state.Link;
+import io.millrace.metadata.peer.PeerRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Reads the committed offsets of a link's topics at the source.
+public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
+  private static final int GROUPS_PER_REQUEST = 500;
+
+  /// The version of OffsetFetch that has several groups, and topics by name.
+  private static final short BATCHED = 8;
+
+  /// @param stable whether to fail while a transaction has pending offsets
+  public CompletableFuture<List<GroupOffset>> fetch(boolean stable) {
+    Map<String, String> localNames = new HashMap<>();
+    link.topics(host.image())
+        .forEach((name, topic) -> {
+          if (source.topics().containsKey(topic.topicId())) {
+            localNames.put(source.name(topic.topicId()), name);
+          }
+        });
+    List<GroupOffset> offsets = new ArrayList<>();
+    return Requests.forAll(
+            source.brokers().values(),
+            broker ->
+                list(broker)
+                    .thenCompose(groups ->
+                        Requests.inChunks(
+                                groups,
+                                GROUPS_PER_REQUEST,
+                                chunk ->
+                                    offsets(broker, chunk, stable)
+                                        .thenAccept(response ->
+                                            response.forEach(
+                                                group -> collect(group, localNames, offsets))))
+                            .thenApply(_ -> broker)))
+        .thenApply(_ -> offsets);
+  }
+
+  /// The selected groups that this broker coordinates.
+  public CompletableFuture<List<String>> list(Node broker) {
+    return host.remote(link)
+        .send(broker, new ListGroupsRequestData())
+        .thenApply(message -> {
+          var response = (ListGroupsResponseData) message;
+          Requests.check(response.errorCode(), "list the source's groups");
+          return response.groups().stream()
+              .filter(group -> !group.protocolType().equals("share"))
+              .map(ListGroupsResponseData.ListedGroup::groupId)
+              .filter(link::selectsGroup)
+              .sorted()
+              .toList();
+        });
+  }
+
+  public CompletableFuture<List<OffsetFetchResponseGroup>> offsets(
+      Node broker, List<String> groups, boolean stable) {
+    var request =
+        new OffsetFetchRequestData()
+            .setRequireStable(stable)
+            .setGroups(
+                groups.stream()
+                    .map(group -> new OffsetFetchRequestGroup().setGroupId(group).setTopics(null))
+                    .toList());
+    return host.remote(link)
+        .send(broker, new PeerRequest(ApiKeys.OFFSET_FETCH, BATCHED, BATCHED, _ -> request))
+        .thenApply(response -> ((OffsetFetchResponseData) response).groups());
+  }
+
+  private static void collect(
+      OffsetFetchResponseGroup group, Map<String, String> localNames, List<GroupOffset> into) {
+    // With DESCRIBE on the cluster, the list also has groups that the link may not describe.
+    if (group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()
+        || group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()) {
+      return;
+    }
+    String action = "read the offsets of group " + group.groupId();
+    Requests.check(group.errorCode(), action);
+    for (var topic : group.topics()) {
+      if (localNames.get(topic.name()) instanceof String name) {
+        for (var partition : topic.partitions()) {
+          Requests.check(partition.errorCode(), action);
+          if (partition.committedOffset() >= 0) {
+            into.add(
+                new GroupOffset(
+                    group.groupId(),
+                    new TopicPartition(name, partition.partitionIndex()),
+                    partition.committedOffset(),
+                    partition.committedLeaderEpoch(),
+                    Objects.requireNonNullElse(partition.metadata(), ""),
+                    -1));
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.millrace.linking.sync;
+
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.state.Link;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.LinkedTopic.Mode;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
+
+/// Which source topics a link mirrors.
+///
+/// @param mirrored already in the link, by local name
+/// @param added to be created or adopted, by local name
+/// @param skipped why a selected topic is not mirrored, by source name
+/// @param failures why a topic of the link is no longer mirrored, by local name
+public record TopicSelection(
+    Map<String, MetadataResponseTopic> mirrored,
+    Map<String, MetadataResponseTopic> added,
+    Map<String, String> skipped,
+    Map<String, String> failures) {
+
+  /// @param sourceMirrors the ids of source topics to skip because they are mirrors themselves
+  public static TopicSelection of(
+      Link link, MetadataImage image, RemoteMetadata source, Collection<String> sourceMirrors) {
+    var selection =
+        new TopicSelection(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+    link.topics(image)
+        .forEach((name, linked) -> {
+          if (source.topics().get(linked.topicId()) instanceof MetadataResponseTopic topic) {
+            selection.mirrored.put(name, topic);
+          } else {
+            selection.failures.put(
+                name,
+                "The source topic was deleted or re-created, or the link may no longer describe it. The mirror keeps its data.");
+          }
+        });
+    for (MetadataResponseTopic topic : source.topics().values()) {
+      String name = link.prefix() + topic.name();
+      if (!link.selectsTopic(topic.name()) || selection.mirrored.containsKey(name)) {
+        continue;
+      }
+      if (obstacle(link, image, name, topic.topicId()) instanceof String reason) {
+        selection.skipped.put(topic.name(), reason);
+      } else if (sourceMirrors.contains(topic.topicId().toString())) {
+        selection.skipped.put(
+            topic.name(),
+            "it is a mirror itself, and a link with a prefix copies only a cluster's own topics");
+      } else {
+        selection.added.put(name, topic);
+      }
+    }
+    return selection;
+  }
+
+  private static @Nullable String obstacle(Link link, MetadataImage image, String name, Uuid id) {
+    if (Uuid.RESERVED.contains(id)) {
+      return "it has no topic id; the source needs inter.broker.protocol.version 2.8 or later";
+    }
+    if (image.topics().getTopic(id) instanceof TopicImage same) {
+      if (!(LinkedTopic.of(image, same.name()) instanceof LinkedTopic linked)
+          || linked.mode() == Mode.WRITABLE) {
+        return "it is a copy of this cluster's topic "
+            + same.name()
+            + ", so mirroring it would form a loop";
+      }
+      boolean adoptable = same.name().equals(name) && Link.find(image, linked.link()) == null;
+      return adoptable
+          ? null
+          : "this cluster already has it as "
+              + same.name()
+              + ", from the link '"
+              + linked.link()
+              + "'";
+    }
+    if (image.topics().getTopic(name) != null) {
+      return "another topic named " + name + " exists in this cluster";
+    }
+    if (LinkStore.get(image, LinkedTopic.TABLE, name) instanceof String text
+        && LinkedTopic.parse(text).topicId().equals(id)
+        && Link.find(image, LinkedTopic.parse(text).link()) != null) {
+      return "its mirror was deleted in this cluster";
+    }
+    return Topic.isValid(name) ? null : "the name is too long with the prefix " + link.prefix();
+  }
+
+  public List<String> describeSkipped() {
+    return skipped.entrySet().stream()
+        .map(entry -> "Topic " + entry.getKey() + " is not mirrored: " + entry.getValue() + ".")
+        .toList();
+  }
+}

@@ -1,0 +1,254 @@
+package io.millrace.linking.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.LeaderEpochSteps;
+import io.millrace.linking.state.Link;
+import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.controller.OutdatedSettings;
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.link.LinkUpdate.TopicChange;
+import io.millrace.metadata.link.LinkUpdate.TopicDefinition;
+import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.LinkedTopic.Mode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+
+/// Creates mirror topics, and follows the partitions and settings of their sources.
+public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
+  private static final int TOPICS_PER_REQUEST = 200;
+
+  /// These describe a cluster's brokers and storage, not the data.
+  private static final List<String> LOCAL_SETTINGS =
+      List.of(
+          "min.insync.*",
+          "*.throttled.replicas",
+          "remote.*",
+          "local.retention.*",
+          RegionSettings.PREFERRED_LEADER_REGION,
+          TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
+
+  /// Copied once, to a new mirror in a cluster with tiered storage.
+  private static final List<String> TIER_SETTINGS =
+      List.of(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "local.retention.*");
+
+  /// Also copied if only the brokers' defaults differ: a promoted mirror must keep and accept the
+  /// same data.
+  private static final List<String> DATA_SETTINGS =
+      List.of(
+          "retention.*",
+          TopicConfig.CLEANUP_POLICY_CONFIG,
+          TopicConfig.DELETE_RETENTION_MS_CONFIG,
+          TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
+          TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+          TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG);
+
+  public CompletableFuture<TopicSelection> select() {
+    CompletableFuture<Set<String>> mirrors =
+        link.remoteSupportsLinks() && !link.prefix().isEmpty()
+            ? host.handshake(link).thenApply(info -> Set.copyOf(info.mirrors()))
+            : completedFuture(Set.of());
+    return mirrors.thenApply(ids -> TopicSelection.of(link, host.image(), source, ids));
+  }
+
+  public CompletableFuture<?> addTopics(TopicSelection selection) {
+    return withSettings(
+        selection.added(),
+        (name, settings) ->
+            host.update(
+                link,
+                List.of(
+                    addition(
+                        name, Objects.requireNonNull(selection.added().get(name)), settings))));
+  }
+
+  public CompletableFuture<?> addPartitions(TopicSelection selection) {
+    List<LinkUpdate> updates = new ArrayList<>();
+    selection
+        .mirrored()
+        .forEach((name, remote) -> {
+          if (host.image().topics().getTopic(remote.topicId()) instanceof TopicImage local
+              && local.partitions().size() < remote.partitions().size()) {
+            updates.add(LinkUpdate.of(TopicChange.atLeast(local, remote.partitions().size(), 0)));
+          }
+        });
+    return host.update(link, updates);
+  }
+
+  public CompletableFuture<?> copySettings(TopicSelection selection) {
+    return withSettings(
+        selection.mirrored(), (name, settings) -> alter(name, copied(settings, this::follows)));
+  }
+
+  private LinkUpdate addition(
+      String name, MetadataResponseTopic remote, List<DescribeConfigsResourceResult> settings) {
+    MetadataImage image = host.image();
+    if (LinkedTopic.of(image, name) instanceof LinkedTopic detached) {
+      return LinkUpdate.of(
+          Put.of(image, LinkedTopic.TABLE, name, detached.inLink(link.name()).text()));
+    }
+    int replicas =
+        Objects.requireNonNullElse(
+            link.spec().replicationFactor(),
+            Math.clamp(
+                remote.partitions().getFirst().replicaNodes().size(),
+                1,
+                image.cluster().brokers().size()));
+    int epoch =
+        remote.partitions().stream()
+                .mapToInt(MetadataResponsePartition::leaderEpoch)
+                .max()
+                .orElse(0)
+            + LeaderEpochSteps.MARGIN;
+    boolean tiers = !host.settings().tierStore().isEmpty();
+    var definition =
+        new TopicDefinition(
+            name,
+            replicas,
+            copied(
+                settings,
+                key ->
+                    follows(key)
+                        || (tiers && Link.matches(TIER_SETTINGS, key) && !isExcluded(key))));
+    return LinkUpdate.of(
+        new TopicChange(
+            remote.topicId().toString(), remote.partitions().size(), epoch, false, definition),
+        Put.of(
+            image,
+            LinkedTopic.TABLE,
+            name,
+            new LinkedTopic(link.name(), remote.topicId(), Mode.MIRROR, 0, false).text()));
+  }
+
+  private boolean follows(String key) {
+    return !Link.matches(LOCAL_SETTINGS, key) && !isExcluded(key);
+  }
+
+  private boolean isExcluded(String key) {
+    return Link.matches(link.spec().settingsExclude(), key);
+  }
+
+  private Map<String, String> copied(
+      List<DescribeConfigsResourceResult> settings, Predicate<String> selected) {
+    Map<String, String> defaults = host.broker().topicDefaults().get();
+    Map<String, String> copied = new TreeMap<>();
+    for (var setting : settings) {
+      if (setting.value() != null
+          && selected.test(setting.name())
+          && (setting.configSource() == DescribeConfigsResponse.ConfigSource.TOPIC_CONFIG.id()
+              || (Link.matches(DATA_SETTINGS, setting.name())
+                  && !setting.value().equals(defaults.get(setting.name()))))) {
+        copied.put(setting.name(), setting.value());
+      }
+    }
+    copied.keySet().removeAll(OutdatedSettings.of(copied).keySet());
+    return copied;
+  }
+
+  private CompletableFuture<?> alter(String topic, Map<String, String> wanted) {
+    var current =
+        new TreeMap<>(
+            host.image()
+                .configs()
+                .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
+    var resource =
+        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+            .setResourceType(ConfigResource.Type.TOPIC.id())
+            .setResourceName(topic);
+    Stream.concat(current.keySet().stream(), wanted.keySet().stream())
+        .distinct()
+        .filter(key -> follows(key) && !Objects.equals(current.get(key), wanted.get(key)))
+        .forEach(key ->
+            resource
+                .configs()
+                .add(
+                    new IncrementalAlterConfigsRequestData.AlterableConfig()
+                        .setName(key)
+                        .setValue(wanted.get(key))
+                        .setConfigOperation(
+                            (wanted.containsKey(key)
+                                    ? AlterConfigOp.OpType.SET
+                                    : AlterConfigOp.OpType.DELETE)
+                                .id())));
+    if (resource.configs().isEmpty() || !link.equals(Link.find(host.image(), link.name()))) {
+      return completedFuture(null);
+    }
+    var request = new IncrementalAlterConfigsRequestData();
+    request.resources().add(resource);
+    return host.local(request)
+        .thenAccept(response -> {
+          var result = ((IncrementalAlterConfigsResponseData) response).responses().getFirst();
+          Requests.check(
+              result.errorCode(),
+              "copy the settings of " + topic + " (" + result.errorMessage() + ")");
+        });
+  }
+
+  /// Runs the action for each topic, even if it fails for others.
+  private CompletableFuture<?> withSettings(
+      Map<String, MetadataResponseTopic> topics,
+      BiFunction<String, List<DescribeConfigsResourceResult>, CompletableFuture<?>> action) {
+    List<CompletableFuture<?>> actions = new ArrayList<>();
+    return Requests.inChunks(
+            List.copyOf(topics.entrySet()),
+            TOPICS_PER_REQUEST,
+            chunk -> {
+              Map<String, String> localNames = new TreeMap<>();
+              chunk.forEach(entry -> localNames.put(entry.getValue().name(), entry.getKey()));
+              var request =
+                  new DescribeConfigsRequestData()
+                      .setResources(
+                          localNames.keySet().stream()
+                              .map(name ->
+                                  new DescribeConfigsResource()
+                                      .setResourceType(ConfigResource.Type.TOPIC.id())
+                                      .setResourceName(name)
+                                      .setConfigurationKeys(null))
+                              .toList());
+              return host.remote(link)
+                  .send(request)
+                  .thenAccept(response -> {
+                    for (var result : ((DescribeConfigsResponseData) response).results()) {
+                      actions.add(
+                          completedFuture(result)
+                              .thenCompose(_ -> {
+                                Requests.check(
+                                    result.errorCode(),
+                                    "describe the settings of the source topic "
+                                        + result.resourceName());
+                                return action.apply(
+                                    Objects.requireNonNull(localNames.get(result.resourceName())),
+                                    result.configs());
+                              }));
+                    }
+                  });
+            })
+        .thenCompose(_ -> CompletableFuture.allOf(actions.toArray(CompletableFuture<?>[]::new)));
+  }
+}

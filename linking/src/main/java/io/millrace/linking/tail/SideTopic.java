@@ -1,0 +1,204 @@
+package io.millrace.linking.tail;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.link.LinkReport;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.Requests;
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.TopicChange;
+import io.millrace.metadata.link.LinkUpdate.TopicDefinition;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+
+/// One partition of a side topic.
+///
+/// A writer continues after the last saved record. Each batch has a producer id that is derived
+/// from its intended offset, so a late write of a former leader is dropped as a duplicate.
+record SideTopic(LinkHost host, TopicPartition origin) {
+  /// Above all ids that a controller issues.
+  private static final long FIRST_PRODUCER_ID = 1L << 62;
+
+  private static final int MAX_BASE_NAME = 230;
+  private static final int PRODUCE_TIMEOUT_MS = 10_000;
+  private static final String UNLIMITED = String.valueOf(Long.MAX_VALUE);
+
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          TopicConfig.CLEANUP_POLICY_CONFIG,
+          TopicConfig.CLEANUP_POLICY_DELETE,
+          TopicConfig.RETENTION_MS_CONFIG,
+          "-1",
+          TopicConfig.RETENTION_BYTES_CONFIG,
+          "-1",
+          TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG,
+          "1",
+          TopicConfig.SEGMENT_BYTES_CONFIG,
+          String.valueOf(1 << 30),
+          TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+          String.valueOf(100 << 20),
+          TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
+          "CreateTime",
+          TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG,
+          UNLIMITED,
+          TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG,
+          UNLIMITED);
+
+  /// @param originOffset of the last saved record; -1 if there is none
+  record End(long offset, long originOffset, long originEpoch) {}
+
+  static String nameFor(String topic) {
+    return (topic.length() <= MAX_BASE_NAME
+            ? topic
+            : topic.substring(0, MAX_BASE_NAME) + Integer.toHexString(topic.hashCode()))
+        + LinkReport.SIDE_TOPIC_SUFFIX;
+  }
+
+  private String name() {
+    return nameFor(origin.topic());
+  }
+
+  CompletableFuture<?> create() {
+    MetadataImage image = host.image();
+    TopicImage model = image.topics().getTopic(origin.topic());
+    int partitions = model.partitions().size();
+    if (image.topics().getTopic(name()) instanceof TopicImage existing) {
+      var settings =
+          image
+              .configs()
+              .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, name()));
+      if (!TopicConfig.CLEANUP_POLICY_DELETE.equals(settings.get(TopicConfig.CLEANUP_POLICY_CONFIG))
+          || !"-1".equals(settings.get(TopicConfig.RETENTION_MS_CONFIG))) {
+        throw new InvalidConfigurationException(
+            "The side topic " + name() + " needs cleanup.policy=delete and retention.ms=-1.");
+      }
+      return existing.partitions().size() >= partitions
+          ? completedFuture(null)
+          : host.update(LinkUpdate.of(TopicChange.atLeast(existing, partitions, 0)));
+    }
+    var random = host.broker().world().entropy().uuid();
+    // The shift avoids ids whose text begins with a dash.
+    var id = new Uuid(random.getMostSignificantBits() >>> 1, random.getLeastSignificantBits());
+    int replicas =
+        model.partitions().values().stream()
+            .mapToInt(partition -> partition.replicas.length)
+            .min()
+            .orElse(1);
+    return host.update(
+        LinkUpdate.of(
+            new TopicChange(
+                id.toString(),
+                partitions,
+                0,
+                false,
+                new TopicDefinition(name(), replicas, SETTINGS))));
+  }
+
+  CompletableFuture<End> end() {
+    return offset(ListOffsetsRequest.EARLIEST_TIMESTAMP)
+        .thenCompose(start ->
+            offset(ListOffsetsRequest.LATEST_TIMESTAMP)
+                .thenCompose(
+                    end -> end <= start ? completedFuture(new End(end, -1, -1)) : lastRecord(end)));
+  }
+
+  private CompletableFuture<Long> offset(long timestamp) {
+    return send(Requests.listOffsets(
+            List.of(new TopicPartition(name(), origin.partition())),
+            timestamp,
+            IsolationLevel.READ_UNCOMMITTED))
+        .thenApply(response -> Requests.offsets(response).values().iterator().next());
+  }
+
+  private CompletableFuture<End> lastRecord(long end) {
+    return send(Requests.oneBatch(
+            topic().id(), origin.partition(), end - 1, IsolationLevel.READ_UNCOMMITTED))
+        .thenApply(response -> {
+          for (Record record :
+              FetchResponse.recordsOrFail(Requests.fetched(response, "read " + name())).records()) {
+            if (record.offset() == end - 1) {
+              return new End(
+                  end,
+                  header(record, LinkReport.OFFSET_HEADER),
+                  header(record, LinkReport.LEADER_EPOCH_HEADER));
+            }
+          }
+          throw Errors.OFFSET_NOT_AVAILABLE.exception("Cannot read the end of " + name() + ".");
+        });
+  }
+
+  private static long header(Record record, String name) {
+    return new RecordHeaders(record.headers()).lastHeader(name) instanceof Header header
+        ? Long.parseLong(Utils.utf8(header.value()))
+        : -1;
+  }
+
+  /// The batch may have been dropped: read the [#end] again.
+  CompletableFuture<?> append(End end, List<SimpleRecord> records) {
+    MemoryRecords batch =
+        MemoryRecords.withIdempotentRecords(
+            Compression.NONE,
+            FIRST_PRODUCER_ID + end.offset,
+            (short) 0,
+            0,
+            records.toArray(SimpleRecord[]::new));
+    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(PRODUCE_TIMEOUT_MS);
+    request
+        .topicData()
+        .add(
+            new ProduceRequestData.TopicProduceData()
+                .setTopicId(topic().id())
+                .setPartitionData(
+                    List.of(
+                        new ProduceRequestData.PartitionProduceData()
+                            .setIndex(origin.partition())
+                            .setRecords(batch))));
+    return send(request)
+        .thenAccept(response ->
+            Requests.check(
+                ((ProduceResponseData) response)
+                    .responses()
+                    .iterator()
+                    .next()
+                    .partitionResponses()
+                    .getFirst()
+                    .errorCode(),
+                "write to " + name()));
+  }
+
+  private TopicImage topic() {
+    if (host.image().topics().getTopic(name()) instanceof TopicImage topic) {
+      return topic;
+    }
+    throw new UnknownTopicOrPartitionException("The side topic " + name() + " was deleted.");
+  }
+
+  private CompletableFuture<ApiMessage> send(ApiMessage request) {
+    return host.brokers()
+        .send(Objects.requireNonNull(topic().partitions().get(origin.partition())).leader, request);
+  }
+}

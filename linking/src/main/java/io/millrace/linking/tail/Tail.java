@@ -1,0 +1,171 @@
+package io.millrace.linking.tail;
+
+import io.millrace.admin.link.LinkReport;
+import io.millrace.admin.link.LinkReport.SavedTail;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The records of one truncation that clients may have seen acknowledged. The log is read twice:
+/// [#scan] finds the outcome of each transaction, then [#select] converts the records.
+final class Tail {
+  private static final int MAX_PRODUCERS = 100;
+  private static final int BATCH_BYTES = 1 << 20;
+
+  private final long cutOffset;
+  private final Map<Long, Long> aborted;
+
+  /// By producer id and marker offset: whether the transaction was committed.
+  private final Map<Long, NavigableMap<Long, Boolean>> markers = new HashMap<>();
+
+  /// The records of open transactions, by producer id.
+  private final Map<Long, Long> open = new TreeMap<>();
+
+  private final SortedSet<Long> producers = new TreeSet<>();
+  private long records;
+  private long committed;
+
+  /// @param aborted the transactions below the cut that will be aborted: first offset by producer
+  ///   id
+  Tail(long cutOffset, Map<Long, Long> aborted) {
+    this.cutOffset = cutOffset;
+    this.aborted = aborted;
+  }
+
+  long firstOffset() {
+    return aborted.values().stream().reduce(cutOffset, Math::min);
+  }
+
+  private boolean includes(RecordBatch batch) {
+    return batch.lastOffset() >= aborted.getOrDefault(batch.producerId(), cutOffset);
+  }
+
+  /// @return the offset to read next
+  long scan(MemoryRecords batches, long offset) {
+    long next = offset;
+    for (RecordBatch batch : batches.batches()) {
+      next = batch.nextOffset();
+      if (!includes(batch)) {
+        continue;
+      }
+      if (batch.isControlBatch()) {
+        batch.forEach(marker ->
+            onMarker(batch, ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT));
+      } else if (batch.isTransactional()) {
+        open.merge(batch.producerId(), (long) batch.countOrNull(), Long::sum);
+      } else {
+        count(batch.producerId(), batch.countOrNull());
+      }
+    }
+    return next;
+  }
+
+  private void onMarker(RecordBatch batch, boolean commit) {
+    markers
+        .computeIfAbsent(batch.producerId(), _ -> new TreeMap<>())
+        .put(batch.baseOffset(), commit);
+    if (open.remove(batch.producerId()) instanceof Long count && commit) {
+      committed++;
+      count(batch.producerId(), count);
+    }
+  }
+
+  private void count(long producerId, long count) {
+    records += count;
+    if (producerId >= 0 && producers.size() < MAX_PRODUCERS) {
+      producers.add(producerId);
+    }
+  }
+
+  /// Call once, after the scan.
+  SavedTail summarize(String clusterId, TopicPartition partition, long endOffset, long nowMs) {
+    open.forEach(this::count);
+    return new SavedTail(
+        clusterId,
+        partition.topic(),
+        partition.partition(),
+        cutOffset,
+        endOffset,
+        records,
+        committed,
+        List.copyOf(producers),
+        SideTopic.nameFor(partition.topic()),
+        nowMs);
+  }
+
+  /// Adds records from `offset` on, about as many as fit one batch.
+  ///
+  /// @return the offset to read next
+  long select(MemoryRecords batches, long offset, List<SimpleRecord> into) {
+    long next = offset;
+    long bytes = 0;
+    for (RecordBatch batch : batches.batches()) {
+      if (includes(batch) && !batch.isControlBatch() && outcome(batch) instanceof String outcome) {
+        try (var iterator = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
+          while (iterator.hasNext()) {
+            Record record = iterator.next();
+            if (bytes >= BATCH_BYTES) {
+              return record.offset();
+            }
+            if (record.offset() >= offset) {
+              into.add(withOrigin(batch, record, outcome));
+              bytes += DefaultRecordBatch.sizeInBytes(List.of(into.getLast()));
+            }
+          }
+        }
+      }
+      next = batch.nextOffset();
+    }
+    return next;
+  }
+
+  /// Null for an aborted transaction.
+  private @Nullable String outcome(RecordBatch batch) {
+    if (!batch.isTransactional()) {
+      return "none";
+    }
+    var marker =
+        markers
+            .getOrDefault(batch.producerId(), Collections.emptyNavigableMap())
+            .higherEntry(batch.baseOffset());
+    if (marker == null) {
+      return "open";
+    }
+    return marker.getValue() ? "committed" : null;
+  }
+
+  private static SimpleRecord withOrigin(RecordBatch batch, Record record, String outcome) {
+    List<Header> headers = new ArrayList<>(List.of(record.headers()));
+    headers.add(header(LinkReport.OFFSET_HEADER, record.offset()));
+    headers.add(header(LinkReport.LEADER_EPOCH_HEADER, batch.partitionLeaderEpoch()));
+    headers.add(header(LinkReport.PRODUCER_HEADER, batch.producerId()));
+    headers.add(header(LinkReport.TRANSACTION_HEADER, outcome));
+    return new SimpleRecord(
+        Math.max(RecordBatch.NO_TIMESTAMP, record.timestamp()),
+        record.key(),
+        record.value(),
+        headers.toArray(Header[]::new));
+  }
+
+  private static Header header(String name, Object value) {
+    return new RecordHeader(name, Utils.utf8(value.toString()));
+  }
+}

@@ -1,0 +1,113 @@
+package io.millrace.linking.tail;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.link.LinkReport.SavedTail;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.Requests;
+import io.millrace.log.LogRead;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionLink;
+import io.millrace.replication.partition.ReadAnswer;
+import io.millrace.replication.partition.ReadRequest;
+import io.millrace.runtime.FileSlice;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/// Reads one tail from the log, on workers, and writes it to the side topic.
+record TailCopy(LinkHost host, Partition partition, PartitionLink.Position log, Tail tail) {
+  private static final int READ_BYTES = 1 << 20;
+  private static final int REMOTE_POLL_MS = 50;
+
+  CompletableFuture<SavedTail> scan() {
+    return read(firstOffset(), tail::scan, () -> false)
+        .thenApply(_ ->
+            tail.summarize(
+                host.clusterId(), partition.topicPartition(), log.endOffset(), host.nowMs()));
+  }
+
+  CompletableFuture<?> write() {
+    var side = new SideTopic(host, partition.topicPartition());
+    return side.create().thenCompose(_ -> writeRest(side));
+  }
+
+  private CompletableFuture<Void> writeRest(SideTopic side) {
+    return side.end()
+        .thenCompose(end -> {
+          long saved = end.originOffset();
+          boolean resumes =
+              saved >= firstOffset()
+                  && saved < log.endOffset()
+                  && epochAt(saved) == end.originEpoch();
+          List<SimpleRecord> records = new ArrayList<>();
+          return read(
+                  resumes ? saved + 1 : firstOffset(),
+                  (batches, offset) -> tail.select(batches, offset, records),
+                  () -> !records.isEmpty())
+              .thenCompose(_ ->
+                  records.isEmpty()
+                      ? completedFuture(null)
+                      : side.append(end, records).thenCompose(_ -> writeRest(side)));
+        });
+  }
+
+  private long firstOffset() {
+    return Math.max(log.startOffset(), tail.firstOffset());
+  }
+
+  int epochAt(long offset) {
+    AtomicInteger epoch = new AtomicInteger();
+    Errors error =
+        partition
+            .query(
+                log.leaderEpoch(), (stored, _) -> epoch.set(stored.epochs().epochForOffset(offset)))
+            .error();
+    Requests.check(error.code(), "read " + partition.topicPartition());
+    return epoch.get();
+  }
+
+  /// @param consumer gets batches and the offset that was requested, and returns the next offset
+  private CompletableFuture<Void> read(
+      long offset, BiFunction<MemoryRecords, Long, Long> consumer, BooleanSupplier enough) {
+    if (offset >= log.endOffset() || enough.getAsBoolean()) {
+      return completedFuture(null);
+    }
+    return CompletableFuture.supplyAsync(
+            () -> consumer.apply(load(offset), offset), host.broker().world().workers())
+        .whenCompleteAsync((_, _) -> {}, host.loop())
+        .thenCompose(next ->
+            completedFuture(next)
+                .thenComposeAsync(
+                    _ -> read(next, consumer, enough),
+                    step -> host.after(next > offset ? 0 : REMOTE_POLL_MS, step)));
+  }
+
+  /// Empty while a remote segment is being downloaded.
+  private MemoryRecords load(long offset) {
+    var request = new ReadRequest();
+    request.currentLeaderEpoch = log.leaderEpoch();
+    request.fetchOffset = offset;
+    request.maxBytes = READ_BYTES;
+    request.minOneBatch = true;
+    request.isolation = ReadRequest.Isolation.LOG_END;
+    var answer = new ReadAnswer();
+    partition.read(request, answer);
+    Requests.check(answer.error().code(), "read " + partition.topicPartition());
+    try {
+      return answer.takeSlice() instanceof FileSlice slice
+          ? new LogRead.Data(slice, false).loadRecords()
+          : MemoryRecords.EMPTY;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

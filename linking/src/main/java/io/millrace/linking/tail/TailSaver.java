@@ -1,0 +1,120 @@
+package io.millrace.linking.tail;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.link.LinkReport.SavedTail;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.EpochRaise;
+import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.replication.follower.CutPoint;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionLink;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.image.MetadataImage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Truncates mirrors: first copies the records to the side topic, then stores the report entry,
+/// then cuts. Any leader can repeat this after a crash. One tail is saved at a time, which bounds
+/// memory.
+public final class TailSaver {
+  /// [SavedTail] by `LINK TOPIC-ID PARTITION OFFSET EPOCH`. An entry lasts as long as its side
+  /// topic.
+  public static final String TABLE = "tails";
+
+  private static final Logger LOG = LoggerFactory.getLogger(TailSaver.class);
+
+  private final LinkHost host;
+  private CompletableFuture<?> last = completedFuture(null);
+
+  public TailSaver(LinkHost host) {
+    this.host = host;
+  }
+
+  public static List<SavedTail> saved(MetadataImage image, String link) {
+    return LinkStore.table(image, TABLE).entrySet().stream()
+        .filter(entry -> entry.getKey().startsWith(link + " "))
+        .map(entry -> ApiJson.read(SavedTail.class, entry.getValue()))
+        .sorted(
+            Comparator.comparing(SavedTail::topic)
+                .thenComparingInt(SavedTail::partition)
+                .thenComparingLong(SavedTail::savedAtMs))
+        .toList();
+  }
+
+  /// Fails or has no effect if the log has changed since `log`.
+  ///
+  /// @param aborted the transactions below the offset that will be aborted: first offset by
+  ///   producer id
+  public CompletableFuture<Void> truncate(
+      Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
+    last =
+        last.handleAsync((_, _) -> log, host.loop())
+            .thenCompose(_ -> save(partition, log, offset, aborted));
+    return last.thenCompose(
+        _ -> cut(partition, log, new CutPoint.LeaderEndsBelow(log.endOffset(), offset)));
+  }
+
+  /// Truncates without saving, and starts the next leader epoch.
+  public CompletableFuture<Void> cut(
+      Partition partition, PartitionLink.Position log, CutPoint point) {
+    return CompletableFuture.runAsync(
+            () -> partition.link().truncate(log.leaderEpoch(), point),
+            host.broker().world().workers())
+        .whenCompleteAsync((_, _) -> {}, host.loop())
+        .thenCompose(_ -> resume(partition));
+  }
+
+  /// Requests the leader epoch that a truncated partition waits for, if any.
+  public CompletableFuture<Void> resume(Partition partition) {
+    int epoch = partition.link().awaitedEpoch();
+    return epoch < 0
+        ? completedFuture(null)
+        : host.update(
+            LinkUpdate.of(
+                new EpochRaise(partition.id().topic(), partition.id().partition(), epoch)));
+  }
+
+  private CompletableFuture<?> save(
+      Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
+    var copy = new TailCopy(host, partition, log, new Tail(offset, aborted));
+    String key =
+        log.topic().link()
+            + " "
+            + partition.id().topicId()
+            + " "
+            + partition.id().partition()
+            + " "
+            + offset
+            + " "
+            + copy.epochAt(offset);
+    if (LinkStore.get(host.image(), TABLE, key) instanceof String json
+        && ApiJson.read(SavedTail.class, json).toOffset() >= log.endOffset()) {
+      return completedFuture(null);
+    }
+    return copy.scan()
+        .thenCompose(summary -> {
+          if (summary.records() == 0) {
+            return completedFuture(null);
+          }
+          return copy.write()
+              .thenCompose(_ ->
+                  host.update(
+                      LinkUpdate.of(Put.of(host.image(), TABLE, key, ApiJson.write(summary)))))
+              .thenRun(() ->
+                  LOG.warn(
+                      "{} is truncated from offset {} to {}; {} records are saved in {}",
+                      partition,
+                      log.endOffset(),
+                      offset,
+                      summary.records(),
+                      summary.sideTopic()));
+        });
+  }
+}

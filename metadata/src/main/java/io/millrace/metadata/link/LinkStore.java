@@ -1,0 +1,54 @@
+package io.millrace.metadata.link;
+
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+
+/// Tables of strings in the metadata log. A table is the configuration of a topic resource whose
+/// name no topic can have, so clients can neither read nor change it, and the log keeps Kafka's
+/// format. Only a [LinkUpdate] writes to it.
+public final class LinkStore {
+  private static final String PREFIX = "/link/";
+
+  private LinkStore() {}
+
+  public static @Nullable String get(MetadataImage image, String table, String key) {
+    return entries(image, table).get(storedName(key));
+  }
+
+  public static SortedMap<String, String> table(MetadataImage image, String table) {
+    SortedMap<String, String> rows = new TreeMap<>();
+    entries(image, table).forEach((key, value) -> rows.put(key.substring(PREFIX.length()), value));
+    return rows;
+  }
+
+  public static boolean isEmpty(MetadataImage image, String table) {
+    return entries(image, table).isEmpty();
+  }
+
+  public static boolean isChanged(MetadataDelta delta, String table) {
+    return delta.configsDelta() != null
+        && delta.configsDelta().changes().containsKey(resource(table));
+  }
+
+  /// The resource name of a table, or the setting name of a key.
+  public static String storedName(String name) {
+    return PREFIX + name;
+  }
+
+  public static boolean isStoredName(String name) {
+    return name.startsWith(PREFIX);
+  }
+
+  private static Map<String, String> entries(MetadataImage image, String table) {
+    return image.configs().configMapForResource(resource(table));
+  }
+
+  private static ConfigResource resource(String table) {
+    return new ConfigResource(ConfigResource.Type.TOPIC, storedName(table));
+  }
+}

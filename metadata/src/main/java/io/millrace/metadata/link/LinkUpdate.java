@@ -1,0 +1,108 @@
+package io.millrace.metadata.link;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
+
+/// An atomic, conditional change of the metadata for cluster links.
+///
+/// A broker sends it to the controller as JSON in tagged field 10001 of an IncrementalAlterConfigs
+/// request without resources. The response has one resource, whose name is the metadata offset of
+/// the change. Other controllers ignore the field and return no resource.
+///
+/// @param firstProducerId no later block of producer ids begins below it
+public record LinkUpdate(
+    List<Put> puts, List<TopicChange> topics, List<EpochRaise> raises, long firstProducerId) {
+
+  private static final int TAG = 10_001;
+
+  /// A compare-and-set in the [LinkStore]; null stands for no entry. It also succeeds if the entry
+  /// already has the new value.
+  public record Put(String table, String key, @Nullable String expected, @Nullable String value) {
+    /// Expects the value that the image has.
+    public static Put of(MetadataImage image, String table, String key, @Nullable String value) {
+      return new Put(table, key, LinkStore.get(image, table, key), value);
+    }
+  }
+
+  /// Gives a topic at least these partitions, and each of them at least this leader epoch.
+  ///
+  /// @param newEpoch fails the update if a partition has already reached the leader epoch
+  /// @param creation null if the topic must exist
+  public record TopicChange(
+      String topicId,
+      int partitions,
+      int leaderEpoch,
+      boolean newEpoch,
+      @Nullable TopicDefinition creation) {
+    public static TopicChange atLeast(TopicImage topic, int partitions, int leaderEpoch) {
+      return new TopicChange(topic.id().toString(), partitions, leaderEpoch, false, null);
+    }
+  }
+
+  public record TopicDefinition(String name, int replicationFactor, Map<String, String> settings) {}
+
+  /// Gives a partition at least this leader epoch. Ignored unless its topic is a mirror.
+  public record EpochRaise(String topic, int partition, int leaderEpoch) {}
+
+  /// Loaded by the first link update, not by every change of a setting.
+  private static final class Json {
+    static final ObjectMapper MAPPER = new ObjectMapper();
+  }
+
+  public static LinkUpdate of(Put... puts) {
+    return new LinkUpdate(List.of(puts), List.of(), List.of(), 0);
+  }
+
+  public static LinkUpdate of(TopicChange topic, Put... puts) {
+    return new LinkUpdate(List.of(puts), List.of(topic), List.of(), 0);
+  }
+
+  public static LinkUpdate of(EpochRaise raise) {
+    return new LinkUpdate(List.of(), List.of(), List.of(raise), 0);
+  }
+
+  public static LinkUpdate merge(List<LinkUpdate> parts) {
+    return new LinkUpdate(
+        parts.stream().flatMap(part -> part.puts.stream()).distinct().toList(),
+        parts.stream().flatMap(part -> part.topics.stream()).toList(),
+        parts.stream().flatMap(part -> part.raises.stream()).distinct().toList(),
+        parts.stream().mapToLong(LinkUpdate::firstProducerId).max().orElse(0));
+  }
+
+  /// An estimate of the number of metadata records.
+  public int size() {
+    return puts.size() + raises.size() + topics.stream().mapToInt(TopicChange::partitions).sum();
+  }
+
+  public IncrementalAlterConfigsRequestData toRequest() {
+    var request = new IncrementalAlterConfigsRequestData();
+    request
+        .unknownTaggedFields()
+        .add(new RawTaggedField(TAG, Utils.utf8(Json.MAPPER.valueToTree(this).toString())));
+    return request;
+  }
+
+  public static boolean isIn(IncrementalAlterConfigsRequestData request) {
+    return request.unknownTaggedFields().size() == 1
+        && request.unknownTaggedFields().getFirst().tag() == TAG;
+  }
+
+  /// @throws InvalidRequestException if the field is malformed
+  public static LinkUpdate from(IncrementalAlterConfigsRequestData request) {
+    try {
+      return Json.MAPPER.readValue(
+          request.unknownTaggedFields().getFirst().data(), LinkUpdate.class);
+    } catch (IOException e) {
+      throw new InvalidRequestException("Malformed link update.", e);
+    }
+  }
+}

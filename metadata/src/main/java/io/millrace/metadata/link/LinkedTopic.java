@@ -1,0 +1,71 @@
+package io.millrace.metadata.link;
+
+import java.util.Objects;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
+
+/// The role of a topic in a cluster link. It changes to or from [Mode#MIRROR] only together with
+/// the leader epochs of all partitions, so no leader epoch has both mirrored and local appends.
+///
+/// @param link may have been deleted
+/// @param sinceLeaderEpoch the leader epoch of the last change to or from a mirror; 0 if none
+/// @param switching whether a mirror is about to accept writes
+public record LinkedTopic(
+    String link, Uuid topicId, Mode mode, int sinceLeaderEpoch, boolean switching) {
+
+  /// By topic name. An entry outlives its topic.
+  public static final String TABLE = "topics";
+
+  public enum Mode {
+    /// Only the link appends.
+    MIRROR,
+    /// Only the markers of open transactions are appended.
+    FENCED,
+    WRITABLE
+  }
+
+  /// Null unless the topic exists and has been part of a link.
+  public static @Nullable LinkedTopic of(MetadataImage image, String topic) {
+    String text = LinkStore.get(image, TABLE, topic);
+    TopicImage existing = image.topics().getTopic(topic);
+    if (text == null || existing == null) {
+      return null;
+    }
+    LinkedTopic stored = parse(text);
+    return stored.topicId.equals(existing.id()) ? stored : null;
+  }
+
+  public static boolean differs(MetadataImage before, MetadataImage after, String topic) {
+    return !Objects.equals(LinkStore.get(before, TABLE, topic), LinkStore.get(after, TABLE, topic));
+  }
+
+  public static LinkedTopic parse(String text) {
+    String[] fields = text.split(" ", -1);
+    return new LinkedTopic(
+        fields[0],
+        Uuid.fromString(fields[1]),
+        Mode.valueOf(fields[2]),
+        Integer.parseInt(fields[3]),
+        Boolean.parseBoolean(fields[4]));
+  }
+
+  public String text() {
+    return link + " " + topicId + " " + mode + " " + sinceLeaderEpoch + " " + switching;
+  }
+
+  public boolean isMirror() {
+    return mode == Mode.MIRROR;
+  }
+
+  /// Whether this is a mirror that has accepted writes before.
+  public boolean isFormerPrimary() {
+    return isMirror() && sinceLeaderEpoch > 0;
+  }
+
+  /// The same role in another link.
+  public LinkedTopic inLink(String other) {
+    return new LinkedTopic(other, topicId, mode, sinceLeaderEpoch, switching);
+  }
+}

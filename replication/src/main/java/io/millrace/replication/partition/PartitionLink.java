@@ -1,0 +1,159 @@
+package io.millrace.replication.partition;
+
+import io.millrace.log.PartitionLog;
+import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.epoch.EpochEnd;
+import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.LinkedTopic.Mode;
+import io.millrace.replication.follower.CutPoint;
+import io.millrace.replication.follower.FetchedOutcome;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// The operations of a cluster link on a partition that this broker leads. Any thread.
+///
+/// A mirror's log has only the source's leader epochs, and its own leader epoch is at least as
+/// high. A leader that truncates its log stops leading until the next leader epoch, in which
+/// followers and consumers detect the truncation as after an unclean election.
+public final class PartitionLink {
+  private final Partition partition;
+  private final Replica replica;
+  private final Following following;
+
+  /// A leader's log at one moment.
+  ///
+  /// @param lastEpoch of the last batch; -1 if there is none
+  /// @param switchOffset the first offset written since the promotion; -1 if there was none
+  /// @param drained fenced, fully replicated, and without open transactions
+  public record Position(
+      LinkedTopic topic,
+      LogConfig config,
+      int leaderEpoch,
+      long startOffset,
+      long highWatermark,
+      long endOffset,
+      int lastEpoch,
+      long switchOffset,
+      boolean writable,
+      boolean drained) {}
+
+  PartitionLink(Partition partition, Replica replica, Following following) {
+    this.partition = partition;
+    this.replica = replica;
+    this.following = following;
+  }
+
+  /// Null unless this replica leads a linked partition.
+  public @Nullable Position position() {
+    synchronized (replica) {
+      LinkedTopic topic = replica.linked;
+      if (topic == null || !replica.isLeading() || !replica.isUsable()) {
+        return null;
+      }
+      PartitionLog log = replica.log;
+      return new Position(
+          topic,
+          log.config(),
+          replica.state.leaderEpoch(),
+          log.logStartOffset(),
+          replica.highWatermark(),
+          log.logEndOffset(),
+          log.epochs().epochForOffset(log.logEndOffset() - 1),
+          replica.isPromoted() ? replica.switchOffset() : -1,
+          new LinkedAppends(replica, topic).refusal() == Errors.NONE,
+          topic.mode() == Mode.FENCED && replica.stableOffset() == log.logEndOffset());
+    }
+  }
+
+  /// Appends batches that the source has read from `fetchOffset`.
+  public FetchedOutcome append(
+      int leaderEpoch, long fetchOffset, ByteBuffer bytes, int position, int length) {
+    Effects effects;
+    FetchedOutcome outcome;
+    synchronized (replica) {
+      if (!mirrors(leaderEpoch, fetchOffset)) {
+        return FetchedOutcome.STALE;
+      }
+      if (length == 0) {
+        return FetchedOutcome.TAKEN;
+      }
+      effects = replica.begin();
+      if (appendUnchanged(replica, bytes, position, length) instanceof AppendOutcome.Appended) {
+        replica.traffic.recordsIn += replica.log.logEndOffset() - fetchOffset;
+        replica.traffic.bytesIn += length;
+        outcome = FetchedOutcome.TAKEN;
+      } else {
+        outcome =
+            replica.log.isSpannedBy(bytes, position, length)
+                ? FetchedOutcome.SPANS_START
+                : FetchedOutcome.REFUSED;
+      }
+      effects.end(replica);
+    }
+    effects.run(partition, replica);
+    return outcome;
+  }
+
+  /// Under the guard, within a step.
+  static AppendOutcome appendUnchanged(
+      Replica replica, ByteBuffer bytes, int position, int length) {
+    AppendOutcome outcome =
+        replica.log.appendAsFollower(bytes, position, length, replica.state.leaderEpoch());
+    if (outcome instanceof AppendOutcome.Appended appended) {
+      replica.progress++;
+      if (appended.flushDue()) {
+        replica.effects.flush();
+      }
+      replica.advance(replica.effects);
+    } else if (outcome instanceof AppendOutcome.Failed failed) {
+      replica.effects.failDisk(failed.cause());
+    }
+    return outcome;
+  }
+
+  /// The first offset at which this log differs from a source that reports this diverging epoch.
+  public long divergence(EpochEnd sourceEnd) {
+    synchronized (replica) {
+      return new FollowerReplica(replica).divergence(sourceEnd);
+    }
+  }
+
+  /// Truncates a mirror, unless its leader epoch or its end has changed. Blocks.
+  public void truncate(int leaderEpoch, CutPoint point) {
+    Effects effects;
+    long target;
+    synchronized (replica) {
+      if (!mirrors(leaderEpoch, point.asked())) {
+        return;
+      }
+      target = new FollowerReplica(replica).decideCut(point);
+      effects = replica.begin();
+      replica.become(ReplicaRole.None.NONE, "its mirror is truncated", effects);
+      effects.fail(replica.acks.takeAll(), Errors.NOT_LEADER_OR_FOLLOWER);
+      replica.resignedEpoch = leaderEpoch;
+      partition.tier().skipCheck(leaderEpoch + 1);
+      replica.cutting = true;
+      replica.lowerHighWatermark(target);
+      effects.end(replica);
+    }
+    effects.run(partition, replica);
+    following.rewrite(target, () -> point.cut(replica.log, target, leaderEpoch));
+  }
+
+  /// The leader epoch that this replica needs in order to lead again after [#truncate], or -1.
+  public int awaitedEpoch() {
+    synchronized (replica) {
+      return replica.hasResigned() ? replica.resignedEpoch + 1 : -1;
+    }
+  }
+
+  private boolean mirrors(int leaderEpoch, long endOffset) {
+    return replica.isUsable()
+        && replica.leader() instanceof LeaderReplica leader
+        && leader.isMirror()
+        && leader.leaderEpoch() == leaderEpoch
+        && replica.log.logEndOffset() == endOffset;
+  }
+}

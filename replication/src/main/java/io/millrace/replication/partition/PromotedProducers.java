@@ -1,0 +1,113 @@
+package io.millrace.replication.partition;
+
+import io.millrace.log.LogRead;
+import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.format.BatchHeader;
+import io.millrace.log.producer.ActiveProducer;
+import io.millrace.log.producer.ProducerCollision;
+import io.millrace.runtime.FileSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/// Handles the producer state that a former mirror has inherited. Used by the leader under the
+/// partition's guard, within a step.
+///
+/// State that must not apply to a producer is reset by an ABORT marker with the producer epoch -1.
+/// Followers, recovery and other mirrors replay it like any marker, and consumers skip it.
+final class PromotedProducers {
+  private static final int PRODUCER_EPOCH_POSITION = 51;
+
+  private final Replica replica;
+
+  PromotedProducers(Replica replica) {
+    this.replica = replica;
+  }
+
+  /// Aborts the transactions that were open when mirroring ended. No coordinator here knows them.
+  void endMirroredTransactions() {
+    long switchOffset = replica.switchOffset();
+    for (ActiveProducer producer : replica.log.producers().activeProducers()) {
+      long start = producer.currentTxnStartOffset();
+      if (start >= 0 && start < switchOffset) {
+        reset(producer.producerId());
+      }
+    }
+  }
+
+  /// @return the error that refuses the transaction, or NONE
+  Errors beforeTransaction(long producerId) {
+    return ProducerCollision.ofTransaction(
+                replica.log.producers().state(producerId), replica.switchOffset())
+            == ProducerCollision.NONE
+        ? Errors.NONE
+        : reset(producerId);
+  }
+
+  /// @return the error that refuses the batch, or NONE
+  Errors beforeAppend(LeaderReplica leader, ByteBuffer bytes, int position, int length) {
+    if (length < BatchHeader.SIZE
+        || BatchHeader.magic(bytes, position) != 2
+        || !BatchHeader.hasProducerId(bytes, position)) {
+      return Errors.NONE;
+    }
+    long producerId = BatchHeader.producerId(bytes, position);
+    try {
+      return switch (ProducerCollision.ofBatch(
+          replica.log.producers().state(producerId),
+          bytes,
+          position,
+          replica.switchOffset(),
+          this::header)) {
+        case NONE -> Errors.NONE;
+        case OTHER_PRODUCER -> reset(producerId);
+        // A client retries its oldest unacknowledged batch first. Only then is the gap final.
+        case GAP ->
+            leader.unknownProducers().repeats(bytes, position, length, replica.host.nanos())
+                ? reset(producerId)
+                : Errors.NOT_LEADER_OR_FOLLOWER;
+      };
+    } catch (IOException e) {
+      replica.effects.failDisk(e);
+      return Errors.KAFKA_STORAGE_ERROR;
+    }
+  }
+
+  private @Nullable ByteBuffer header(long offset) throws IOException {
+    if (replica.log.read(offset, 0, replica.log.logEndOffset(), true)
+        instanceof LogRead.Data data) {
+      FileSlice batch = data.slice();
+      ByteBuffer header =
+          new LogRead.Data(new FileSlice(batch.file(), batch.position(), BatchHeader.SIZE), false)
+              .load();
+      return BatchHeader.baseOffset(header, 0) == offset ? header : null;
+    }
+    return null;
+  }
+
+  private Errors reset(long producerId) {
+    int leaderEpoch = replica.state.leaderEpoch();
+    ByteBuffer marker =
+        MemoryRecords.withEndTransactionMarker(
+                replica.log.logEndOffset(),
+                replica.log.nowMs(),
+                leaderEpoch,
+                producerId,
+                (short) 0,
+                new EndTransactionMarker(ControlRecordType.ABORT, 0))
+            .buffer();
+    int size = marker.limit();
+    // Kafka's builder refuses this epoch.
+    marker.putShort(PRODUCER_EPOCH_POSITION, RecordBatch.NO_PRODUCER_EPOCH);
+    BatchHeader.seal(marker, 0, size, new CRC32C());
+    return PartitionLink.appendUnchanged(replica, marker, 0, size) instanceof AppendOutcome.Appended
+        ? Errors.NONE
+        : Errors.KAFKA_STORAGE_ERROR;
+  }
+}

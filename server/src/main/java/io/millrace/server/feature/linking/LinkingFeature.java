@@ -1,0 +1,88 @@
+package io.millrace.server.feature.linking;
+
+import io.millrace.linking.Links;
+import io.millrace.linking.host.LinkSettings;
+import io.millrace.linking.host.LocalBroker;
+import io.millrace.linking.remote.RemoteSettings;
+import io.millrace.network.management.OperationRegistry;
+import io.millrace.runtime.metrics.MetricSource;
+import io.millrace.server.feature.BrokerContext;
+import io.millrace.server.feature.Feature;
+import io.millrace.server.feature.FeatureInstance;
+import io.millrace.server.feature.SettingChecks;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.loader.LoaderManifest;
+
+/// Links between clusters.
+public final class LinkingFeature implements Feature {
+
+  @Override
+  public ConfigDef settings() {
+    return LinkSettings.DEFINITIONS;
+  }
+
+  @Override
+  public void validate(
+      Map<String, String> properties, AbstractConfig values, boolean broker, SettingChecks checks) {
+    for (String name : RemoteSettings.names(properties)) {
+      try {
+        RemoteSettings.parse(name, properties);
+      } catch (ConfigException e) {
+        checks.require(
+            false,
+            RemoteSettings.PREFIX + name + ".*",
+            null,
+            String.valueOf(e.getMessage()),
+            "Set bootstrap.servers, security.protocol, sasl.* and ssl.* as for a Kafka client, under a name without dots");
+      }
+    }
+  }
+
+  @Override
+  public FeatureInstance create(BrokerContext broker) {
+    var local =
+        new LocalBroker(
+            broker.world(),
+            broker.nodeId(),
+            broker.quorum(),
+            broker.brokers(),
+            broker.partitions(),
+            broker.groups(),
+            broker.transactions(),
+            () -> broker.settings().get().topicDefaults(),
+            broker.localApis());
+    return new Running(
+        new Links(
+            local,
+            LinkSettings.of(broker.properties(), broker.settings().get().values()),
+            broker.dutyLoop()));
+  }
+
+  private record Running(Links links) implements FeatureInstance {
+    @Override
+    public void registerOperations(OperationRegistry registry) {
+      links.register(registry);
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+      return List.of(links.metrics());
+    }
+
+    @Override
+    public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+      links.onImage(delta, image);
+    }
+
+    @Override
+    public void stop() {
+      links.close();
+    }
+  }
+}

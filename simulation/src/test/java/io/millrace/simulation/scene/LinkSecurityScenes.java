@@ -1,0 +1,162 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.LinkPair.LINK;
+import static io.millrace.simulation.scene.LinkPair.ORDERS;
+import static io.millrace.simulation.scene.LinkPair.SPEC;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkState;
+import io.millrace.simulation.client.SignIn;
+import io.millrace.simulation.client.rights.RightsClients;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Workload;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.requests.CreateAclsRequest;
+import org.apache.kafka.common.requests.DeleteAclsRequest;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.metadata.authorizer.StandardAcl;
+
+/// Links that authenticate to a source with an authorizer.
+public final class LinkSecurityScenes {
+  private static final String USER = RightsClients.VISITOR;
+
+  private LinkSecurityScenes() {}
+
+  public static void readPermissionsSufficeToMirrorAndPromote() {
+    LinkPair pair = secured();
+    pair.write(pair.east, "a");
+    grant(pair.east, USER, ResourceType.TOPIC, "orders", AclOperation.DESCRIBE);
+    assertThatThrownBy(() -> pair.west.apply(LinkOperations.CREATE, SPEC))
+        .hasMessageContaining("READ on topic orders, DESCRIBE_CONFIGS on topic orders");
+    grant(pair.east, USER, ResourceType.TOPIC, "orders", AclOperation.READ);
+    grant(pair.east, USER, ResourceType.TOPIC, "orders", AclOperation.DESCRIBE_CONFIGS);
+    assertThatThrownBy(() -> create(pair, "groups_include=billing"))
+        .hasMessageContaining("DESCRIBE on group billing");
+    assertThatThrownBy(() -> create(pair, "acls=true"))
+        .hasMessageContaining("DESCRIBE on its cluster");
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    pair.awaitEqual(ORDERS);
+    assertThatThrownBy(() -> pair.west.apply(LinkOperations.REVERSE, LINK))
+        .hasMessageContaining("ALTER on the cluster");
+
+    pair.west.apply(LinkOperations.PROMOTE, LINK);
+    pair.runSeconds(3);
+    pair.write(pair.east, "b");
+    pair.await(pair.west, LinkState.STOPPED);
+    pair.write(pair.east, "late");
+
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b");
+    assertThat(pair.west.read(LinkOperations.REPORT, LINK).pending())
+        .singleElement()
+        .asString()
+        .contains("offsets 2 to 2");
+  }
+
+  public static void copiedAclsAndQuotasFollowAndLocalOnesStay() {
+    LinkPair pair = secured();
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    grant(pair.east, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.ALL);
+    grant(pair.east, "unrelated", ResourceType.TOPIC, "other", AclOperation.READ);
+    AclBinding revoked =
+        grant(pair.east, "revoked", ResourceType.TOPIC, "orders", AclOperation.READ);
+    grant(pair.west, "local", ResourceType.TOPIC, "orders", AclOperation.READ);
+    setQuota(pair.east, 1e6);
+
+    create(pair, "acls=true&quotas=true");
+    pair.runSeconds(2);
+    assertThat(principals(pair.west))
+        .containsExactlyInAnyOrder("User:" + USER, "User:revoked", "User:local");
+
+    pair.east.send(
+        new DeleteAclsRequestData()
+            .setFilters(List.of(DeleteAclsRequest.deleteAclsFilter(revoked.toFilter()))));
+    setQuota(pair.east, 2e6);
+    pair.runSeconds(12);
+    assertThat(principals(pair.west)).containsExactlyInAnyOrder("User:" + USER, "User:local");
+    assertThat(pair.west.cluster.image().clientQuotas())
+        .isEqualTo(pair.east.cluster.image().clientQuotas());
+  }
+
+  private static LinkPair secured() {
+    Map<String, String> remote =
+        Map.of(
+            "link.remote.east.bootstrap.servers",
+            "east1:" + SignIn.PORT,
+            "link.remote.east.security.protocol",
+            "SASL_PLAINTEXT",
+            "link.remote.east.sasl.mechanism",
+            "PLAIN",
+            "link.remote.east.sasl.jaas.config",
+            "%s required username=%2$s password=%2$s;"
+                .formatted(PlainLoginModule.class.getName(), USER));
+    var pair =
+        new LinkPair(
+            new LinkedClusters(
+                2,
+                Scenario.parse("faults=none nodes=1").withWorkloads(Set.of(Workload.STRANGER)),
+                _ -> remote,
+                List.of("east", "west")));
+    pair.east.createTopic("orders", 1, Map.of());
+    return pair;
+  }
+
+  private static void create(LinkPair pair, String options) {
+    pair.west.apply(
+        LinkOperations.CREATE,
+        RequestParser.parse(LinkSpec.class, "name=dr&remote=east&" + options));
+  }
+
+  private static AclBinding grant(
+      Site site, String user, ResourceType type, String name, AclOperation operation) {
+    var acl =
+        new AclBinding(
+            new ResourcePattern(type, name, PatternType.LITERAL),
+            new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
+    site.send(
+        new CreateAclsRequestData().setCreations(List.of(CreateAclsRequest.aclCreation(acl))));
+    return acl;
+  }
+
+  private static List<String> principals(Site site) {
+    return site.cluster.image().acls().acls().values().stream()
+        .map(StandardAcl::principal)
+        .toList();
+  }
+
+  private static void setQuota(Site site, double rate) {
+    site.send(
+        new AlterClientQuotasRequestData()
+            .setEntries(
+                List.of(
+                    new AlterClientQuotasRequestData.EntryData()
+                        .setEntity(
+                            List.of(
+                                new AlterClientQuotasRequestData.EntityData()
+                                    .setEntityType("user")
+                                    .setEntityName(null)))
+                        .setOps(
+                            List.of(
+                                new AlterClientQuotasRequestData.OpData()
+                                    .setKey("producer_byte_rate")
+                                    .setValue(rate))))));
+    assertThat(site.cluster.image().clientQuotas().isEmpty()).isFalse();
+  }
+}

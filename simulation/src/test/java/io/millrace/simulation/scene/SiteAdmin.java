@@ -1,0 +1,197 @@
+package io.millrace.simulation.scene;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+
+/// Admin requests to one cluster. Those for groups need a cluster of one node.
+record SiteAdmin(LinkedClusters clusters, Site site) {
+
+  void addPartitions(String topic, int count) {
+    var request = new CreatePartitionsRequestData().setTimeoutMs(5_000);
+    request
+        .topics()
+        .add(new CreatePartitionsTopic().setName(topic).setCount(count).setAssignments(null));
+    site.send(request);
+  }
+
+  void deleteTopic(String topic) {
+    site.send(
+        new DeleteTopicsRequestData()
+            .setTimeoutMs(5_000)
+            .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(topic))));
+  }
+
+  Errors deleteRecords(TopicPartition id, long offset) {
+    var topic =
+        new DeleteRecordsRequestData.DeleteRecordsTopic()
+            .setName(id.topic())
+            .setPartitions(
+                List.of(
+                    new DeleteRecordsRequestData.DeleteRecordsPartition()
+                        .setPartitionIndex(id.partition())
+                        .setOffset(offset)));
+    var response =
+        (DeleteRecordsResponseData)
+            site.send(
+                site.leader(id),
+                new DeleteRecordsRequestData().setTimeoutMs(5_000).setTopics(List.of(topic)));
+    return Errors.forCode(
+        response.topics().find(id.topic()).partitions().find(id.partition()).errorCode());
+  }
+
+  Errors set(String topic, String key, String value) {
+    var resource =
+        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+            .setResourceType(ConfigResource.Type.TOPIC.id())
+            .setResourceName(topic);
+    resource
+        .configs()
+        .add(new IncrementalAlterConfigsRequestData.AlterableConfig().setName(key).setValue(value));
+    var request = new IncrementalAlterConfigsRequestData();
+    request.resources().add(resource);
+    return Errors.forCode(
+        ((IncrementalAlterConfigsResponseData) site.send(request))
+            .responses()
+            .getFirst()
+            .errorCode());
+  }
+
+  Map<String, String> settings(String topic) {
+    return site.cluster
+        .image()
+        .configs()
+        .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+  }
+
+  void commit(String group, TopicPartition id, long offset) {
+    site.send(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)));
+    var request =
+        new OffsetCommitRequestData()
+            .setGroupId(group)
+            .setTopics(
+                List.of(
+                    new OffsetCommitRequestTopic()
+                        .setName(id.topic())
+                        .setTopicId(site.topicId(id.topic()))
+                        .setPartitions(
+                            List.of(
+                                new OffsetCommitRequestPartition()
+                                    .setPartitionIndex(id.partition())
+                                    .setCommittedOffset(offset)))));
+    clusters.await(
+        "a commit",
+        () ->
+            ((OffsetCommitResponseData) site.send(request))
+                    .topics()
+                    .getFirst()
+                    .partitions()
+                    .getFirst()
+                    .errorCode()
+                == 0);
+  }
+
+  /// The group's only offset, or -1.
+  long committed(String group) {
+    var response =
+        (OffsetFetchResponseData)
+            site.send(
+                new OffsetFetchRequestData()
+                    .setGroups(
+                        List.of(new OffsetFetchRequestGroup().setGroupId(group).setTopics(null))));
+    return response.groups().getFirst().topics().stream()
+        .mapToLong(topic -> topic.partitions().getFirst().committedOffset())
+        .findFirst()
+        .orElse(-1);
+  }
+
+  InitProducerIdResponseData initProducer(String transactionalId) {
+    site.send(
+        new FindCoordinatorRequestData()
+            .setKeyType((byte) 1)
+            .setCoordinatorKeys(List.of(transactionalId)));
+    var request =
+        new InitProducerIdRequestData()
+            .setTransactionalId(transactionalId)
+            .setTransactionTimeoutMs(600_000);
+    clusters.await(
+        "a producer id", () -> ((InitProducerIdResponseData) site.send(request)).errorCode() == 0);
+    return (InitProducerIdResponseData) site.send(request);
+  }
+
+  /// Writes one value in a new transaction.
+  ///
+  /// @return commits it
+  Runnable beginTransaction(String transactionalId, TopicPartition id, String value) {
+    var producer = initProducer(transactionalId);
+    var batch =
+        MemoryRecords.withTransactionalRecords(
+            Compression.NONE,
+            producer.producerId(),
+            producer.producerEpoch(),
+            0,
+            new SimpleRecord(clusters.world.clock().wallMs(), Utils.utf8(value)));
+    var request =
+        new ProduceRequestData()
+            .setTransactionalId(transactionalId)
+            .setAcks((short) -1)
+            .setTimeoutMs(5_000);
+    request
+        .topicData()
+        .add(
+            new ProduceRequestData.TopicProduceData()
+                .setTopicId(site.topicId(id.topic()))
+                .setPartitionData(
+                    List.of(
+                        new ProduceRequestData.PartitionProduceData()
+                            .setIndex(id.partition())
+                            .setRecords(batch))));
+    assertThat(
+            ((ProduceResponseData) site.send(request))
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .getFirst()
+                .errorCode())
+        .isZero();
+    var commit =
+        new EndTxnRequestData()
+            .setTransactionalId(transactionalId)
+            .setProducerId(producer.producerId())
+            .setProducerEpoch(producer.producerEpoch())
+            .setCommitted(true);
+    return () -> assertThat(((EndTxnResponseData) site.send(commit)).errorCode()).isZero();
+  }
+}
