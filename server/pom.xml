@@ -16,6 +16,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-coordination</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-sharing</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-tiering</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-linking</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-network</artifactId></dependency>

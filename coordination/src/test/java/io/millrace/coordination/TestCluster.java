@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -35,6 +36,8 @@ import org.apache.kafka.image.writer.ImageWriterOptions;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
+import org.apache.kafka.server.share.persister.NoOpStatePersister;
+import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.jspecify.annotations.Nullable;
 
 /// One node with a group coordinator, its metadata and its offsets topic of two partitions; and the
@@ -113,7 +116,18 @@ final class TestCluster implements CoordinatorLogs {
             node.loops(),
             this,
             Optional.empty(),
-            (id, producer, epoch, partitions, adds, then) -> then.accept(Map.of()));
+            (id, producer, epoch, partitions, adds, then) -> then.accept(Map.of()),
+            new NoOpStatePersister(),
+            new PartitionMetadataClient() {
+              @Override
+              public Map<TopicPartition, CompletableFuture<OffsetResponse>> listLatestOffsets(
+                  Set<TopicPartition> partitions) {
+                return Map.of();
+              }
+
+              @Override
+              public void close() {}
+            });
     host = started;
     started.start(image);
     MetadataDelta everything = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();

@@ -3,11 +3,17 @@ package io.millrace.server;
 import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.coordination.log.CoordinatorLogs;
 import io.millrace.coordination.log.PartitionLogs;
+import io.millrace.coordination.share.GroupStatePersister;
+import io.millrace.coordination.share.LatestOffsets;
+import io.millrace.coordination.share.ShareCoordinatorHost;
+import io.millrace.coordination.share.ShareStateClient;
 import io.millrace.coordination.transaction.CoordinatorVerifier;
 import io.millrace.coordination.transaction.MarkerWriter;
 import io.millrace.coordination.transaction.TransactionCoordinator;
+import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.Partitions;
+import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
@@ -30,7 +36,9 @@ record Coordinators(
     GroupCoordinatorHost groups,
     TransactionCoordinator transactions,
     MarkerWriter markers,
-    CoordinatorVerifier verifier) {
+    CoordinatorVerifier verifier,
+    ShareCoordinatorHost shares,
+    GroupStatePersister shareState) {
 
   /// @param brokers the way to other brokers
   /// @param image that clients are shown
@@ -48,6 +56,12 @@ record Coordinators(
     CoordinatorLogs logs = new PartitionLogs(partitions);
     // Either needs the other one; nobody asks before both are there.
     AtomicReference<@Nullable CoordinatorVerifier> known = new AtomicReference<>();
+    EventLoop loop = world.loops().getFirst();
+    ShareCoordinatorHost shares =
+        new ShareCoordinatorHost(world, nodeId, () -> configs.current().values(), logs);
+    GroupStatePersister shareState =
+        new GroupStatePersister(
+            loop, world.clock(), new ShareStateClient(nodeId, loop, shares, brokers, image));
     GroupCoordinatorHost groups =
         new GroupCoordinatorHost(
             world,
@@ -58,7 +72,13 @@ record Coordinators(
             authorization.plugin(),
             (id, producerId, epoch, asked, adds, then) ->
                 Invariant.present(known.get(), "verifier")
-                    .verify(id, producerId, epoch, asked, adds, then));
+                    .verify(id, producerId, epoch, asked, adds, then),
+            shareState,
+            new LatestOffsets(
+                loop,
+                partitions,
+                new BrokerConnections(brokers, loop, "share-lag-" + nodeId, image),
+                image));
     MarkerWriter markers = new MarkerWriter(partitions::table, groups.service(), world.clock());
     TransactionCoordinator transactions =
         new TransactionCoordinator(
@@ -73,7 +93,7 @@ record Coordinators(
     CoordinatorVerifier verifier =
         new CoordinatorVerifier(brokers, nodeId, world.loops().getFirst(), image, transactions);
     known.set(verifier);
-    return new Coordinators(groups, transactions, markers, verifier);
+    return new Coordinators(groups, transactions, markers, verifier, shares, shareState);
   }
 
   void start(MetadataImage image) {
@@ -84,11 +104,14 @@ record Coordinators(
   void onImage(MetadataDelta delta, MetadataImage image) {
     groups.onImage(delta, image);
     transactions.onImage(delta, image);
+    shares.onImage(delta, image);
   }
 
   void close() {
     transactions.close();
     groups.close();
     verifier.close();
+    shareState.stop();
+    shares.close();
   }
 }

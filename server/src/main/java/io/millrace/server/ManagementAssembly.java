@@ -4,6 +4,7 @@ import io.millrace.admin.api.OpenApi;
 import io.millrace.admin.group.LagReport;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
+import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.network.management.BrokerFanOut;
@@ -120,6 +121,7 @@ final class ManagementAssembly {
     registry.remote(BrokerReports.PARTITIONS);
     registry.remote(BrokerReports.FETCH_POSITIONS);
     registry.remote(BrokerReports.GROUPS);
+    registry.remote(SharePartitionStatus.OPERATION);
     Features.ALL.forEach(feature -> feature.registerRemoteOperations(registry));
     registry.remote(BrokerReports.CORRUPT);
     registry.remote(BrokerReports.MISSING_LOGS);

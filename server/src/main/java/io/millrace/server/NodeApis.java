@@ -50,7 +50,7 @@ import org.apache.kafka.common.replica.ReplicaSelector;
 import org.jspecify.annotations.Nullable;
 
 /// Which APIs a node answers on which listener, and its way to the active controller for what only
-/// that may do. What is missing here waits for its feature and is not advertised: share groups.
+/// that may do.
 final class NodeApis {
 
   private final World world;

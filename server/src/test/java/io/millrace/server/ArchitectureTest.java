@@ -34,6 +34,7 @@ class ArchitectureTest {
           "network",
           "replication",
           "coordination",
+          "sharing",
           "tiering",
           "linking",
           "server");
@@ -51,6 +52,7 @@ class ArchitectureTest {
                       "network",
                       "replication",
                       "coordination",
+                      "sharing",
                       "tiering",
                       "linking",
                       "server")

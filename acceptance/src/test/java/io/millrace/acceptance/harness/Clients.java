@@ -15,6 +15,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
@@ -67,6 +69,15 @@ public final class Clients implements AutoCloseable {
     all.putIfAbsent("enable.auto.commit", false);
     all.putIfAbsent("isolation.level", "read_uncommitted");
     return new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
+  }
+
+  /// A share consumer with explicit acknowledgements.
+  public ShareConsumer<String, String> shareConsumer(String group, Object... configs) {
+    Map<String, Object> all = configs(configs);
+    all.put("group.id", group);
+    all.putIfAbsent("share.acknowledgement.mode", "explicit");
+    all.putIfAbsent("fetch.max.wait.ms", 50);
+    return new KafkaShareConsumer<>(all, new StringDeserializer(), new StringDeserializer());
   }
 
   /// Makes a topic, returns its (unique) name.

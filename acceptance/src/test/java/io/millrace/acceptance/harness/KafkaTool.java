@@ -17,6 +17,8 @@ public enum KafkaTool {
   CONFIGS("org.apache.kafka.tools.ConfigCommand"),
   CONSUMER_GROUPS("org.apache.kafka.tools.consumer.group.ConsumerGroupCommand"),
   GROUPS("org.apache.kafka.tools.GroupsCommand"),
+  SHARE_GROUPS("org.apache.kafka.tools.consumer.group.ShareGroupCommand"),
+  SHARE_CONSUMER_PERF_TEST("org.apache.kafka.tools.ShareConsumerPerformance"),
   STREAMS_GROUPS("org.apache.kafka.tools.streams.StreamsGroupCommand"),
   TRANSACTIONS("org.apache.kafka.tools.TransactionsCommand"),
   GET_OFFSETS("org.apache.kafka.tools.GetOffsetShell"),

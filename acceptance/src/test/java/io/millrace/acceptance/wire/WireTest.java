@@ -38,22 +38,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Framing, versions, pipelining and what happens to clients that break the rules.
 class WireTest {
-  /// Not served yet: share groups.
-  private static final Set<ApiKeys> NOT_YET =
-      Set.of(
-          ApiKeys.SHARE_GROUP_HEARTBEAT,
-          ApiKeys.SHARE_GROUP_DESCRIBE,
-          ApiKeys.SHARE_FETCH,
-          ApiKeys.SHARE_ACKNOWLEDGE,
-          ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
-          ApiKeys.READ_SHARE_GROUP_STATE,
-          ApiKeys.WRITE_SHARE_GROUP_STATE,
-          ApiKeys.DELETE_SHARE_GROUP_STATE,
-          ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
-          ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-          ApiKeys.DELETE_SHARE_GROUP_OFFSETS);
-
   @RegisterExtension
   static final Broker broker = Broker.judged().with("socket.request.max.bytes", "2000000");
 
@@ -74,11 +58,9 @@ class WireTest {
       served.remove(ApiKeys.PUSH_TELEMETRY);
     }
     for (ApiKeys api : served) {
-      if (!(NOT_YET.contains(api) && Suite.judged() == Suite.Judged.MILLRACE)) {
-        api.toApiVersionForApiResponse(false, ListenerType.BROKER)
-            .ifPresent(version ->
-                kafkas.put(api.name(), version.minVersion() + "-" + version.maxVersion()));
-      }
+      api.toApiVersionForApiResponse(false, ListenerType.BROKER)
+          .ifPresent(
+              version -> kafkas.put(api.name(), version.minVersion() + "-" + version.maxVersion()));
     }
     assertThat(advertised).isEqualTo(kafkas);
   }

@@ -3,6 +3,7 @@ package io.millrace.coordination.group;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,11 @@ final class Assignments {
               .toList();
       case STREAMS ->
           streams(shard.streamsGroupDescribe(id, committedOffset).describedGroups().getFirst());
-      case SHARE, UNKNOWN -> List.of();
+      // Members of a share group own no partitions, and their lag is computed differently.
+      case SHARE ->
+          Collections.nCopies(
+              shard.shareGroupDescribe(id, committedOffset).getFirst().members().size(), List.of());
+      case UNKNOWN -> List.of();
     };
   }
 

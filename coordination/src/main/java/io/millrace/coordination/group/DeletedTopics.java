@@ -1,12 +1,15 @@
 package io.millrace.coordination.group;
 
 import io.millrace.runtime.EventLoop;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.protocol.Errors;
@@ -54,9 +57,7 @@ final class DeletedTopics {
         runtime.scheduleWriteAllOperation(
             "on-topics-deleted",
             shard ->
-                done.add(shard)
-                    ? shard.onTopicsDeleted(deleted)
-                    : new CoordinatorResult<>(List.of()));
+                done.add(shard) ? cleanUp(shard, deleted) : new CoordinatorResult<>(List.of()));
     AtomicInteger loading = new AtomicInteger();
     Set<String> failures = ConcurrentHashMap.newKeySet();
     CompletableFuture<?>[] answered =
@@ -90,5 +91,13 @@ final class DeletedTopics {
     return deleted.stream()
         .filter(topic -> newest.get().topics().getTopic(topic.name()) == null)
         .toList();
+  }
+
+  private static CoordinatorResult<Void, CoordinatorRecord> cleanUp(
+      GroupCoordinatorShard shard, List<DeletedTopic> deleted) {
+    Set<Uuid> ids = new TreeSet<>(deleted.stream().map(DeletedTopic::id).toList());
+    List<CoordinatorRecord> records = new ArrayList<>(shard.onTopicsDeleted(deleted).records());
+    records.addAll(shard.maybeCleanupShareGroupState(ids).records());
+    return new CoordinatorResult<>(records, false);
   }
 }

@@ -24,6 +24,9 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
+import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -46,7 +49,8 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.server.authorizer.Authorizer;
-import org.apache.kafka.server.share.persister.NoOpStatePersister;
+import org.apache.kafka.server.share.persister.Persister;
+import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,7 +91,9 @@ public final class GroupCoordinatorHost implements AutoCloseable {
       List<EventLoop> shardLoops,
       CoordinatorLogs logs,
       Optional<Plugin<Authorizer>> authorizer,
-      TransactionVerifier verifier) {
+      TransactionVerifier verifier,
+      Persister shareState,
+      PartitionMetadataClient latestOffsets) {
     AbstractConfig config = new LiveConfig(current);
     this.leadership = new ShardLeadership(Topic.GROUP_METADATA_TOPIC_NAME, nodeId);
     this.config = new GroupCoordinatorConfig(config);
@@ -124,9 +130,9 @@ public final class GroupCoordinatorHost implements AutoCloseable {
             runtime,
             metrics,
             groupConfigs,
-            new NoOpStatePersister(),
+            shareState,
             hosting.timer(),
-            new NoPartitionEnds(),
+            latestOffsets,
             time);
     this.deletedTopics = new DeletedTopics(runtime, shardLoops.getFirst(), () -> newest);
   }
@@ -173,6 +179,27 @@ public final class GroupCoordinatorHost implements AutoCloseable {
                   .toList();
           return new CoordinatorResult<>(
               records, null, null, /* replayRecords= */ true, /* isAtomic= */ false);
+        });
+  }
+
+  /// Start offsets and lag of the share groups that this node coordinates. Any thread.
+  public CompletableFuture<List<DescribeShareGroupOffsetsResponseGroup>> shareOffsets() {
+    if (newest.topics().getTopic(Topic.SHARE_GROUP_STATE_TOPIC_NAME) == null) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    // The service does not use the request context here.
+    return service
+        .listGroups(null, new ListGroupsRequestData().setTypesFilter(List.of("share")))
+        .thenCompose(listed -> {
+          var parts =
+              listed.groups().stream()
+                  .map(it ->
+                      service.describeShareGroupAllOffsets(
+                          null,
+                          new DescribeShareGroupOffsetsRequestGroup().setGroupId(it.groupId())))
+                  .toList();
+          return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+              .thenApply(_ -> parts.stream().map(CompletableFuture::resultNow).toList());
         });
   }
 

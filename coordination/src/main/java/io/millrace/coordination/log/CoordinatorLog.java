@@ -45,6 +45,11 @@ public interface CoordinatorLog {
   /// The batch at `offset` cannot be used. The scrub should check it for corruption.
   default void suspect(long offset) {}
 
+  /// Moves the log start to a committed offset. A compacted log refuses.
+  default Errors deleteBefore(long offset) {
+    return Errors.POLICY_VIOLATION;
+  }
+
   /// Bytes a batch may have at most (`max.message.bytes`).
   int maxBatchBytes();
 

@@ -157,6 +157,11 @@ final class HostedPartitionLog implements CoordinatorLog {
   }
 
   @Override
+  public Errors deleteBefore(long offset) {
+    return partition.deleteRecords(offset).error();
+  }
+
+  @Override
   public int maxBatchBytes() {
     int[] bytes = new int[1];
     PartitionQuery asked =

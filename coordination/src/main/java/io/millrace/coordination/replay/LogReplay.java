@@ -173,7 +173,7 @@ final class LogReplay {
         return new Found.End(into.nextOffset());
       }
       try {
-        return new Found.Window(ScannedWindow.of(into.bytes(), into.nextOffset()));
+        return new Found.Window(ScannedWindow.of(shard.topic(), into.bytes(), into.nextOffset()));
       } catch (CorruptRecordException e) {
         log.suspect(ScannedWindow.firstCorrupt(into.bytes(), offset));
         return new Found.Unreadable(offset, e);

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.slf4j.Logger;
@@ -26,10 +27,12 @@ record ScannedWindow(
   private static final Logger LOG = LoggerFactory.getLogger(ScannedWindow.class);
 
   /// @throws CorruptRecordException where a batch's checksum is wrong, or a record is malformed
-  static ScannedWindow of(ByteBuffer bytes, long nextOffset) {
+  static ScannedWindow of(String topic, ByteBuffer bytes, long nextOffset) {
     ScannedWindow window =
         new ScannedWindow(bytes, nextOffset, new SupersededCommits(bytes), new HashSet<>());
     RecordCursor cursor = new RecordCursor(bytes);
+    // Share updates have the same record type as offset commits, but each of them counts.
+    boolean hasCommits = topic.equals(Topic.GROUP_METADATA_TOPIC_NAME);
     int ordinal = 0;
     int at = bytes.position();
     for (RecordBatch batch : window.batches()) {
@@ -37,7 +40,9 @@ record ScannedWindow(
       if (window.isPlain(batch)) {
         cursor.begin(at, batch.sizeInBytes());
         while (cursor.next()) {
-          window.superseded.add(cursor, ordinal++);
+          if (hasCommits) {
+            window.superseded.add(cursor, ordinal++);
+          }
         }
       } else if (batch.isCompressed()) {
         window.look(batch, at);

@@ -151,8 +151,14 @@ public final class LogWriter implements PartitionWriter {
   /// Only share groups cut their log.
   @Override
   public CompletableFuture<Void> deleteRecords(TopicPartition shard, long deleteBeforeOffset) {
-    return CompletableFuture.failedFuture(
-        Errors.UNSUPPORTED_VERSION.exception("A group coordinator deletes no records."));
+    Registration registration = registrations.get(shard);
+    Errors error =
+        registration == null
+            ? Errors.NOT_LEADER_OR_FOLLOWER
+            : registration.log.deleteBefore(deleteBeforeOffset);
+    return error == Errors.NONE
+        ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.failedFuture(error.exception());
   }
 
   /// The log that the shard was loaded from: in a later epoch another node may have written there

@@ -74,6 +74,10 @@ public final class ShardHosting {
     return timer;
   }
 
+  public LogWriter writer() {
+    return writer;
+  }
+
   /// How long shards took to load.
   public LoadTimes loadTimes() {
     return loadTimes;

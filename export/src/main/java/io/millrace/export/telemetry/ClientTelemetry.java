@@ -124,7 +124,7 @@ public final class ClientTelemetry implements FeatureInstance {
       Supplier<AbstractResponse> handler) {
     String connection = request.context().connectionId();
     boolean admitted = instances.admit(connection);
-    request.connection().whenClosed(() -> instances.onClosed(connection));
+    request.connection().whenClosed(this, () -> instances.onClosed(connection));
     Runnable step =
         () -> {
           queuedBytes.addAndGet(-bytes);

@@ -20,6 +20,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 /// any version store these unchanged. No capability is ever finalized, so none prevents a rollback.
 /// The constants' names are stored: do not rename them.
 public enum Capability {
+  QUEUE_SETTINGS("This share group setting"),
   REGIONS("A region setting"),
   LINKS("A cluster link"),
   TIER_STORE("Tiering to tier.store", false);

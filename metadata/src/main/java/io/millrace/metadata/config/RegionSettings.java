@@ -91,7 +91,11 @@ public record RegionSettings(int minInSyncRacks, @Nullable String preferredLeade
   public static SupportedConfigChecker supportedConfigs() {
     SupportedConfigChecker kafka = new DefaultSupportedConfigChecker();
     return (type, name) ->
-        KEYS.containsKey(name) || LinkStore.isStoredName(name) || kafka.isSupported(type, name);
+        KEYS.containsKey(name)
+            || LinkStore.isStoredName(name)
+            || kafka.isSupported(type, name)
+            || (type == ConfigResource.Type.GROUP
+                && QueueSettings.DEFINITIONS.names().contains(name));
   }
 
   private static Object resolve(String name, Map<?, ?>[] layers) {

@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.config.Capability;
+import io.millrace.metadata.config.QueueSettings;
 import io.millrace.metadata.config.RegionSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -109,7 +110,14 @@ final class ConfigurationRules implements ConfigurationValidator {
         if (resource.name().isEmpty()) {
           throw new InvalidRequestException("Default group resources are not allowed.");
         }
-        GroupConfig.validate(withoutNulls(newConfigs, "group"), groups, shareGroups);
+        Map<String, String> given = withoutNulls(newConfigs, "group");
+        QueueSettings queue = QueueSettings.of(given);
+        if (!queue.equals(QueueSettings.of(existingConfigs))
+            && !queue.equals(QueueSettings.of(Map.of()))) {
+          require(Capability.QUEUE_SETTINGS);
+        }
+        given.keySet().removeAll(QueueSettings.DEFINITIONS.names());
+        GroupConfig.validate(given, groups, shareGroups);
       }
       default -> throw unknownType(resource);
     }

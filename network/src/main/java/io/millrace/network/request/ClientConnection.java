@@ -37,9 +37,14 @@ public interface ClientConnection {
     return step;
   }
 
-  /// Runs `step` on the loop when the connection is gone. One step a connection: another one takes
-  /// its place.
-  default void whenClosed(Runnable step) {}
+  /// Runs `step` on the loop when the connection is gone. It replaces an earlier step of the same
+  /// owner.
+  default void whenClosed(Object owner, Runnable step) {}
+
+  /// The most record bytes that the client's quota allows in one response.
+  default int maxFetchBytes() {
+    return Integer.MAX_VALUE;
+  }
 
   /// Hangs up, once the responses that were given are sent.
   void close();

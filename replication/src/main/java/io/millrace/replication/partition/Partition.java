@@ -295,6 +295,13 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     reads.read(request, answer);
   }
 
+  /// Counts bytes that are sent to a consumer. See [ReadRequest#countsTraffic].
+  public void countConsumed(int bytes) {
+    synchronized (replica) {
+      replica.traffic.onRead(-1, bytes);
+    }
+  }
+
   /// Runs a short question about the log under the guard, for a reader that knows a leader epoch.
   ///
   /// @param currentLeaderEpoch that the asker knows, -1 for none

@@ -33,6 +33,9 @@ public final class ReadRequest {
   /// Where the reader wants no records: only how far the log goes.
   public boolean offsetsOnly;
 
+  /// False if the reader sends only a part of the slice, and calls [Partition#countConsumed].
+  public boolean countsTraffic = true;
+
   /// The follower that fetches, -1 for a consumer.
   public int replicaId = -1;
 

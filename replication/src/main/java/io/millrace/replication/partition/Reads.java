@@ -188,7 +188,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       answer.refuse(beyond ? beyondLog(request) : error);
       return;
     }
-    if (answer.slice != null) {
+    if (answer.slice != null && request.countsTraffic) {
       replica.traffic.onRead(request.replicaId, answer.bytes());
       if (isUseless(request)) {
         replica.effects.suspect(request.fetchOffset);

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 
 /// The settings of the group coordinators, checked by Kafka's own classes: they check what belongs
@@ -16,7 +17,7 @@ import org.apache.kafka.server.config.AbstractKafkaConfig;
 final class GroupChecks {
 
   private static final List<Consumer<KafkaValues>> CLASSES =
-      List.of(GroupCoordinatorConfig::new, ShareGroupConfig::new);
+      List.of(GroupCoordinatorConfig::new, ShareGroupConfig::new, ShareCoordinatorConfig::new);
 
   private GroupChecks() {}
 

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
@@ -55,6 +56,7 @@ public record LagHandler(OperationDispatcher dispatcher, Supplier<MetadataImage>
     Map<String, CoordinatedGroup> groups = new TreeMap<>();
     coordinators.brokers().values().stream()
         .flatMap(List::stream)
+        .filter(group -> group.type() != GroupType.SHARE)
         .filter(group -> named.isEmpty() || named.contains(group.id()))
         .forEach(group -> groups.put(group.id(), group.restrictedTo(this::exists)));
     boolean allResponded = coversAllCoordinators(coordinators.brokers().keySet());

@@ -69,7 +69,7 @@ class EveryVersionTest {
   }
 
   @Test
-  void whatWaitsForItsFeatureIsNotAdvertised() {
+  void onlyRegisteredApisAreAdvertised() {
     assertThat(cluster.broker.apis())
         .contains(ApiKeys.METADATA, ApiKeys.CREATE_TOPICS, ApiKeys.DESCRIBE_QUORUM)
         .doesNotContain(ApiKeys.SHARE_FETCH);

@@ -86,6 +86,11 @@ public abstract class Answer {
   /// The client has to wait for these bytes: it is sent an answer without them, and asks again.
   protected void withhold() {}
 
+  /// False if the records are locked for the client. They are sent, and its next request waits.
+  protected boolean canWithhold() {
+    return true;
+  }
+
   /// How long the controller has the client wait, in milliseconds.
   protected int demandedThrottleMs() {
     return 0;

@@ -7,12 +7,14 @@ import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.message.AnswerErrors;
 import io.millrace.network.request.message.ReadOnlyApis;
+import io.millrace.network.request.message.SliceRecords;
 import io.millrace.network.request.message.ThrottleTimes;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -44,6 +46,8 @@ final class MessageAnswer extends Answer implements Responder {
   private final @Nullable ApiHandler<ApiMessage> handler;
 
   private @Nullable ApiMessage response;
+  private List<SliceRecords> slices = List.of();
+  private int sliceBytes;
   private boolean answered;
   private boolean postponed;
 
@@ -76,7 +80,10 @@ final class MessageAnswer extends Answer implements Responder {
     // A large response is encoded here: the loop has other connections to serve.
     ObjectSerializationCache measured = new ObjectSerializationCache();
     int bytes = sizeOf(message, measured);
-    boolean takesLong = bytes > ENCODED_ON_LOOP && !(message instanceof PreparedResponse);
+    boolean takesLong =
+        bytes > ENCODED_ON_LOOP
+            && !(message instanceof PreparedResponse)
+            && request.api() != ApiKeys.SHARE_FETCH;
     byte[] ahead = takesLong ? encoded(message, measured, bytes) : null;
     connection
         .context()
@@ -151,6 +158,10 @@ final class MessageAnswer extends Answer implements Responder {
     }
     answered = true;
     response = message;
+    slices = SliceRecords.in(message);
+    for (SliceRecords records : slices) {
+      sliceBytes += records.sizeInBytes();
+    }
     connection.responses().ready(this);
   }
 
@@ -197,7 +208,17 @@ final class MessageAnswer extends Answer implements Responder {
     if (size == 0) {
       size = sizeOf(message(), cache);
     }
-    return size;
+    return size - sliceBytes;
+  }
+
+  @Override
+  protected long fetchedBytes() {
+    return sliceBytes;
+  }
+
+  @Override
+  protected boolean canWithhold() {
+    return false;
   }
 
   private int sizeOf(ApiMessage message, ObjectSerializationCache sizes) {
@@ -275,6 +296,10 @@ final class MessageAnswer extends Answer implements Responder {
       ThrottleTimes.set(message(), throttleMs);
     }
     AnswerErrors.count(countedAs(), message(), connection.context().traffic());
+    if (!slices.isEmpty()) {
+      encodeWithSlices(out);
+      return;
+    }
     ByteBuffer buffer = out.reserve(encodedBytes());
     byte[] ahead = encoded;
     if (ahead != null && throttleMs == 0) {
@@ -289,6 +314,23 @@ final class MessageAnswer extends Answer implements Responder {
     out.commit();
   }
 
+  private void encodeWithSlices(Connection out) {
+    try {
+      SliceRecords.encode(
+          out,
+          encodedBytes(),
+          frame -> {
+            frame.writeInt(size - 4);
+            header.write(frame, cache, headerVersion());
+            message().write(frame, cache, request.version());
+          });
+    } finally {
+      discard();
+    }
+  }
+
   @Override
-  protected void discard() {}
+  protected void discard() {
+    slices.forEach(SliceRecords::release);
+  }
 }

@@ -158,7 +158,8 @@ public final class Throttle {
     if (fetched == null || bytes == 0) {
       return;
     }
-    int waitMs = fetched.isUnused(nowMs) ? 0 : fetched.waitFor(bytes, nowMs);
+    int waitMs =
+        fetched.isUnused(nowMs) || !answer.canWithhold() ? 0 : fetched.waitFor(bytes, nowMs);
     if (waitMs > 0) {
       answer.withhold();
       owe(waitMs, nowMs);

@@ -13,6 +13,8 @@ import io.millrace.security.SaslListener;
 import io.millrace.security.SaslSession;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.KafkaException;
@@ -58,7 +60,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
   private String id = "";
   private boolean closed;
   private @Nullable Object attachment;
-  private @Nullable Runnable whenClosed;
+  private @Nullable Map<Object, Runnable> whenClosed;
 
   WireConnection(RequestPath path, ListenerSettings listener, Supplier<ApiTable> apis) {
     this.path = path;
@@ -184,7 +186,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
     }
     closed = true;
     if (whenClosed != null) {
-      whenClosed.run();
+      whenClosed.values().forEach(Runnable::run);
     }
     deadline.cancel();
     responses.discard();
@@ -272,11 +274,19 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
   }
 
   @Override
-  public void whenClosed(Runnable step) {
+  public int maxFetchBytes() {
+    return throttle.mostFetchedBytes();
+  }
+
+  @Override
+  public void whenClosed(Object owner, Runnable step) {
     if (closed) {
       step.run();
     } else {
-      whenClosed = step;
+      if (whenClosed == null) {
+        whenClosed = new LinkedHashMap<>(2);
+      }
+      whenClosed.put(owner, step);
     }
   }
 

@@ -24,10 +24,14 @@ public final class Overlap {
         || isOrderedByShard(behind);
   }
 
-  /// What brokers ask of transactions' coordinators and tell partitions, for many producers over
-  /// one connection. Each waits for a commit; a shard and a partition take what comes in its order.
+  /// What brokers ask of transaction and share coordinators and tell partitions, for many clients
+  /// over one connection. Each waits for a commit; a shard and a partition take what comes in its
+  /// order.
   private static boolean isOrderedByShard(short api) {
-    return api == ApiKeys.ADD_PARTITIONS_TO_TXN.id || api == ApiKeys.WRITE_TXN_MARKERS.id;
+    return api == ApiKeys.ADD_PARTITIONS_TO_TXN.id
+        || api == ApiKeys.WRITE_TXN_MARKERS.id
+        || (api >= ApiKeys.INITIALIZE_SHARE_GROUP_STATE.id
+            && api <= ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY.id);
   }
 
   /// What brokers tell the controller, which has a queue of its own. Answers wait for commits, and

@@ -18,6 +18,7 @@ public final class ReadOnlyApis {
           ApiKeys.DESCRIBE_GROUPS,
           ApiKeys.DESCRIBE_TRANSACTIONS,
           ApiKeys.CONSUMER_GROUP_DESCRIBE,
+          ApiKeys.SHARE_GROUP_DESCRIBE,
           ApiKeys.LIST_GROUPS,
           ApiKeys.LIST_TRANSACTIONS,
           ApiKeys.LIST_CONFIG_RESOURCES,

@@ -1,5 +1,6 @@
 package io.millrace.server.api.config;
 
+import io.millrace.metadata.config.QueueSettings;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleKeys;
@@ -62,8 +63,10 @@ final class ConfigEntries {
 
   DescribeConfigsResourceResult group(
       GroupConfig effective, Properties stored, String name, @Nullable Object value) {
-    ConfigDef.@Nullable Type type = GroupConfig.configType(name).orElse(null);
-    Optional<String> brokerName = GroupConfig.brokerSynonym(name);
+    ConfigDef.@Nullable ConfigKey own = QueueSettings.DEFINITIONS.configKeys().get(name);
+    ConfigDef.@Nullable Type type =
+        own != null ? own.type : GroupConfig.configType(name).orElse(null);
+    Optional<String> brokerName = own != null ? Optional.empty() : GroupConfig.brokerSynonym(name);
     List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
     if (brokerName.isPresent()) {
       synonyms = brokerLevels(brokerName.get(), brokerSynonyms(brokerName.get()), isSecret(type));
@@ -78,7 +81,8 @@ final class ConfigEntries {
     if (stored.containsKey(name)) {
       synonyms.addFirst(synonym(name, text, ConfigSource.GROUP_CONFIG));
     }
-    return entry(name, text, type, synonyms).setDocumentation(doc(effective.documentationOf(name)));
+    return entry(name, text, type, synonyms)
+        .setDocumentation(doc(own != null ? own.documentation : effective.documentationOf(name)));
   }
 
   DescribeConfigsResourceResult clientMetrics(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -25,11 +26,15 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.LinkRecords;
+import org.apache.kafka.coordinator.group.GroupConfig;
 import org.jspecify.annotations.Nullable;
 
 /// AlterConfigs and IncrementalAlterConfigs at the controller: each resource once, and only for
 /// those who may. The controller's own validator has the last word on the values.
 final class AlterConfigsCalls {
+
+  private static final String DEAD_LETTER_TOPIC =
+      GroupConfig.ERRORS_DEADLETTERQUEUE_TOPIC_NAME_CONFIG;
 
   private final Controller controller;
   private final ControllerContexts contexts;
@@ -69,11 +74,16 @@ final class AlterConfigsCalls {
       refused.put(resource, error);
     }
 
-    void removeUnauthorized(Request request) {
+    /// @param deadLetterTopic the topic that a change names for dead letters, if any
+    void removeUnauthorized(Request request, Function<C, @Nullable String> deadLetterTopic) {
       accepted
-          .keySet()
-          .removeIf(resource -> {
+          .entrySet()
+          .removeIf(change -> {
+            ConfigResource resource = change.getKey();
             ApiError error = authorize(request, resource);
+            if (error.isSuccess() && resource.type() == ConfigResource.Type.GROUP) {
+              error = authorizeDeadLetters(request, deadLetterTopic.apply(change.getValue()));
+            }
             if (error.isFailure()) {
               refused.put(resource, error);
             }
@@ -103,7 +113,7 @@ final class AlterConfigsCalls {
           resource.configs().forEach(config -> values.put(config.name(), config.value()));
           changes.add(new ConfigResource(type, resource.resourceName()), values);
         });
-    changes.removeUnauthorized(request);
+    changes.removeUnauthorized(request, values -> values.get(DEAD_LETTER_TOPIC));
     return controller
         .legacyAlterConfigs(contexts.of(request), changes.accepted, body.validateOnly(), forwarded)
         .thenApply(results -> {
@@ -154,7 +164,14 @@ final class AlterConfigsCalls {
             }
           }
         });
-    changes.removeUnauthorized(request);
+    changes.removeUnauthorized(
+        request,
+        operations -> {
+          var operation = operations.get(DEAD_LETTER_TOPIC);
+          return operation == null || operation.getKey() == AlterConfigOp.OpType.DELETE
+              ? null
+              : operation.getValue();
+        });
     return controller
         .incrementalAlterConfigs(
             contexts.of(request), changes.accepted, body.validateOnly(), forwarded)
@@ -204,6 +221,18 @@ final class AlterConfigsCalls {
       case BROKER_LOGGER, UNKNOWN ->
           new ApiError(Errors.INVALID_REQUEST, "Unexpected resource type " + resource.type() + ".");
     };
+  }
+
+  /// The broker writes dead letters with its own identity, so the caller's right is checked here.
+  private ApiError authorizeDeadLetters(Request request, @Nullable String topic) {
+    return topic == null
+            || topic.isBlank()
+            || authorization.allows(
+                request.caller(), AclOperation.WRITE, ResourceType.TOPIC, topic.trim())
+        ? ApiError.NONE
+        : new ApiError(
+            Errors.TOPIC_AUTHORIZATION_FAILED,
+            "Setting a dead-letter topic requires WRITE on that topic.");
   }
 
   private static ApiError unknownType(byte type) {

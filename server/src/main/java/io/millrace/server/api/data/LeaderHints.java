@@ -14,6 +14,7 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.state.KnownLeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Node;
@@ -75,6 +76,11 @@ final class LeaderHints {
     return known != null && known.epoch() > shown.epoch()
         ? new Leader(known.id(), known.epoch())
         : shown;
+  }
+
+  /// The leaders that were looked up.
+  Collection<Node> nodes() {
+    return nodes.values();
   }
 
   MetadataImage image() {

@@ -1,5 +1,6 @@
 package io.millrace.server.api.group;
 
+import io.millrace.coordination.share.ShareCoordinatorHost;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
@@ -21,15 +22,14 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.server.share.SharePartitionKey;
 import org.jspecify.annotations.Nullable;
 
 /// FindCoordinator: which broker serves a group or a transactional id, as the leader of its
 /// partition of the coordinators' topic. Where there is no such topic yet, it is made, and the
 /// client asks again.
 ///
-/// One key a request up to version 3, a list of them from 4 on; share coordinators from 6 on. There
-/// is no share coordinator: an error that clients retry would hang them for ever, so they are told
-/// that the version is not supported.
+/// One key a request up to version 3, a list of them from 4 on; share coordinators from 6 on.
 public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorRequestData> {
 
   private static final int FIRST_WITH_KEY_LIST = 4;
@@ -71,10 +71,7 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
             new Coordinator()
                 .setKey(key)
                 .setErrorCode(found.error.code())
-                .setErrorMessage(
-                    found.error == Errors.UNSUPPORTED_VERSION
-                        ? "Share groups are not served yet."
-                        : "")
+                .setErrorMessage("")
                 .setNodeId(found.node.id())
                 .setHost(found.node.host())
                 .setPort(found.node.port()));
@@ -110,7 +107,7 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
           yield Found.not(Errors.INVALID_REQUEST);
         }
         groups.authorization().requireOnCluster(request.caller(), AclOperation.CLUSTER_ACTION);
-        yield Found.not(Errors.UNSUPPORTED_VERSION);
+        yield findShare(request, key);
       }
     };
   }
@@ -123,6 +120,16 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
       return Found.not(Errors.forException(e));
     }
     return findLeader(request, new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, partition));
+  }
+
+  private Found findShare(Request request, String key) {
+    SharePartitionKey parsed;
+    try {
+      parsed = SharePartitionKey.getInstance(key);
+    } catch (IllegalArgumentException _) {
+      return Found.not(Errors.INVALID_REQUEST);
+    }
+    return findLeader(request, ShareCoordinatorHost.shardOf(parsed, groups.cluster().image()));
   }
 
   private Found findLeader(Request request, TopicPartition shard) {

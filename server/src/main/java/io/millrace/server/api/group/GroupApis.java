@@ -1,5 +1,6 @@
 package io.millrace.server.api.group;
 
+import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.Clock;
 import io.millrace.security.Authorization;
@@ -9,13 +10,17 @@ import io.millrace.server.api.TopicCreation;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.server.config.ServerConfigs;
 
-/// Fills a broker's table with the APIs of this package. Share groups wait for their feature and
-/// are not advertised.
+/// Fills a broker's table with the APIs of this package.
 public final class GroupApis {
   private GroupApis() {}
 
@@ -58,5 +63,22 @@ public final class GroupApis {
         .serve(
             ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
             new StreamsTopologyDescriptionHandler(groups));
+    ShareGroupHandlers shares = new ShareGroupHandlers(groups, creation);
+    ShareOffsetHandlers offsets = new ShareOffsetHandlers(groups, shares);
+    apis.serve(
+            ApiKeys.SHARE_GROUP_HEARTBEAT,
+            (ApiHandler<ShareGroupHeartbeatRequestData>) shares::heartbeat)
+        .serve(
+            ApiKeys.SHARE_GROUP_DESCRIBE,
+            (ApiHandler<ShareGroupDescribeRequestData>) shares::describe)
+        .serve(
+            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+            (ApiHandler<DescribeShareGroupOffsetsRequestData>) offsets::describe)
+        .serve(
+            ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+            (ApiHandler<AlterShareGroupOffsetsRequestData>) offsets::alter)
+        .serve(
+            ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+            (ApiHandler<DeleteShareGroupOffsetsRequestData>) offsets::delete);
   }
 }

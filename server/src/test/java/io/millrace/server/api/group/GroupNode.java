@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +46,8 @@ import org.apache.kafka.image.loader.LogDeltaManifest;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.server.common.MetadataVersion;
+import org.apache.kafka.server.share.persister.NoOpStatePersister;
+import org.apache.kafka.server.util.PartitionMetadataClient;
 
 /// A node's group APIs with a real coordinator behind them, in a virtual world; the topics `orders`
 /// (3 partitions) and `payments` (1). The controller only takes notes.
@@ -91,7 +94,18 @@ final class GroupNode {
             node.loops(),
             partition -> logs.get(partition),
             Optional.empty(),
-            (id, producer, epoch, partitions, adds, then) -> then.accept(Map.of()));
+            (id, producer, epoch, partitions, adds, then) -> then.accept(Map.of()),
+            new NoOpStatePersister(),
+            new PartitionMetadataClient() {
+              @Override
+              public Map<TopicPartition, CompletableFuture<OffsetResponse>> listLatestOffsets(
+                  Set<TopicPartition> partitions) {
+                return Map.of();
+              }
+
+              @Override
+              public void close() {}
+            });
     ApiTable.Builder apis = ApiTable.builder();
     GroupApis.addToBroker(
         apis,

@@ -1,0 +1,78 @@
+package io.millrace.coordination.share;
+
+import io.millrace.coordination.log.CoordinatorLogs;
+import io.millrace.runtime.World;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.server.share.SharePartitionKey;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the share state APIs. The coordinator is created with the first image that contains
+/// `__share_group_state`, so a cluster without share groups never loads it.
+public final class ShareCoordinatorHost {
+  private final World world;
+  private final int nodeId;
+  private final Supplier<? extends AbstractConfig> config;
+  private final CoordinatorLogs logs;
+  private volatile @Nullable ShareShards shards;
+  private volatile boolean closed;
+
+  public ShareCoordinatorHost(
+      World world, int nodeId, Supplier<? extends AbstractConfig> config, CoordinatorLogs logs) {
+    this.world = world;
+    this.nodeId = nodeId;
+    this.config = config;
+    this.logs = logs;
+  }
+
+  /// The partition of the state topic that stores `key`; partition 0 if there is no such topic.
+  public static TopicPartition shardOf(SharePartitionKey key, MetadataImage image) {
+    TopicImage topic = image.topics().getTopic(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
+    int partitions = topic == null ? 1 : topic.partitions().size();
+    return new TopicPartition(
+        Topic.SHARE_GROUP_STATE_TOPIC_NAME,
+        Utils.abs(key.asCoordinatorKey().hashCode()) % partitions);
+  }
+
+  /// Handles a request of one of the five state APIs. Any thread.
+  public CompletableFuture<? extends ApiMessage> handle(ApiMessage request) {
+    ShareShards running = shards;
+    return running == null
+        ? CompletableFuture.completedFuture(
+            StateMessages.error(request, Errors.COORDINATOR_NOT_AVAILABLE))
+        : running.handle(request);
+  }
+
+  /// Called on the metadata loop, after the partitions have applied the image.
+  public void onImage(MetadataDelta delta, MetadataImage image) {
+    if (closed) {
+      return;
+    }
+    ShareShards running = shards;
+    TopicImage topic = image.topics().getTopic(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
+    if (running == null && topic != null) {
+      running = new ShareShards(world, nodeId, config, logs, topic.partitions().size());
+      shards = running;
+    }
+    if (running != null) {
+      running.onImage(delta, image);
+    }
+  }
+
+  public void close() {
+    closed = true;
+    ShareShards running = shards;
+    if (running != null) {
+      running.close();
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package io.millrace.coordination.share;
+
+import io.millrace.coordination.log.CoordinatorLogs;
+import io.millrace.coordination.shard.RuntimeSettings;
+import io.millrace.coordination.shard.ShardHosting;
+import io.millrace.coordination.shard.ShardLeadership;
+import io.millrace.runtime.World;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData.PartitionData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData.WriteStateResult;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.WriteShareGroupStateResponse;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
+import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
+import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.share.ShareCoordinatorService;
+import org.apache.kafka.coordinator.share.ShareCoordinatorShard;
+import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicsDelta;
+import org.apache.kafka.server.share.SharePartitionKey;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Kafka's share coordinator on this node's loops and partitions.
+final class ShareShards {
+  private static final Logger LOG = LoggerFactory.getLogger(ShareShards.class);
+
+  private final ShardLeadership leadership;
+  private final CoordinatorRuntime<ShareCoordinatorShard, CoordinatorRecord> runtime;
+  private final ShareCoordinatorService service;
+
+  ShareShards(
+      World world,
+      int nodeId,
+      Supplier<? extends AbstractConfig> current,
+      CoordinatorLogs logs,
+      int partitions) {
+    ShareCoordinatorConfig config = new ShareCoordinatorConfig(current.get());
+    ShardHosting hosting = new ShardHosting(world, world.loops(), logs);
+    ShareCoordinatorMetrics metrics = new ShareCoordinatorMetrics(new Metrics(hosting.time()));
+    ShareCoordinatorRecordSerde records = new ShareCoordinatorRecordSerde();
+    RuntimeSettings settings =
+        new RuntimeSettings(
+            "ShareCoordinator id=" + nodeId,
+            config.shareCoordinatorLoadBufferSize(),
+            Duration.ofMillis(config.shareCoordinatorWriteTimeoutMs()),
+            Compression.of(config.shareCoordinatorStateTopicCompressionType()).build(),
+            config.shareCoordinatorAppendLingerMs(),
+            () -> current.get().getInt(ShareCoordinatorConfig.CACHED_BUFFER_MAX_BYTES_CONFIG));
+    leadership = new ShardLeadership(Topic.SHARE_GROUP_STATE_TOPIC_NAME, nodeId);
+    runtime =
+        hosting.runtime(
+            settings, () -> new ShareCoordinatorShard.Builder(config), records, records, metrics);
+    service =
+        new ShareCoordinatorService(
+            settings.logContext(),
+            config,
+            runtime,
+            metrics,
+            hosting.time(),
+            hosting.timer(),
+            hosting.writer());
+    service.startup(() -> partitions);
+  }
+
+  /// The service does not use its request context.
+  CompletableFuture<? extends ApiMessage> handle(ApiMessage request) {
+    return switch (request) {
+      case WriteShareGroupStateRequestData write -> write(write);
+      case ReadShareGroupStateRequestData read -> service.readState(null, read);
+      case ReadShareGroupStateSummaryRequestData read -> service.readStateSummary(null, read);
+      case InitializeShareGroupStateRequestData initial -> service.initializeState(null, initial);
+      case DeleteShareGroupStateRequestData delete -> service.deleteState(null, delete);
+      default -> throw new IllegalArgumentException("not a share state request: " + request);
+    };
+  }
+
+  private CompletableFuture<WriteShareGroupStateResponseData> write(
+      WriteShareGroupStateRequestData request) {
+    var response = new WriteShareGroupStateResponseData();
+    CompletableFuture<WriteShareGroupStateResponseData> all =
+        CompletableFuture.completedFuture(response);
+    for (var topic : request.topics()) {
+      WriteStateResult result = new WriteStateResult().setTopicId(topic.topicId());
+      response.results().add(result);
+      for (PartitionData partition : topic.partitions()) {
+        var key =
+            SharePartitionKey.getInstance(
+                request.groupId(), topic.topicId(), partition.partition());
+        all =
+            all.thenCombine(
+                write(key, partition),
+                (_, one) -> {
+                  result.partitions().addAll(one.results().getFirst().partitions());
+                  return response;
+                });
+      }
+    }
+    return all;
+  }
+
+  private CompletableFuture<WriteShareGroupStateResponseData> write(
+      SharePartitionKey key, PartitionData state) {
+    String name = "write-share-group-state";
+    return runtime
+        .scheduleWriteOperation(
+            name,
+            new TopicPartition(leadership.topic(), service.partitionFor(key)),
+            shard ->
+                shard.writeState(StateMessages.write(key, withMonotonicStart(shard, key, state))))
+        .exceptionally(failure ->
+            CoordinatorOperationExceptionHelper.handleOperationException(
+                name,
+                key,
+                failure,
+                (error, message) ->
+                    WriteShareGroupStateResponse.toErrorResponseData(
+                        key.topicId(), key.partition(), error, message),
+                LOG));
+  }
+
+  /// A write that timed out may still arrive, after later ones. If it lowered the start offset, the
+  /// next leader would deliver accepted records again.
+  private static PartitionData withMonotonicStart(
+      ShareCoordinatorShard shard, SharePartitionKey key, PartitionData state) {
+    var stored =
+        shard
+            .readStateSummary(StateMessages.summary(key))
+            .response()
+            .results()
+            .getFirst()
+            .partitions()
+            .getFirst();
+    boolean late =
+        state.startOffset() < stored.startOffset()
+            || (state.startOffset() == stored.startOffset()
+                && state.deliveryCompleteCount() < stored.deliveryCompleteCount());
+    return late && stored.stateEpoch() == state.stateEpoch()
+        ? state
+            .duplicate()
+            .setStartOffset(stored.startOffset())
+            .setDeliveryCompleteCount(stored.deliveryCompleteCount())
+        : state;
+  }
+
+  void onImage(MetadataDelta delta, MetadataImage image) {
+    // Given a delta with deleted topics, the service would block until their state is deleted.
+    // The shards use only the image.
+    service.onMetadataUpdate(new MetadataDelta.Builder().setImage(image).build(), image);
+    TopicsDelta topics = delta.topicsDelta();
+    if (topics == null) {
+      return;
+    }
+    leadership.follow(topics, image, service::onElection, service::onResignation);
+    if (!topics.deletedTopicIds().isEmpty()) {
+      Set<Uuid> deleted = new TreeSet<>(topics.deletedTopicIds());
+      // As in Kafka, a shard that is still loading keeps the state, which is never read again.
+      runtime.scheduleWriteAllOperation(
+          "on-topics-deleted", shard -> shard.maybeCleanupShareState(deleted));
+    }
+  }
+
+  void close() {
+    service.shutdown();
+  }
+}

@@ -1,0 +1,66 @@
+package io.millrace.metadata.config;
+
+import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigDef.Type;
+
+/// The share group settings that Kafka does not have. All are off by default.
+public record QueueSettings(
+    int retryBackoffMs, int retryBackoffMaxMs, int deliveryDelayMs, boolean copyHeaders) {
+  public static final String RETRY_BACKOFF_MS = "share.retry.backoff.ms";
+  public static final String RETRY_BACKOFF_MAX_MS = "share.retry.backoff.max.ms";
+  public static final String DELIVERY_DELAY_MS = "share.delivery.delay.ms";
+  public static final String COPY_HEADERS = "errors.deadletterqueue.copy.headers.enable";
+
+  public static final ConfigDef DEFINITIONS =
+      new ConfigDef()
+          .define(
+              RETRY_BACKOFF_MS,
+              Type.INT,
+              0,
+              Range.atLeast(0),
+              Importance.MEDIUM,
+              "The wait before a record's second delivery. It doubles with each further one.")
+          .define(
+              RETRY_BACKOFF_MAX_MS,
+              Type.INT,
+              3_600_000,
+              Range.atLeast(0),
+              Importance.LOW,
+              "The limit up to which the retry back-off doubles.")
+          .define(
+              DELIVERY_DELAY_MS,
+              Type.INT,
+              0,
+              Range.atLeast(0),
+              Importance.MEDIUM,
+              "The minimum age of a record at its first delivery.")
+          .define(
+              COPY_HEADERS,
+              Type.BOOLEAN,
+              false,
+              Importance.MEDIUM,
+              "Whether dead letters keep the headers of the original record.");
+
+  /// @throws org.apache.kafka.common.config.ConfigException for an invalid value
+  public static QueueSettings of(Map<?, ?> groupProperties) {
+    AbstractConfig values = new AbstractConfig(DEFINITIONS, groupProperties, false);
+    return new QueueSettings(
+        values.getInt(RETRY_BACKOFF_MS),
+        values.getInt(RETRY_BACKOFF_MAX_MS),
+        values.getInt(DELIVERY_DELAY_MS),
+        values.getBoolean(COPY_HEADERS));
+  }
+
+  /// The wait after this number of failed deliveries.
+  public long backoffMs(int deliveries) {
+    return deliveries == 0
+        ? 0
+        : Math.min(
+            (long) retryBackoffMs << Math.min(deliveries - 1, 31),
+            Math.max(retryBackoffMs, retryBackoffMaxMs));
+  }
+}

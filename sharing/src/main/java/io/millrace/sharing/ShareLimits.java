@@ -1,0 +1,56 @@
+package io.millrace.sharing;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Bounds the memory of share groups on one broker. Thread-safe.
+///
+/// @param sessionPartitions the partitions of all sessions together
+public record ShareLimits(
+    Limit sessions, Limit sessionPartitions, Limit sharePartitions, Limit ranges) {
+  public static final int PARTITIONS_PER_SESSION = 10_000;
+
+  /// A share-partition with fewer ranges delivers new records even if others have used up
+  /// [#ranges].
+  public static final int GUARANTEED_RANGES = 16;
+
+  /// Each kind of object may take about a sixteenth of the heap.
+  public static ShareLimits of(int maxSessions, long heapBytes) {
+    long bytes = heapBytes / 16;
+    return new ShareLimits(
+        new Limit(maxSessions),
+        new Limit(bytes / 128),
+        new Limit(bytes / 4096),
+        new Limit(bytes / 128));
+  }
+
+  /// A counter with a maximum.
+  public static final class Limit {
+    private final long max;
+    private final AtomicLong used = new AtomicLong();
+
+    Limit(long max) {
+      this.max = max;
+    }
+
+    public boolean tryAcquire() {
+      return used.getAndUpdate(count -> count < max ? count + 1 : count) < max;
+    }
+
+    /// Changes the count regardless of the maximum.
+    public void add(long delta) {
+      used.addAndGet(delta);
+    }
+
+    public boolean isReached() {
+      return used.get() >= max;
+    }
+
+    public long used() {
+      return used.get();
+    }
+
+    public long max() {
+      return max;
+    }
+  }
+}

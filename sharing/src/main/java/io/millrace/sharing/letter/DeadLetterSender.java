@@ -1,0 +1,246 @@
+package io.millrace.sharing.letter;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.millrace.log.append.AppendOrigin;
+import io.millrace.log.codec.BatchLimits;
+import io.millrace.metadata.peer.BrokerConnections;
+import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.waiting.AckWaiter;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Faults;
+import io.millrace.runtime.Invariant;
+import io.millrace.runtime.Timer;
+import io.millrace.sharing.ShareContext;
+import io.millrace.sharing.window.DeliveryRange;
+import io.millrace.sharing.window.ShareSettings;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.CreateTopicsRequest;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.server.config.ServerConfigs;
+
+/// Writes dead letters with `acks=all`. Confined to its loop.
+public final class DeadLetterSender {
+  private static final String ENABLE = "errors.deadletterqueue.group.enable";
+  private static final int TIMEOUT_MS = 5_000;
+  private static final short ACKS_ALL = -1;
+
+  /// Bounds the memory of batches when many share-partitions have letters at once.
+  private static final int MAX_IN_FLIGHT = 4;
+
+  /// @param ranges ascending offsets of `source`
+  public record Letters(
+      String group, ShareSettings settings, Partition source, List<DeliveryRange> ranges) {}
+
+  private final ShareContext context;
+  private final EventLoop loop;
+  private final BrokerConnections brokers;
+  private final ArrayDeque<Runnable> queued = new ArrayDeque<>();
+  private int inFlight;
+
+  public DeadLetterSender(ShareContext context, EventLoop loop) {
+    this.context = context;
+    this.loop = loop;
+    this.brokers =
+        new BrokerConnections(
+            context.peers(), loop, "dead-letters-" + context.nodeId(), context.image());
+  }
+
+  /// Makes one attempt, and calls one of the callbacks in a later step of the loop.
+  ///
+  /// @param onStored receives the last offset whose letter is committed
+  /// @param onFailure receives the reason; the letters may have been stored nevertheless
+  public void send(Letters letters, LongConsumer onStored, Consumer<String> onFailure) {
+    queued.add(() ->
+        CompletableFuture.completedFuture(letters)
+            .thenCompose(this::write)
+            .whenComplete((last, failure) ->
+                loop.execute(() -> {
+                  inFlight--;
+                  startNext();
+                  if (failure == null) {
+                    onStored.accept(last);
+                  } else {
+                    Throwable cause = ErrorResponses.unwrap(failure);
+                    Faults.contain(cause);
+                    onFailure.accept(String.valueOf(cause.getMessage()));
+                  }
+                })));
+    startNext();
+  }
+
+  private void startNext() {
+    if (inFlight < MAX_IN_FLIGHT && !queued.isEmpty()) {
+      inFlight++;
+      queued.remove().run();
+    }
+  }
+
+  private CompletableFuture<Long> write(Letters letters) {
+    MetadataImage image = context.image().get();
+    TopicImage topic = target(letters, image);
+    Map<String, String> config =
+        image
+            .configs()
+            .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
+    if (!Boolean.parseBoolean(config.getOrDefault(ENABLE, "").strip())) {
+      throw new ApiException("the topic needs " + ENABLE + "=true");
+    }
+    String topicLimit = config.get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
+    int maxBytes =
+        topicLimit == null
+            ? context.config().get().getInt(ServerConfigs.MESSAGE_MAX_BYTES_CONFIG)
+            : Integer.parseInt(topicLimit.strip());
+    int index = letters.source().id().partition() % topic.partitions().size();
+    return CompletableFuture.supplyAsync(() -> build(letters, maxBytes), context.workers())
+        .thenComposeAsync(
+            batch ->
+                produce(topic, index, batch.records())
+                    .thenApply(error -> {
+                      error.maybeThrow();
+                      return batch.lastOffset();
+                    }),
+            loop);
+  }
+
+  private TopicImage target(Letters letters, MetadataImage image) {
+    AbstractConfig broker = context.config().get();
+    String name = letters.settings().deadLetterTopic();
+    String prefix =
+        broker.getString(GroupCoordinatorConfig.ERRORS_DEADLETTERQUEUE_TOPIC_NAME_PREFIX_CONFIG);
+    if (!name.startsWith(prefix)) {
+      throw new ApiException("the topic's name must start with " + prefix);
+    }
+    if (name.equals(letters.source().id().topic())) {
+      throw new ApiException("the group consumes this topic, so each letter would cause another");
+    }
+    TopicImage topic = image.topics().getTopic(name);
+    if (topic != null) {
+      return topic;
+    }
+    if (broker.getBoolean(
+        GroupCoordinatorConfig.ERRORS_DEADLETTERQUEUE_AUTO_CREATE_TOPICS_ENABLE_CONFIG)) {
+      CreatableTopic created =
+          new CreatableTopic()
+              .setName(name)
+              .setNumPartitions(CreateTopicsRequest.NO_NUM_PARTITIONS)
+              .setReplicationFactor(CreateTopicsRequest.NO_REPLICATION_FACTOR);
+      created.configs().add(new CreatableTopicConfig().setName(ENABLE).setValue("true"));
+      created
+          .configs()
+          .add(
+              new CreatableTopicConfig()
+                  .setName(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG)
+                  .setValue(TimestampType.LOG_APPEND_TIME.name));
+      context.createTopic().accept(created);
+    }
+    throw new ApiException("the topic does not exist");
+  }
+
+  private DeadLetterBatch build(Letters letters, int maxBytes) {
+    try {
+      return DeadLetterBatch.build(
+          letters, Math.min(maxBytes, BatchLimits.WHOLE_RECORD), context.world().clock().wallMs());
+    } catch (IOException e) {
+      throw new ApiException("the original record cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  private CompletableFuture<Errors> produce(TopicImage topic, int index, MemoryRecords records) {
+    Partition local = context.leader(topic.id(), index);
+    if (local != null) {
+      return append(local, records);
+    }
+    ProduceRequestData request =
+        new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(TIMEOUT_MS);
+    var partition = new PartitionProduceData().setIndex(index).setRecords(records);
+    request
+        .topicData()
+        .add(
+            new TopicProduceData()
+                .setName(topic.name())
+                .setTopicId(topic.id())
+                .setPartitionData(List.of(partition)));
+    CompletableFuture<ApiMessage> response = new CompletableFuture<>();
+    brokers.send(
+        Invariant.present(topic.partitions().get(index), "partition").leader,
+        PeerRequest.of(request),
+        2 * TIMEOUT_MS,
+        ResponseHandler.parsed(
+            ApiKeys.PRODUCE,
+            response::complete,
+            _ ->
+                response.completeExceptionally(
+                    new ApiException("the leader of partition " + index + " is unreachable"))));
+    return response.thenApply(it ->
+        Errors.forCode(
+            ((ProduceResponseData) it)
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .getFirst()
+                .errorCode()));
+  }
+
+  private CompletableFuture<Errors> append(Partition partition, MemoryRecords records) {
+    AppendAnswer appended = new AppendAnswer();
+    partition.append(
+        records.buffer(),
+        0,
+        records.sizeInBytes(),
+        ACKS_ALL,
+        AppendOrigin.CLIENT,
+        ApiKeys.PRODUCE.latestVersion(),
+        -1,
+        appended);
+    CompletableFuture<Errors> result = new CompletableFuture<>();
+    AckWaiter waiter = (_, error) -> result.complete(error);
+    Errors immediate =
+        appended.error() != Errors.NONE
+            ? appended.error()
+            : partition.awaitAck(appended.lastOffset() + 1, true, waiter, 0);
+    if (immediate != null) {
+      return CompletableFuture.completedFuture(immediate);
+    }
+    Timer timeout =
+        loop.schedule(
+            MILLISECONDS.toNanos(TIMEOUT_MS),
+            () -> {
+              partition.forgetAcks(waiter);
+              result.complete(Errors.REQUEST_TIMED_OUT);
+            });
+    return result.whenComplete((_, _) -> timeout.cancel());
+  }
+
+  public void close() {
+    brokers.close();
+  }
+}

@@ -1,0 +1,280 @@
+package io.millrace.sharing.window;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.millrace.admin.report.SharePartitionStatus.DeliveryTotals;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.share.fetch.RecordState;
+
+/// The delivery rules of a share-partition (KIP-932).
+///
+/// ```
+///  AVAILABLE --fetch, delivery count + 1-------------> ACQUIRED
+///  AVAILABLE --no record, marker, aborted, deleted---> ARCHIVED
+///  ACQUIRED  --accept--------------------------------> ACKNOWLEDGED
+///  ACQUIRED  --release, lock expired, session closed-> AVAILABLE, after the back-off
+///  ACQUIRED  --reject, delivery limit----------------> ARCHIVING, or ARCHIVED without dead letters
+///  ARCHIVING --dead letter stored--------------------> ARCHIVED
+/// ```
+///
+/// Transitions apply at once and are never rolled back. All except locks are queued for
+/// [#takeChanges].
+public final class DeliveryWindow {
+  /// A snapshot takes 20 bytes per range, and must fit into one batch of the state topic.
+  public static final int MAX_RANGES = 40_000;
+
+  private final Supplier<ShareSettings> settings;
+  private final RangeMap ranges;
+  private final List<DeliveryRange> changes = new ArrayList<>();
+  private long delivered;
+  private long redelivered;
+  private long accepted;
+  private long rejected;
+  private long exhausted;
+  private long lockExpired;
+  private long deadLettered;
+  private long removed;
+
+  /// @param stored ascending; offsets between them were locked or not yet delivered
+  public DeliveryWindow(
+      Supplier<ShareSettings> settings,
+      long startOffset,
+      List<DeliveryRange> stored,
+      long nowNanos) {
+    this.settings = settings;
+    this.ranges = new RangeMap(startOffset);
+    for (DeliveryRange batch : stored) {
+      if (batch.first() > ranges.end()) {
+        ranges.put(DeliveryRange.undelivered(ranges.end(), batch.first() - 1));
+      }
+      if (batch.last() >= ranges.end()) {
+        DeliveryRange range = batch.withOffsets(ranges.end(), batch.last());
+        ranges.put(
+            switch (range.state()) {
+              case AVAILABLE, ACQUIRED -> withBackoff(range, nowNanos);
+              case ARCHIVING ->
+                  range.toArchiving(range.deliveries() < settings.get().deliveryLimit());
+              case ACKNOWLEDGED, ARCHIVED -> range;
+            });
+      }
+    }
+  }
+
+  public RangeMap ranges() {
+    return ranges;
+  }
+
+  /// The first offset from `from` on that may be acquired if the log has it, or -1.
+  public long nextOffset(long from) {
+    long next = freeLocks() > 0 ? ranges.nextDeliverable(from) : -1;
+    return next < 0 && from <= ranges.end() && room() > 0 ? ranges.end() : next;
+  }
+
+  /// By how many offsets the window may grow. With a back-off, Kafka's limit on the distance from
+  /// the start offset would let one waiting record stop the queue, so only locks and ranges count.
+  public long room() {
+    ShareSettings group = settings.get();
+    long span = ranges.end() - ranges.start();
+    long maxSpan = group.queue().retryBackoffMs() > 0 ? Integer.MAX_VALUE : group.maxLocks();
+    // Acknowledgements may turn each unfinished offset into a range of its own.
+    long freeRanges = MAX_RANGES - ranges.size() - (span - ranges.finished());
+    return Math.min(Math.min(maxSpan - span, freeLocks()), freeRanges);
+  }
+
+  private long freeLocks() {
+    return settings.get().maxLocks() - ranges.count(RecordState.ACQUIRED);
+  }
+
+  /// Locks deliverable offsets of one batch, and appends them to `acquired`. Returns whether there
+  /// were any.
+  public boolean acquire(
+      long first, long last, FetchBudget budget, long nowNanos, List<DeliveryRange> acquired) {
+    int limit = settings.get().deliveryLimit();
+    long deliveredBefore = delivered;
+    for (long next = nextOffset(first);
+        next >= 0 && next <= last && !budget.isExhausted();
+        next = nextOffset(next)) {
+      DeliveryRange range = ranges.at(next);
+      long offered =
+          Math.min(
+              Math.min(last, range.last()) - next + 1, next == ranges.end() ? room() : freeLocks());
+      // A record that crashes its consumer must not use up the deliveries of its neighbours.
+      boolean isolated = limit > 2 && range.deliveries() >= Math.ceilDiv(limit, 2);
+      if (isolated && budget.isUsed()) {
+        budget.exhaust();
+        break;
+      }
+      if (isolated) {
+        offered = range.deliveries() >= limit - 1 ? 1 : Math.ceilDiv(offered, 2);
+      }
+      DeliveryRange locked =
+          range
+              .withOffsets(next, next + budget.takeRecords(offered) - 1)
+              .toAcquired(budget.member(), lockDeadline(nowNanos));
+      ranges.put(locked);
+      locked.appendTo(acquired);
+      delivered += locked.size();
+      redelivered += range.deliveries() > 0 ? locked.size() : 0;
+      if (isolated) {
+        budget.exhaust();
+      }
+    }
+    return delivered > deliveredBefore;
+  }
+
+  /// Archives the available offsets in `[first, last]`, which have no record to deliver. Returns
+  /// their number.
+  public long skip(long first, long last) {
+    long skipped = 0;
+    for (DeliveryRange range : ranges.within(first, last)) {
+      if (range.state() == RecordState.AVAILABLE) {
+        change(range.to(RecordState.ARCHIVED));
+        skipped += range.size();
+      }
+    }
+    return skipped;
+  }
+
+  /// Locked records below the log start can still be acknowledged, and pending dead letters are
+  /// still written.
+  public void onLogStart(long logStartOffset) {
+    removed += skip(ranges.start(), logStartOffset - 1);
+  }
+
+  /// Applies all of the well-formed `batches`, or none.
+  public Errors acknowledge(String member, List<Acknowledgement> batches, long nowNanos) {
+    for (Acknowledgement batch : batches) {
+      Errors error = check(member, batch);
+      if (error != Errors.NONE) {
+        return error;
+      }
+    }
+    for (Acknowledgement batch : batches) {
+      long first = batch.first();
+      while (first <= batch.last()) {
+        long last = batch.endOfRun(first);
+        for (DeliveryRange range : ranges.within(first, last)) {
+          apply(range, batch.typeAt(first), nowNanos);
+        }
+        first = last + 1;
+      }
+    }
+    return Errors.NONE;
+  }
+
+  private Errors check(String member, Acknowledgement batch) {
+    if (batch.last() >= ranges.end()) {
+      return ranges.count(RecordState.ACQUIRED) == 0
+          ? Errors.INVALID_RECORD_STATE
+          : Errors.INVALID_REQUEST;
+    }
+    boolean valid =
+        batch.first() >= ranges.start()
+            && (settings.get().renewable() || !batch.types().contains(Acknowledgement.RENEW));
+    for (DeliveryRange range : ranges.within(batch.first(), batch.last())) {
+      valid &= range.isLockedBy(member);
+    }
+    return valid ? Errors.NONE : Errors.INVALID_RECORD_STATE;
+  }
+
+  private void apply(DeliveryRange range, byte type, long nowNanos) {
+    switch (type) {
+      case Acknowledgement.ACCEPT -> {
+        accepted += range.size();
+        change(range.to(RecordState.ACKNOWLEDGED));
+      }
+      case Acknowledgement.REJECT -> {
+        rejected += range.size();
+        discard(range, true);
+      }
+      case Acknowledgement.RELEASE -> release(range, nowNanos);
+      case Acknowledgement.RENEW -> ranges.put(range.withDeadline(lockDeadline(nowNanos)));
+      case Acknowledgement.GAP -> change(range.to(RecordState.ARCHIVED));
+      default -> throw new IllegalArgumentException("acknowledge type " + type);
+    }
+  }
+
+  /// Releases the locks of a closed session. The deliveries count, or a record that crashes its
+  /// consumer would never reach the limit.
+  public void releaseAll(String member, long nowNanos) {
+    ranges.byDeadline().stream()
+        .filter(range -> range.isLockedBy(member))
+        .toList()
+        .forEach(range -> release(range, nowNanos));
+  }
+
+  /// Ends the locks and back-offs that are due.
+  public void expire(long nowNanos) {
+    while (ranges.nextDeadlineNanos() <= nowNanos) {
+      DeliveryRange range = ranges.byDeadline().first();
+      if (range.state() == RecordState.ACQUIRED) {
+        lockExpired += range.size();
+        release(range, nowNanos);
+      } else {
+        ranges.put(range.to(RecordState.AVAILABLE));
+      }
+    }
+  }
+
+  /// Finishes offsets in the state ARCHIVING.
+  ///
+  /// @param stored false if the group no longer has a dead-letter topic
+  public void archive(DeliveryRange range, boolean stored) {
+    deadLettered += stored ? range.size() : 0;
+    change(range.to(RecordState.ARCHIVED));
+  }
+
+  private void release(DeliveryRange range, long nowNanos) {
+    if (range.deliveries() >= settings.get().deliveryLimit()) {
+      exhausted += range.size();
+      discard(range, false);
+    } else {
+      change(withBackoff(range, nowNanos));
+    }
+  }
+
+  private void discard(DeliveryRange range, boolean byRejection) {
+    change(
+        settings.get().deadLetterTopic().isEmpty()
+            ? range.to(RecordState.ARCHIVED)
+            : range.toArchiving(byRejection));
+  }
+
+  private DeliveryRange withBackoff(DeliveryRange range, long nowNanos) {
+    long backoffMs = settings.get().queue().backoffMs(range.deliveries());
+    DeliveryRange available = range.to(RecordState.AVAILABLE);
+    return backoffMs == 0
+        ? available
+        : available.withDeadline(nowNanos + MILLISECONDS.toNanos(backoffMs));
+  }
+
+  private long lockDeadline(long nowNanos) {
+    return nowNanos + MILLISECONDS.toNanos(settings.get().lockMs());
+  }
+
+  private void change(DeliveryRange range) {
+    ranges.put(range);
+    range.appendTo(changes);
+  }
+
+  public boolean hasChanges() {
+    return !changes.isEmpty();
+  }
+
+  /// The transitions since the last call, without those below the start offset. Where they overlap,
+  /// the coordinator keeps the higher delivery count, then the later state.
+  public List<DeliveryRange> takeChanges() {
+    changes.removeIf(range -> range.last() < ranges.start());
+    List<DeliveryRange> taken = List.copyOf(changes);
+    changes.clear();
+    return taken;
+  }
+
+  public DeliveryTotals totals() {
+    return new DeliveryTotals(
+        delivered, redelivered, accepted, rejected, exhausted, lockExpired, deadLettered, removed);
+  }
+}
