@@ -9,6 +9,8 @@ import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.group.LagReport;
 import io.millrace.admin.health.HealthReport;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.virtual.VirtualNode;
@@ -150,6 +152,7 @@ public final class ManagementRun {
         Invariant.present(cluster.nodes().get(broker - 1).assembly(), "a running node");
     for (Operation<?, ?> operation : node.operations().registry().operations()) {
       if (operation.kind() != Operation.Kind.INTERNAL
+          && !needsLink(operation)
           && call(broker, operation) instanceof ClusterReport<?> report) {
         expect(
             report.unavailable().keySet().equals(down)
@@ -158,6 +161,11 @@ public final class ManagementRun {
             report);
       }
     }
+  }
+
+  /// These need a second cluster.
+  private static boolean needsLink(Operation<?, ?> operation) {
+    return operation.request() == LinkName.class || operation.request() == LinkSpec.class;
   }
 
   private <Q> Object call(int broker, Operation<Q, ?> operation) {

@@ -13,6 +13,7 @@ import io.millrace.linking.sync.GroupSync;
 import io.millrace.linking.sync.QuotaSync;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
+import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.network.request.ErrorResponses;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,6 +59,9 @@ final class LinkDriver {
     this.switchover = new Switchover(host, link, groups);
     LOG.info("Link {} is {} in epoch {}", link.name(), link.state(), link.epoch());
     host.after(0, this::run);
+    if (link.state() == LinkState.MIRRORING && !link.remoteSupportsLinks()) {
+      host.after(0, this::checkRemoteSupport);
+    }
   }
 
   Link link() {
@@ -139,6 +143,24 @@ final class LinkDriver {
         Boolean.TRUE.equals(link.spec().quotas())
             ? attempt("quotas", new QuotaSync(host, link)::run)
             : completedFuture(null));
+  }
+
+  /// The source may have been upgraded, or a promotion without fencing may have been cancelled.
+  private void checkRemoteSupport() {
+    host.metadata(link)
+        .thenCompose(_ -> host.handshake(link))
+        .thenCompose(_ ->
+            host.update(
+                LinkUpdate.of(
+                    link.replace(
+                        host.image(),
+                        new Link(
+                            link.spec(),
+                            link.remoteClusterId(),
+                            true,
+                            link.state(),
+                            link.epoch(),
+                            link.stateSinceMs())))));
   }
 
   /// Never fails.

@@ -164,7 +164,8 @@ public final class LinkHost {
     return remote(link)
         .call(
             PeerOperations.HANDSHAKE,
-            new Handshake(link.name(), clusterId(), settings.tierStore()));
+            new Handshake(
+                link.name(), clusterId(), !link.prefix().isEmpty(), settings.tierStore()));
   }
 
   /// Sends a Kafka request to this broker.

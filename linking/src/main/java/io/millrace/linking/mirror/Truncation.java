@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -41,7 +43,8 @@ record Truncation(
             return tails.truncate(partition, log, log.startOffset(), Map.of());
           }
           return abortedAcross(Math.max(offset, start))
-              .thenCompose(aborted -> tails.truncate(partition, log, offset, aborted));
+              .thenCompose(aborted -> tails.save(partition, log, offset, aborted))
+              .thenCompose(_ -> cutAt(offset));
         });
   }
 
@@ -62,10 +65,23 @@ record Truncation(
   }
 
   CompletableFuture<?> copyAgain() {
-    LOG.warn(
-        "{} is copied again, because mirroring was interrupted for longer than delete.retention.ms",
-        partition);
-    return cut(new CutPoint.LeaderEndsBelow(log.endOffset(), log.startOffset()));
+    return cutAt(log.startOffset())
+        .thenRun(() ->
+            LOG.warn(
+                "{} is copied again, because mirroring was interrupted for longer than delete.retention.ms",
+                partition));
+  }
+
+  /// A compacted log is copied again, but its remote segments would still be served.
+  private CompletableFuture<Void> cutAt(long offset) {
+    AtomicBoolean sealed = new AtomicBoolean();
+    partition.query(
+        log.leaderEpoch(), (stored, _) -> sealed.set(offset < stored.activeSegmentBaseOffset()));
+    if (sealed.get() && log.config().compact() && log.config().tier().enabled()) {
+      throw new InvalidRequestException(
+          "This compacted, tiered mirror needs a new copy. In this cluster, delete the topic and the link, then create the link again.");
+    }
+    return cut(new CutPoint.LeaderEndsBelow(log.endOffset(), offset));
   }
 
   CompletableFuture<Void> cut(CutPoint point) {

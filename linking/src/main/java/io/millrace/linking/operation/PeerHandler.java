@@ -3,6 +3,8 @@ package io.millrace.linking.operation;
 import static io.millrace.linking.operation.Preflight.require;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
@@ -57,7 +59,7 @@ public record PeerHandler(LinkHost host) {
     return new PeerInfo(
         link == null ? 0 : link.epoch(),
         link != null
-            && link.controlsRemote()
+            && (link.controlsRemote() || !request.hasPrefix())
             && !(link.remoteClusterId().equals(request.clusterId())
                 && link.state().acceptsWrites()),
         !request.tierStore().isEmpty() && request.tierStore().equals(host.settings().tierStore()),
@@ -70,6 +72,7 @@ public record PeerHandler(LinkHost host) {
     require(
         host.clusterId().equals(remote.remoteClusterId()),
         "The notice is for another cluster than " + host.clusterId() + ".");
+    validate(notice);
     Link current = Link.find(image, remote.name());
     require(
         current == null
@@ -101,6 +104,18 @@ public record PeerHandler(LinkHost host) {
     return stored
         .thenCompose(_ -> host.brokers().partitions(next))
         .thenApply(logs -> result(next, notice, logs));
+  }
+
+  /// The definition is stored, so it must be as complete and valid as one from an operator.
+  private static void validate(Notice notice) {
+    LinkSpec spec = notice.link().spec();
+    require(
+        spec != null
+            && notice.link().state() != null
+            && spec.equals(RequestParser.parse(LinkSpec.class, ApiJson.write(spec)))
+            && spec.name().matches(Link.NAME_PATTERN)
+            && notice.topicIds().stream().allMatch(id -> id.matches("[\\w-]{22}")),
+        "Malformed notice.");
   }
 
   private Link decide(@Nullable Link current, Notice notice) {

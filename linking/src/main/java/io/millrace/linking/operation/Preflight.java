@@ -71,7 +71,8 @@ record Preflight(LinkHost host, LinkSpec spec) {
 
   private void validate() {
     require(
-        spec.name().matches("[\\w.-]{1,100}"), "A link name has 1 to 100 letters, digits or _ . -");
+        spec.name().matches(Link.NAME_PATTERN),
+        "A link name has 1 to 100 letters, digits or _ . -");
     String prefix = Objects.requireNonNullElse(spec.prefix(), "");
     require(
         prefix.matches("(?!__)[\\w.-]{0,100}"),

@@ -34,6 +34,7 @@ public record Link(
     long stateSinceMs) {
 
   public static final String TABLE = "links";
+  public static final String NAME_PATTERN = "[\\w.-]{1,100}";
 
   public static List<Link> all(MetadataImage image) {
     return LinkStore.table(image, TABLE).values().stream()

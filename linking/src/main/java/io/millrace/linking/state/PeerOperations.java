@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerOperations {
 
   /// @param tierStore a hash of the caller's `tier.store`; empty if it has none
-  public record Handshake(String name, String clusterId, String tierStore) {}
+  public record Handshake(String name, String clusterId, boolean hasPrefix, String tierStore) {}
 
   /// @param epoch of the link of that name; 0 if there is none
   /// @param nameInUse the name belongs to a link that the caller cannot share

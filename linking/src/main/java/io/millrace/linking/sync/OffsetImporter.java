@@ -62,15 +62,17 @@ public record OffsetImporter(LinkHost host) {
   }
 
   private static boolean consumesHere(GroupView group, LinkedTopic topic, GroupOffset offset) {
-    if (topic.isFormerPrimary()) {
-      return group.protocol().equals("share");
-    }
+
     // Consumers with manual assignment never join, so only their commits show them.
     boolean committed =
         offset.previous() >= 0
             && group.offsets().get(offset.partition()) instanceof Long local
             && local != offset.previous()
             && local != offset.offset();
+    if (topic.isFormerPrimary()) {
+      return (committed && offset.previous() == offset.offset())
+          || group.protocol().equals("share");
+    }
     return committed || !group.protocol().isEmpty();
   }
 }

@@ -114,12 +114,12 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
           Put.of(image, LinkedTopic.TABLE, name, detached.inLink(link.name()).text()));
     }
     int replicas =
-        Objects.requireNonNullElse(
-            link.spec().replicationFactor(),
-            Math.clamp(
-                remote.partitions().getFirst().replicaNodes().size(),
-                1,
-                image.cluster().brokers().size()));
+        Math.clamp(
+            Objects.requireNonNullElse(
+                link.spec().replicationFactor(),
+                remote.partitions().getFirst().replicaNodes().size()),
+            1,
+            image.cluster().brokers().size());
     int epoch =
         remote.partitions().stream()
                 .mapToInt(MetadataResponsePartition::leaderEpoch)

@@ -54,11 +54,18 @@ public final class TailSaver {
   ///   producer id
   public CompletableFuture<Void> truncate(
       Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
+    return save(partition, log, offset, aborted)
+        .thenCompose(
+            _ -> cut(partition, log, new CutPoint.LeaderEndsBelow(log.endOffset(), offset)));
+  }
+
+  /// Saves and reports without truncating.
+  public CompletableFuture<?> save(
+      Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
     last =
         last.handleAsync((_, _) -> log, host.loop())
-            .thenCompose(_ -> save(partition, log, offset, aborted));
-    return last.thenCompose(
-        _ -> cut(partition, log, new CutPoint.LeaderEndsBelow(log.endOffset(), offset)));
+            .thenCompose(_ -> copy(partition, log, offset, aborted));
+    return last;
   }
 
   /// Truncates without saving, and starts the next leader epoch.
@@ -81,7 +88,7 @@ public final class TailSaver {
                 new EpochRaise(partition.id().topic(), partition.id().partition(), epoch)));
   }
 
-  private CompletableFuture<?> save(
+  private CompletableFuture<?> copy(
       Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
     var copy = new TailCopy(host, partition, log, new Tail(offset, aborted));
     String key =

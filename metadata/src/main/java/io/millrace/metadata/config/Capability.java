@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.controller.QuorumFeatures;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -53,6 +54,10 @@ public enum Capability {
   /// Whether the broker runs Apache Kafka, or a release that registers no capabilities.
   public static boolean lacksAll(BrokerRegistration broker) {
     return broker.supportedFeatures().keySet().stream().noneMatch(name -> name.startsWith(PREFIX));
+  }
+
+  public boolean isIn(BrokerRegistrationRequestData registration) {
+    return registration.features().find(feature) != null;
   }
 
   /// An error message if a node lacks this capability. Fenced brokers count, because they may

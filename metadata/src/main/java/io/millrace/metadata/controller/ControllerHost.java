@@ -6,6 +6,7 @@ import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.raft.ControllerLinks;
 import io.millrace.metadata.raft.KafkaTime;
 import io.millrace.metadata.raft.RaftHost;
@@ -26,6 +27,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
@@ -75,6 +77,7 @@ public final class ControllerHost implements AutoCloseable {
 
   private final QuorumController controller;
   private final Reassignments reassignments;
+  private final Supplier<MetadataImage> latestImage;
   private final RunningClock clock;
   private final EventLoop loop;
   private final KafkaTime time;
@@ -97,6 +100,7 @@ public final class ControllerHost implements AutoCloseable {
       MetricsRegistry metrics,
       DelegationTokenCache tokens) {
     this.controller = controller;
+    this.latestImage = image;
     this.reassignments =
         new Reassignments(
             controller,
@@ -281,6 +285,14 @@ public final class ControllerHost implements AutoCloseable {
   /// time, by its `.lock`.
   public CompletableFuture<BrokerRegistrationReply> registerBroker(
       ControllerRequestContext context, BrokerRegistrationRequestData request) {
+    if (!Capability.LINKS.isIn(request) && LinkedTopic.anyIsReadOnly(latestImage.get())) {
+      String reason =
+          "Broker "
+              + request.brokerId()
+              + " cannot join: it does not support cluster links and would accept writes to mirror topics. Upgrade it.";
+      LOG.warn(reason);
+      return CompletableFuture.failedFuture(new UnsupportedVersionException(reason));
+    }
     BrokerSessions.endFormerProcess(controller, request, time, sessionTimeoutNanos);
     return controller.registerBroker(context, request);
   }

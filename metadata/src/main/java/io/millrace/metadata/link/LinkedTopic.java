@@ -37,6 +37,13 @@ public record LinkedTopic(
     return stored.topicId.equals(existing.id()) ? stored : null;
   }
 
+  /// Whether a topic exists that a broker without links would wrongly accept writes for.
+  public static boolean anyIsReadOnly(MetadataImage image) {
+    return LinkStore.table(image, TABLE).keySet().stream()
+        .anyMatch(
+            name -> of(image, name) instanceof LinkedTopic topic && topic.mode != Mode.WRITABLE);
+  }
+
   public static boolean differs(MetadataImage before, MetadataImage after, String topic) {
     return !Objects.equals(LinkStore.get(before, TABLE, topic), LinkStore.get(after, TABLE, topic));
   }

@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
@@ -94,6 +95,35 @@ public final class LinkStorageScenes {
     assertThat(pair.heal().tails()).map(SavedTail::records).containsExactly(tail);
     pair.await(() -> localStart(pair.east) == kept.size());
     assertThat(values(pair, pair.east)).isEqualTo(kept);
+  }
+
+  public static void aCompactedTieredFormerPrimaryAsksForANewCopy() {
+    var pair =
+        tiered(name -> "file:/" + name)
+            .mirroring(
+                Map.of(
+                    "cleanup.policy",
+                    "compact",
+                    "remote.storage.enable",
+                    "true",
+                    "segment.ms",
+                    "500",
+                    "local.retention.ms",
+                    "500"));
+    pair.clusters.isolate(pair.east);
+    overwrite(pair, "newer");
+    writeUntil(pair, () -> localStart(pair.east) > 2);
+    pair.failOver();
+    pair.clusters.heal();
+    pair.await(() -> String.valueOf(pair.status(pair.east)).contains("needs a new copy"));
+    assertThat(pair.east.values(new TopicPartition("orders.diverged", 0))).contains("newer");
+
+    new SiteAdmin(pair.clusters, pair.east).deleteTopic("orders");
+    pair.east.apply(LinkOperations.DELETE, LINK);
+    pair.runSeconds(2);
+    pair.east.apply(LinkOperations.CREATE, SPEC.withRemote("west"));
+
+    pair.await(() -> pair.east.values(ORDERS).equals(List.of("a")));
   }
 
   public static void aSharedBucketIsRefused() {

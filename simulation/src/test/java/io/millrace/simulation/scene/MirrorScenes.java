@@ -171,6 +171,19 @@ public final class MirrorScenes {
     assertThat(pair.west.values(ORDERS)).containsExactly("a");
   }
 
+  public static void aBrokerWithoutLinksCannotJoinAClusterWithMirrors() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+
+    assertThat(new SiteAdmin(pair.clusters, pair.east).registerKafkaBroker())
+        .isEqualTo(Errors.NONE);
+    assertThat(new SiteAdmin(pair.clusters, pair.west).registerKafkaBroker())
+        .isEqualTo(Errors.UNSUPPORTED_VERSION);
+    pair.runSeconds(1);
+    refused(pair.east, "x", "west", "*", "nodes [9] run Apache Kafka");
+    assertThatThrownBy(() -> pair.west.apply(LinkOperations.REVERSE, LINK))
+        .hasMessageContaining("nodes [9]");
+  }
+
   private static void refused(Site site, String name, String remote, String topic, String reason) {
     assertThatThrownBy(
             () -> site.apply(LinkOperations.CREATE, LinkSpec.of(name, remote, List.of(topic))))

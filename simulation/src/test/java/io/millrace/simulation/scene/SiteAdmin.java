@@ -2,13 +2,24 @@ package io.millrace.simulation.scene;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.peer.PeerObserver;
+import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.metadata.peer.Peers;
+import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.World;
+import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -30,10 +41,13 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.controller.QuorumFeatures;
 
 /// Admin requests to one cluster. Those for groups need a cluster of one node.
 record SiteAdmin(LinkedClusters clusters, Site site) {
@@ -44,6 +58,51 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
         .topics()
         .add(new CreatePartitionsTopic().setName(topic).setCount(count).setAssignments(null));
     site.send(request);
+  }
+
+  /// Registers broker 9 with only Kafka's features.
+  Errors registerKafkaBroker() {
+    var request =
+        new BrokerRegistrationRequestData()
+            .setBrokerId(9)
+            .setClusterId(site.cluster.clusterId())
+            .setIncarnationId(new Uuid(9, 9))
+            .setLogDirs(List.of(new Uuid(9, 9)));
+    request
+        .listeners()
+        .add(
+            new BrokerRegistrationRequestData.Listener()
+                .setName("PLAINTEXT")
+                .setHost("kafka")
+                .setPort(9092));
+    QuorumFeatures.defaultSupportedFeatureMap(false)
+        .forEach((name, range) ->
+            request
+                .features()
+                .add(
+                    new BrokerRegistrationRequestData.Feature()
+                        .setName(name)
+                        .setMinSupportedVersion(range.min())
+                        .setMaxSupportedVersion(range.max())));
+    World machine = clusters.world.node(SimulatedCluster.CLIENTS);
+    EventLoop loop = machine.loops().getFirst();
+    List<ApiMessage> responses = new ArrayList<>();
+    loop.execute(() ->
+        new Peers(machine, "CONTROLLER")
+            .connection(
+                site.name + 1,
+                SimulatedCluster.CONTROLLER_PORT,
+                loop,
+                "kafka",
+                5_000,
+                1,
+                PeerObserver.NONE)
+            .send(
+                PeerRequest.of(request),
+                5_000,
+                ResponseHandler.parsed(ApiKeys.BROKER_REGISTRATION, responses::add, _ -> {})));
+    clusters.await("a registration", () -> !responses.isEmpty());
+    return Errors.forCode(((BrokerRegistrationResponseData) responses.getFirst()).errorCode());
   }
 
   void deleteTopic(String topic) {
