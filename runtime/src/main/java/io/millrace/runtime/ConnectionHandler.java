@@ -22,6 +22,15 @@ public interface ConnectionHandler {
   /// What was queued has gone down below half of [Connection#HIGH_MARK], after it had passed it.
   void onWritable();
 
+  /// The peer has closed the connection, and some received bytes are not handled yet. Called at
+  /// most once.
+  ///
+  /// @return true to have them offered when reading resumes. Output is discarded from now on, and
+  ///   [#onClose] follows once the handler needs more bytes
+  default boolean beginDraining() {
+    return false;
+  }
+
   /// The connection is gone; nothing is called afterwards, all that was queued has been released.
   ///
   /// @param cause null when either side closed it in order

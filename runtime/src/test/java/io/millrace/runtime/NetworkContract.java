@@ -235,6 +235,11 @@ public abstract class NetworkContract {
   /// Takes one byte, then pauses.
   private static final class Sipper extends Peer {
     @Override
+    public boolean beginDraining() {
+      return true;
+    }
+
+    @Override
     public int onReceive(ReceiveBuffer in) {
       bytes.write(in.bytes().get(in.readIndex()));
       in.readIndex(in.readIndex() + 1);
@@ -252,6 +257,17 @@ public abstract class NetworkContract {
     CompletableFuture<byte[]> arrived = server.received(5);
     client.send(new byte[] {1, 2, 3, 4, 5});
     assertThat(stage.await(arrived)).containsExactly(1, 2, 3, 4, 5);
+  }
+
+  @Test
+  void offersBufferedBytesAfterThePeerHasClosed() throws IOException {
+    Sipper server = new Sipper();
+    Peer client = connect(server);
+    client.send(new byte[100]);
+    stage.await(server.received(1));
+    client.run(Connection::close);
+    stage.await(server.closed);
+    assertThat(server.bytes.size()).isEqualTo(100);
   }
 
   @Test

@@ -40,7 +40,9 @@ import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.GroupSubscribedToTopicException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.UnreleasedInstanceIdException;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +73,27 @@ class GroupTest {
       Member.readUntil(30, second);
       assertThat(second.read()).hasSize(30);
     }
+  }
+
+  /// The client sends OffsetCommit and LeaveGroup, and disconnects without waiting for either.
+  @RepeatedTest(3)
+  void aConsumerThatClosesOnAnInterruptedThreadLeavesAtOnce() {
+    String group = Suite.unique("interrupted");
+    var consumer =
+        broker
+            .clients()
+            .consumer("group.id", group, "enable.auto.commit", true, "session.timeout.ms", 300_000);
+    consumer.subscribe(List.of(filled(1, 1)));
+    Await.untilTrue("a record arrives", () -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+
+    Thread.currentThread().interrupt();
+    try {
+      assertThatThrownBy(consumer::close).isInstanceOf(InterruptException.class);
+    } finally {
+      Thread.interrupted();
+    }
+
+    Await.until("the group is empty", () -> describe(group).members(), Collection::isEmpty);
   }
 
   @ParameterizedTest

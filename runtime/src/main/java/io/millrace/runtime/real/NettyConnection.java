@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,11 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   private boolean reading = true;
   private boolean opened;
   private boolean closed;
+
+  /// The socket is closed, but the handler still takes received bytes.
+  private boolean draining;
+
+  private boolean offerPosted;
   private @Nullable Throwable cause;
 
   /// Called in the channel's initialiser; what it sets is wrapped by Netty afterwards.
@@ -147,6 +153,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     Throwable why = error instanceof DecoderException ? error.getCause() : error;
     if (why instanceof NotSslRecordException) {
       fail(FirstBytes.describe(channel));
+    } else if (why instanceof IOException && !(why instanceof SSLException) && !reading) {
+      // After a reset, the received bytes are still valid.
+      noteCause(why);
+      channel.close();
     } else if (why instanceof IOException) {
       fail(why);
     } else {
@@ -174,8 +184,19 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    closed = true;
     output.close();
+    draining =
+        !closed
+            && received.readableBytes() > 0
+            && (!reading || offerPosted)
+            && handler.beginDraining();
+    if (!draining) {
+      finish();
+    }
+  }
+
+  private void finish() {
+    closed = true;
     received.release();
     Throwable why = cause != null ? cause : output.failure();
     if (opened) {
@@ -204,11 +225,15 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   }
 
   private void fail(Throwable why) {
+    noteCause(why);
+    close();
+  }
+
+  private void noteCause(Throwable why) {
     // That a channel is closed is no reason: whoever closed it had one.
     if (cause == null && !closed && !(why instanceof ClosedChannelException)) {
       cause = why;
     }
-    close();
   }
 
   // What the owner asks.
@@ -294,17 +319,24 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
       return;
     }
     reading = wanted;
-    channel.config().setAutoRead(wanted);
-    if (wanted && received.readableBytes() > 0) {
+    if (!draining) {
+      channel.config().setAutoRead(wanted);
+    }
+    if (wanted && (draining || received.readableBytes() > 0)) {
+      offerPosted = true;
       loop.execute(this::offerAgain);
     }
   }
 
   private void offerAgain() {
+    offerPosted = false;
     if (reading && !closed && received.readableBytes() > 0) {
       offer();
       received.endRead();
       guarded(handler::onReceiveComplete);
+    }
+    if (draining && reading && !offerPosted) {
+      close();
     }
   }
 
@@ -312,8 +344,12 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   public void close() {
     if (!closed) {
       closed = true;
-      output.close();
-      channel.close();
+      if (draining) {
+        loop.execute(this::finish);
+      } else {
+        output.close();
+        channel.close();
+      }
     }
   }
 }

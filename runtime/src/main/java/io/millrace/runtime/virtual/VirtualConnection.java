@@ -40,6 +40,7 @@ final class VirtualConnection implements Connection {
   private boolean reading = true;
   private boolean readPosted;
   private boolean peerHasClosed;
+  private boolean draining;
 
   /// Bytes that may still be sent before the other end has read some.
   private int credit;
@@ -165,7 +166,7 @@ final class VirtualConnection implements Connection {
   @Override
   public void commit() {
     output.commit();
-    if (closed) {
+    if (closed || draining) {
       output.drop();
     }
   }
@@ -173,7 +174,7 @@ final class VirtualConnection implements Connection {
   @Override
   public void write(FileSlice slice) {
     output.write(slice);
-    if (closed) {
+    if (closed || draining) {
       output.drop();
     }
   }
@@ -200,7 +201,7 @@ final class VirtualConnection implements Connection {
       return;
     }
     reading = wanted;
-    if (wanted && (input.unfinishedBytes() > 0 || input.kernelBytes() > 0)) {
+    if (wanted && (draining || input.unfinishedBytes() > 0 || input.kernelBytes() > 0)) {
       postRead();
     }
   }
@@ -316,7 +317,16 @@ final class VirtualConnection implements Connection {
     if (closed) {
       return;
     }
-    if (peerHasClosed && (input.kernelBytes() == 0 || !reading)) {
+    if (peerHasClosed && !reading) {
+      draining =
+          draining
+              || (input.unfinishedBytes() + input.kernelBytes() > 0 && handler().beginDraining());
+      if (draining) {
+        output.drop();
+      } else {
+        gone(null);
+      }
+    } else if (peerHasClosed && input.kernelBytes() == 0 && !readPosted) {
       gone(null);
     } else if (input.kernelBytes() > 0) {
       postRead();

@@ -37,4 +37,10 @@ public enum Pause {
           false;
     };
   }
+
+  /// Whether requests that wait for this reason are still handled after their client has
+  /// disconnected. The other reasons are shortages, which closing the connection relieves.
+  boolean outlastsClient() {
+    return holdsRequest() || this == THROTTLED || this == UNANSWERED_REQUESTS;
+  }
 }

@@ -1,12 +1,14 @@
 package io.millrace.network.request.connection;
 
 import io.millrace.network.request.ClientConnection;
+import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ReceiveBuffer;
+import io.millrace.runtime.Timer;
 import io.millrace.security.ClientIdentity;
 import io.millrace.security.RefusedSignIn;
 import io.millrace.security.SaslListener;
@@ -42,6 +44,8 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
 
   private static final Logger LOG = LoggerFactory.getLogger(WireConnection.class);
 
+  private static final long MAX_DRAIN_NANOS = 10_000_000_000L;
+
   private final RequestPath path;
   private final ListenerSettings listener;
   private final Admission admission;
@@ -59,6 +63,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
   private @Nullable SaslSession sasl;
   private String id = "";
   private boolean closed;
+  private @Nullable Timer drainTimeout;
   private @Nullable Object attachment;
   private @Nullable Map<Object, Runnable> whenClosed;
 
@@ -164,6 +169,19 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
     }
   }
 
+  /// Clients may disconnect right after a request whose response they do not need, such as
+  /// LeaveGroup or Produce with `acks=0`.
+  @Override
+  public boolean beginDraining() {
+    if (listener.role() != ListenerRole.BROKER
+        || isOfStranger()
+        || !pauses.reasons().stream().allMatch(Pause::outlastsClient)) {
+      return false;
+    }
+    drainTimeout = loop().schedule(MAX_DRAIN_NANOS, this::close);
+    return true;
+  }
+
   @Override
   public void onClose(@Nullable Throwable cause) {
     if (cause instanceof DirectMemoryFullException) {
@@ -189,6 +207,9 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
       whenClosed.values().forEach(Runnable::run);
     }
     deadline.cancel();
+    if (drainTimeout != null) {
+      drainTimeout.cancel();
+    }
     responses.discard();
     throttle.close();
     memory.close();
