@@ -136,6 +136,17 @@ public final class SaslSession {
     };
   }
 
+  /// Fails an exchange that is in progress, because the client sent another request.
+  ///
+  /// @return whether there was one
+  public boolean abortExchange() {
+    if (state != State.TALKING) {
+      return false;
+    }
+    state = State.REFUSED;
+    return true;
+  }
+
   /// Whether tokens come without requests around them, as after version 0 of SaslHandshake.
   public boolean takesBareTokens() {
     return bare && state == State.TALKING;

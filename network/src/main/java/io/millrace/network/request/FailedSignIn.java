@@ -3,7 +3,9 @@ package io.millrace.network.request;
 import io.millrace.security.RefusedSignIn;
 import io.millrace.security.SaslSession;
 import java.net.InetAddress;
-import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.IllegalSaslStateException;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +18,7 @@ public final class FailedSignIn {
   private FailedSignIn() {}
 
   /// Tells the operator, who may know more than the client is told.
-  public static void log(ClientConnection connection, SaslAuthenticationException failure) {
+  public static void log(ClientConnection connection, AuthenticationException failure) {
     Throwable cause = failure.getCause();
     String told = String.valueOf(failure.getMessage());
     String reason = cause == null ? told : told + ": " + cause.getMessage();
@@ -46,5 +48,16 @@ public final class FailedSignIn {
               answer.run();
               connection.close();
             });
+  }
+
+  /// Handles any request other than SaslAuthenticate after a SaslHandshake, as Kafka does.
+  public static ApiHandler<ApiMessage> unexpectedRequest(SaslSession session) {
+    return (request, _, out) -> {
+      var failure =
+          new IllegalSaslStateException(
+              "Unexpected Kafka request of type " + request.api() + " during SASL authentication.");
+      log(request.connection(), failure);
+      hangUp(request.connection(), session, () -> out.fail(failure));
+    };
   }
 }

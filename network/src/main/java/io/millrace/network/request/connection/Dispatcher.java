@@ -3,6 +3,7 @@ package io.millrace.network.request.connection;
 import io.millrace.network.limits.RequestMeter;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
+import io.millrace.network.request.FailedSignIn;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.network.request.wire.ClientIds;
@@ -88,7 +89,13 @@ final class Dispatcher {
     }
     SaslSession sasl = connection.sasl();
     if (sasl != null && !sasl.admits(row.api(), path.clock().nanos())) {
-      throw new MalformedRequestException(row.api() + " from an unauthenticated client");
+      // Larger requests of an unauthenticated client are not worth decoding.
+      if (size > RequestMeter.FREE_BYTES || !sasl.abortExchange()) {
+        throw new MalformedRequestException(row.api() + " from an unauthenticated client");
+      }
+      connection.responses().onRequest(apiId);
+      handleMessage(row, FailedSignIn.unexpectedRequest(sasl), bytes, start, size);
+      return;
     }
     connection.responses().onRequest(apiId);
     // A Fetch that is decoded to objects is the quorum's: only voters and observers send it.
@@ -118,7 +125,7 @@ final class Dispatcher {
       String refusal =
           size > RequestMeter.FREE_BYTES ? refusal(row, version, bytes, start, size) : null;
       if (refusal == null) {
-        handleMessage(row, bytes, start, size);
+        handleMessage(row, Invariant.present(row.message(), "handler"), bytes, start, size);
       } else {
         refuse(row, version, bytes, start, size, refusal);
       }
@@ -198,11 +205,12 @@ final class Dispatcher {
     }
   }
 
-  private void handleMessage(ApiTable.Row row, ByteBuffer bytes, int start, int size) {
+  private void handleMessage(
+      ApiTable.Row row, ApiHandler<ApiMessage> handler, ByteBuffer bytes, int start, int size) {
     // A copy of its own: message classes keep views of their bytes, and answers may come later.
     byte[] frame = new byte[size];
     bytes.get(start, frame);
-    ApiHandler<ApiMessage> handler = Invariant.present(row.message(), "handler");
+
     Executor elsewhere = size > DECODED_ON_LOOP ? handler.largeRequests() : null;
     ByteBuffer buffer = ByteBuffer.wrap(frame);
     MessageAnswer answer;

@@ -248,4 +248,21 @@ class SignInTest {
     stage.until(() -> client.closed);
     assertThat(client.frames).isEmpty();
   }
+
+  @Test
+  void anotherRequestAfterTheHandshakeGetsAnErrorBeforeTheConnectionCloses() {
+    for (byte[] request :
+        List.of(
+            frame(ApiKeys.API_VERSIONS, 0, 2, new ApiVersionsRequestData()),
+            frame(ApiKeys.HEARTBEAT, 0, 2, new HeartbeatRequestData()),
+            handshake(1, "PLAIN"))) {
+      Client client = connect();
+      client.send(handshake(1, "PLAIN"), request);
+      stage.until(() -> client.closed);
+
+      assertThat(client.frames).hasSize(2);
+      assertThat(Errors.forCode(client.frames.getLast().getShort(4)))
+          .isEqualTo(Errors.ILLEGAL_SASL_STATE);
+    }
+  }
 }
