@@ -18,5 +18,6 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-admin</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-security</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
+    <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId></dependency>
   </dependencies>
 </project>

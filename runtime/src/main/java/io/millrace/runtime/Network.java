@@ -43,7 +43,8 @@ public interface Network {
 
   /// Connects on `loop`, one of [World#loops]. The handler gets `onOpen`, or only `onClose` with
   /// the reason: a refused connection arrives as [java.net.ConnectException] and nothing else does,
-  /// silence for `timeoutMs` as [java.net.SocketTimeoutException].
+  /// silence for `timeoutMs` as [java.net.SocketTimeoutException]. Each address of a host name is
+  /// tried, with its own timeout.
   void connect(EventLoop loop, String host, int port, int timeoutMs, ConnectionHandler handler);
 
   /// The same with an encrypted connection, where `tls` is given. The handler gets `onOpen` before

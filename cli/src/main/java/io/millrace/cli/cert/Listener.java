@@ -2,8 +2,8 @@ package io.millrace.cli.cert;
 
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Sockets;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -38,8 +38,7 @@ record Listener(
   static Listener ask(String host, int port, Collection<X509Certificate> authorities) {
     Witness witness = new Witness(authorities);
     String handshakeFailure = "";
-    try (Socket plain = new Socket()) {
-      plain.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
+    try (Socket plain = Sockets.connect(host, port, TIMEOUT_MS)) {
       plain.setSoTimeout(TIMEOUT_MS);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, new TrustManager[] {witness}, null);

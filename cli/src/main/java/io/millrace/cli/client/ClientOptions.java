@@ -3,14 +3,13 @@ package io.millrace.cli.client;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Sockets;
 import io.millrace.cli.input.NodeProperties;
 import io.millrace.cli.node.RunningNodes;
 import io.millrace.cli.profile.Profile;
 import io.millrace.cli.profile.Profiles;
 import io.millrace.security.TlsProperties;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -182,10 +181,10 @@ public final class ClientOptions {
     String problem = "";
     for (String server : bootstrap.split(",")) {
       int colon = server.lastIndexOf(':');
-      try (var socket = new Socket()) {
+      try {
         int port = Integer.parseInt(server.substring(colon + 1).strip());
         String host = server.substring(0, colon).replace("[", "").replace("]", "").strip();
-        socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MS);
+        Sockets.connect(host, port, CONNECT_TIMEOUT_MS).close();
         return;
       } catch (NumberFormatException | IndexOutOfBoundsException _) {
         throw CommandFailure.usage(

@@ -3,6 +3,8 @@ package io.millrace.cli.logging;
 import io.millrace.export.event.LogEvent;
 import io.millrace.server.api.config.Loggers;
 import java.io.PrintStream;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -138,6 +140,11 @@ public final class ProcessLoggers implements ILoggerFactory, Loggers {
       LogLevel level = levels.get(name);
       if (level != null) {
         return level;
+      }
+      if (name.equals("org.apache.hc")) {
+        // At DEBUG, the HTTP client logs credentials, and an exporter would export its own
+        // requests.
+        return Collections.max(List.of(LogLevel.INFO, inForce("org.apache")));
       }
       name = name.substring(0, Math.max(0, name.lastIndexOf('.')));
     }

@@ -2,13 +2,10 @@ package io.millrace.console.signin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.network.http.OutboundHttp;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -31,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// The provider's keys are fetched for each sign-in, so a new or a withdrawn key counts at once.
 final class OpenIdProvider {
 
-  private static final int TIMEOUT_S = 10;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Map<String, String> ACCEPT_JSON = Map.of("Accept", "application/json");
   private static final int MOST_BYTES = 1 << 20;
   private static final int CLOCK_SKEW_S = 30;
   private static final long DISCOVERY_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -49,8 +47,7 @@ final class OpenIdProvider {
   private record Discovery(JsonNode document, long nanos) {}
 
   private final OpenIdSettings settings;
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final OutboundHttp http = new OutboundHttp(null, TIMEOUT, TIMEOUT, MOST_BYTES);
   private volatile @Nullable Discovery discovery;
 
   OpenIdProvider(OpenIdSettings settings) {
@@ -109,18 +106,19 @@ final class OpenIdProvider {
     fields.put("code", code);
     fields.put("redirect_uri", attempt.redirectUri());
     fields.put("code_verifier", attempt.verifier());
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(endpoint("token_endpoint"))
-            .header("Content-Type", "application/x-www-form-urlencoded");
+    Map<String, String> headers = new HashMap<>(ACCEPT_JSON);
+    headers.put("Content-Type", "application/x-www-form-urlencoded");
     if (settings.secret().value().isEmpty()) {
       fields.put("client_id", settings.clientId());
     } else {
       String client = encoded(settings.clientId()) + ":" + encoded(settings.secret().value());
-      request.header(
+      headers.put(
           "Authorization",
           "Basic " + Base64.getEncoder().encodeToString(client.getBytes(StandardCharsets.UTF_8)));
     }
-    JsonNode answer = send(request.POST(HttpRequest.BodyPublishers.ofString(form(fields))));
+    URI url = endpoint("token_endpoint");
+    JsonNode answer =
+        parse(url, http.post(url, headers, form(fields).getBytes(StandardCharsets.UTF_8)));
     if (!answer.path("id_token").isTextual()) {
       String error = answer.path("error").asText();
       throw new Refused(
@@ -130,7 +128,7 @@ final class OpenIdProvider {
   }
 
   private JwtClaims verify(String token) throws Refused, IOException, InterruptedException {
-    String keys = send(HttpRequest.newBuilder(endpoint("jwks_uri"))).toString();
+    String keys = get(endpoint("jwks_uri")).toString();
     try {
       return new JwtConsumerBuilder()
           .setVerificationKeyResolver(
@@ -166,7 +164,7 @@ final class OpenIdProvider {
     Discovery known = discovery;
     if (known == null || System.nanoTime() - known.nanos > DISCOVERY_NANOS) {
       String url = settings.issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration";
-      known = new Discovery(send(HttpRequest.newBuilder(URI.create(url))), System.nanoTime());
+      known = new Discovery(get(URI.create(url)), System.nanoTime());
       if (!known.document.path("issuer").asText().equals(settings.issuer())) {
         throw new IOException(url + " names the issuer " + known.document.get("issuer"));
       }
@@ -179,17 +177,15 @@ final class OpenIdProvider {
     return URI.create(url);
   }
 
-  /// Follows no redirection, which could lead the secret elsewhere.
-  private JsonNode send(HttpRequest.Builder builder) throws IOException, InterruptedException {
-    HttpRequest request =
-        builder.header("Accept", "application/json").timeout(Duration.ofSeconds(TIMEOUT_S)).build();
-    HttpResponse<byte[]> answer =
-        http.send(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_BYTES));
+  private JsonNode get(URI url) throws IOException, InterruptedException {
+    return parse(url, http.get(url, ACCEPT_JSON));
+  }
+
+  private static JsonNode parse(URI url, OutboundHttp.Response answer) throws IOException {
     try {
       return JSON.readTree(answer.body());
     } catch (IOException _) {
-      throw new IOException(
-          request.uri() + " answers with status " + answer.statusCode() + " and no JSON");
+      throw new IOException(url + " answers with status " + answer.status() + " and no JSON");
     }
   }
 

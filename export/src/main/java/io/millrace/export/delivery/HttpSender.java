@@ -1,20 +1,15 @@
 package io.millrace.export.delivery;
 
+import io.millrace.network.http.OutboundHttp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.config.ConfigDef;
@@ -28,7 +23,7 @@ public final class HttpSender {
 
   private static final Duration CONNECT = Duration.ofSeconds(5);
   private static final Duration ANSWER = Duration.ofSeconds(30);
-  private static final long MOST_ANSWER_BYTES = 4 << 20;
+  private static final int MOST_ANSWER_BYTES = 4 << 20;
 
   /// A mistaken `Retry-After` must not stop the export until the next restart.
   private static final long MAX_RETRY_AFTER_MS = 3_600_000;
@@ -36,7 +31,7 @@ public final class HttpSender {
   private final String url;
   private final Map<String, String> headers;
   private final @Nullable SSLContext tls;
-  private @Nullable HttpClient client;
+  private @Nullable OutboundHttp client;
 
   /// @param retryAfterMs the delay that `Retry-After` requests, or 0
   public record Reply(int status, byte[] body, long retryAfterMs) {
@@ -62,31 +57,12 @@ public final class HttpSender {
   /// @throws IOException where there is none
   public Reply post(String path, String type, byte[] body)
       throws IOException, InterruptedException {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(url + path))
-            .header("User-Agent", "Millrace")
-            .header("Content-Type", type)
-            .header("Content-Encoding", "gzip")
-            .POST(HttpRequest.BodyPublishers.ofByteArray(packed(body)));
-    headers.forEach(request::setHeader);
-    var pending =
-        client()
-            .sendAsync(
-                request.build(),
-                BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_ANSWER_BYTES));
-    try {
-      // HttpRequest's own timeout would not cover the response body.
-      HttpResponse<byte[]> response = pending.get(ANSWER.toSeconds(), TimeUnit.SECONDS);
-      String retryAfter = response.headers().firstValue("Retry-After").orElse("0");
-      return new Reply(
-          response.statusCode(), response.body(), retryAfterMs(retryAfter, Instant.now()));
-    } catch (ExecutionException e) {
-      throw new IOException(e.getCause());
-    } catch (TimeoutException e) {
-      throw new IOException("no response within " + ANSWER.toSeconds() + " s", e);
-    } finally {
-      pending.cancel(true);
-    }
+    Map<String, String> all =
+        new LinkedHashMap<>(Map.of("Content-Type", type, "Content-Encoding", "gzip"));
+    all.putAll(headers);
+    var response = client().post(URI.create(url + path), all, packed(body));
+    return new Reply(
+        response.status(), response.body(), retryAfterMs(response.retryAfter(), Instant.now()));
   }
 
   /// Parses seconds or an HTTP date. Returns 0 for anything else.
@@ -113,21 +89,11 @@ public final class HttpSender {
   }
 
   /// Made when first needed: its classes take their time.
-  private synchronized HttpClient client() {
-    HttpClient known = client;
-    if (known == null) {
-      HttpClient.Builder builder =
-          HttpClient.newBuilder()
-              .version(HttpClient.Version.HTTP_1_1)
-              .followRedirects(HttpClient.Redirect.NEVER)
-              .connectTimeout(CONNECT);
-      if (tls != null) {
-        builder.sslContext(tls);
-      }
-      known = builder.build();
-      client = known;
+  private synchronized OutboundHttp client() {
+    if (client == null) {
+      client = new OutboundHttp(tls, CONNECT, ANSWER, MOST_ANSWER_BYTES);
     }
-    return known;
+    return client;
   }
 
   /// Reads stores as Kafka's clients do.

@@ -42,6 +42,7 @@ final class NettyNetwork implements Network {
 
   private final Transport transport;
   private final LoopbackRoutes routes = LoopbackRoutes.ofProcess();
+  private final AddressFailover failover = new AddressFailover();
   private final EventLoopGroup group;
   private final List<NettyLoop> loops;
   private final ThreadWorkers resolvers;
@@ -152,11 +153,15 @@ final class NettyNetwork implements Network {
           }
           attach(on, channel, handler);
         };
+    AddressFailover.Attempt attempt =
+        (address, connected, failed) ->
+            connect(
+                on, new InetSocketAddress(address, port), timeoutMs, prepare, connected, failed);
     @Nullable InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
     if (literal != null) {
-      connect(on, new InetSocketAddress(literal, port), timeoutMs, prepare, handler);
+      attempt.connect(literal, () -> {}, handler::onClose);
     } else {
-      resolve(on, host, port, timeoutMs, prepare, handler);
+      resolve(on, host, port, attempt, handler);
     }
   }
 
@@ -177,15 +182,14 @@ final class NettyNetwork implements Network {
       NettyLoop loop,
       String host,
       int port,
-      int timeoutMs,
-      Consumer<Channel> prepare,
+      AddressFailover.Attempt attempt,
       ConnectionHandler handler) {
     resolvers.execute(() -> {
-      InetSocketAddress address = new InetSocketAddress(host, port);
-      if (address.isUnresolved()) {
-        loop.execute(() -> handler.onClose(new UnknownHostException(host)));
-      } else {
-        connect(loop, address, timeoutMs, prepare, handler);
+      try {
+        failover.connect(
+            host + ":" + port, List.of(InetAddress.getAllByName(host)), attempt, handler::onClose);
+      } catch (UnknownHostException e) {
+        loop.execute(() -> handler.onClose(e));
       }
     });
   }
@@ -195,7 +199,8 @@ final class NettyNetwork implements Network {
       InetSocketAddress address,
       int timeoutMs,
       Consumer<Channel> prepare,
-      ConnectionHandler handler) {
+      Runnable onConnected,
+      Consumer<@Nullable Throwable> onFailure) {
     new Bootstrap()
         .group(loop.netty())
         .channel(transport.channel())
@@ -210,9 +215,11 @@ final class NettyNetwork implements Network {
             })
         .connect(routes.route(address))
         .addListener(connected -> {
-          if (!connected.isSuccess()) {
+          if (connected.isSuccess()) {
+            onConnected.run();
+          } else {
             Throwable why = connected.cause();
-            loop.execute(() -> handler.onClose(reason(why, address, timeoutMs)));
+            loop.execute(() -> onFailure.accept(reason(why, address, timeoutMs)));
           }
         });
   }

@@ -3,14 +3,16 @@ package io.millrace.console.records.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.console.records.schema.RegisteredSchema.Reference;
+import io.millrace.network.http.OutboundHttp;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// A schema registry that speaks Confluent's REST API. Thread-safe.
 final class SchemaRegistry {
 
-  private static final int TIMEOUT_MS = 3_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int MOST_BYTES = 8 << 20;
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -26,6 +28,7 @@ final class SchemaRegistry {
   private static final Set<Integer> NO_SCHEMA = Set.of(400, 403, 404, 422);
 
   private final RegistrySettings settings;
+  private final OutboundHttp http = new OutboundHttp(null, TIMEOUT, TIMEOUT, MOST_BYTES);
 
   /// The index of the URL that responded last.
   private volatile int current;
@@ -106,10 +109,7 @@ final class SchemaRegistry {
       try {
         return fetch(urls.get(index).resolve(path));
       } catch (IOException e) {
-        if (Thread.interrupted()) {
-          // A cancelled search is not a failure of the registry.
-          throw new InterruptedException();
-        }
+
         current = (index + 1) % urls.size();
         if (attempt == urls.size()) {
           throw e;
@@ -118,31 +118,20 @@ final class SchemaRegistry {
     }
   }
 
-  /// `HttpClient` would reject host names with underscores, and wait forever for a stalled body.
-  private byte @Nullable [] fetch(URI url) throws IOException {
-    var http = (HttpURLConnection) url.toURL().openConnection();
-    http.setConnectTimeout(TIMEOUT_MS);
-    http.setReadTimeout(TIMEOUT_MS);
-    http.setInstanceFollowRedirects(false);
-    http.setRequestProperty("Accept", "application/vnd.schemaregistry.v1+json, application/json");
+  private byte @Nullable [] fetch(URI url) throws IOException, InterruptedException {
+    Map<String, String> headers = new HashMap<>();
+    headers.put("Accept", "application/vnd.schemaregistry.v1+json, application/json");
     if (settings.authorization() != null) {
-      http.setRequestProperty("Authorization", settings.authorization());
+      headers.put("Authorization", settings.authorization());
     }
-    int status = http.getResponseCode();
-    if (status != 200) {
-      http.disconnect();
-      if (NO_SCHEMA.contains(status)) {
-        return null;
-      }
-      throw new IOException("The schema registry answers with status " + status);
+    var response = http.get(url, headers);
+    if (NO_SCHEMA.contains(response.status())) {
+      return null;
     }
-    try (InputStream body = http.getInputStream()) {
-      byte[] answer = body.readNBytes(MOST_BYTES + 1);
-      if (answer.length > MOST_BYTES) {
-        throw new IOException("The schema registry gives more than " + MOST_BYTES + " bytes");
-      }
-      return answer;
+    if (response.status() != 200) {
+      throw new IOException("The schema registry answers with status " + response.status());
     }
+    return response.body();
   }
 
   private static String encoded(String name) {
