@@ -7,7 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Says in the log that this node does not hear the leader of the metadata log any more, and when
-/// it does again: one line each. Belongs to the loop `raft`.
+/// it does again: one line each, and another when the reasons have changed. Belongs to the loop
+/// `raft`.
 final class FollowWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger(FollowWatch.class);
@@ -15,11 +16,17 @@ final class FollowWatch {
   /// Longer than an election takes on quick links.
   private static final long WORTH_A_LINE_NANOS = 5_000_000_000L;
 
+  private static final long MIN_REPEAT_NANOS = 15_000_000_000L;
+
   private final Clock clock;
+  private final ControllerFailures failures;
+  private String loggedReasons = "";
+  private long loggedNanos;
   private volatile @Nullable Long heardNanos;
   private volatile boolean lags;
 
-  FollowWatch(Clock clock) {
+  FollowWatch(Clock clock, ControllerFailures failures) {
+    this.failures = failures;
     this.clock = clock;
   }
 
@@ -43,17 +50,24 @@ final class FollowWatch {
     long now = clock.nanos();
     if (heardNanos == null) {
       heardNanos = now;
-    } else if (!lags && now - heardNanos >= WORTH_A_LINE_NANOS) {
+    } else if (lags ? hasNewReasons(now) : now - heardNanos >= WORTH_A_LINE_NANOS) {
+      loggedReasons = failures.describe();
+      loggedNanos = now;
       lags = true;
       LOG.warn(
           "This node does not follow the metadata log: {} for {} ms. It works with what it knows, up"
-              + " to offset {}",
+              + " to offset {}{}",
           leaderId < 0
               ? "no controller has named a leader"
               : "controller " + leaderId + ", the leader, has not answered",
           (now - heardNanos) / 1_000_000,
-          highWatermark.orElse(0));
+          highWatermark.orElse(0),
+          loggedReasons);
     }
+  }
+
+  private boolean hasNewReasons(long now) {
+    return now - loggedNanos >= MIN_REPEAT_NANOS && !failures.describe().equals(loggedReasons);
   }
 
   /// Any thread.
