@@ -6,6 +6,7 @@ import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.OutputType;
 import io.millrace.cli.command.Version;
+import io.millrace.cli.input.JaasFile;
 import io.millrace.cli.node.PlainStart;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ public final class Main {
 
   public static void main(String[] args) {
     Console console = Console.system();
+    if (System.getProperty("java.security.auth.login.config") instanceof String file) {
+      JaasFile.install(file);
+    }
     int status = run(console, args);
     // A reader such as `head` may close its pipe early, but a truncated file is a failure.
     if (console.out().checkError() && OutputType.ofStdout() == OutputType.FILE) {

@@ -8,7 +8,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
+import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
 import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
@@ -19,54 +22,61 @@ import org.jspecify.annotations.Nullable;
 public final class Authentication {
 
   /// For listeners that ask for no proof.
-  public static final Authentication NONE = new Authentication("DEFAULT");
+  public static final Authentication NONE = of(SecurityProtocol.PLAINTEXT, Map.of());
 
-  private final DefaultKafkaPrincipalBuilder principals;
+  /// For a new connection. A SASL listener keeps this principal only until the client
+  /// authenticates.
+  private final KafkaPrincipalBuilder connectionPrincipals;
+
+  private final KafkaPrincipalBuilder principals;
   private final SignInObserver observer;
 
-  /// @param mappingRules `ssl.principal.mapping.rules`
-  /// @throws IllegalArgumentException where they are none
-  public Authentication(String mappingRules) {
-    this(
-        new DefaultKafkaPrincipalBuilder(null, SslPrincipalMapper.fromRules(mappingRules)),
-        SignInObserver.NONE);
-  }
-
-  private Authentication(DefaultKafkaPrincipalBuilder principals, SignInObserver observer) {
+  private Authentication(
+      KafkaPrincipalBuilder connectionPrincipals,
+      KafkaPrincipalBuilder principals,
+      SignInObserver observer) {
+    this.connectionPrincipals = connectionPrincipals;
     this.principals = principals;
     this.observer = observer;
   }
 
+  /// @param settings of the listener
+  /// @throws IllegalArgumentException for invalid mapping rules
+  /// @throws KafkaException if the principal builder cannot be used
+  public static Authentication of(SecurityProtocol protocol, Map<String, ?> settings) {
+    boolean sasl = NodeCredentials.isNeeded(protocol);
+    boolean kerberos =
+        sasl
+            && settings.get(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG)
+                instanceof List<?> enabled
+            && enabled.contains(SaslConfigs.GSSAPI_MECHANISM);
+    String tlsRules =
+        protocol == SecurityProtocol.SSL
+            ? String.valueOf(settings.get(BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG))
+            : "DEFAULT";
+    var standard =
+        new DefaultKafkaPrincipalBuilder(
+            kerberos ? KerberosTickets.names(settings) : null,
+            SslPrincipalMapper.fromRules(tlsRules));
+    KafkaPrincipalBuilder configured = PrincipalBuilders.of(settings, standard);
+    return new Authentication(sasl ? standard : configured, configured, SignInObserver.NONE);
+  }
+
   /// The same, with somebody who hears who signs in.
   public Authentication observedBy(SignInObserver other) {
-    return new Authentication(principals, other);
+    return new Authentication(connectionPrincipals, principals, other);
   }
 
-  /// For listeners at which clients sign in by SASL.
-  ///
-  /// @param settings of the listener
-  /// @throws IllegalArgumentException where the names of Kerberos users cannot be told by them
-  public static Authentication bySasl(Map<String, ?> settings) {
-    return settings.get(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG)
-                instanceof List<?> enabled
-            && enabled.contains(SaslConfigs.GSSAPI_MECHANISM)
-        ? new Authentication(
-            new DefaultKafkaPrincipalBuilder(
-                KerberosTickets.names(settings), SslPrincipalMapper.fromRules("DEFAULT")),
-            SignInObserver.NONE)
-        : NONE;
-  }
-
-  /// The principal of a client: the name in its certificate, or ANONYMOUS.
+  /// The principal of a client: by default the name in its certificate, or ANONYMOUS.
   ///
   /// @param tls the client's session; null where it is not encrypted
   /// @throws KafkaException where no mapping rule fits the certificate
   public KafkaPrincipal principal(@Nullable SSLSession tls, InetAddress address, String listener) {
     if (tls == null) {
-      return KafkaPrincipal.ANONYMOUS;
+      return connectionPrincipals.build(new PlaintextAuthenticationContext(address, listener));
     }
     KafkaPrincipal principal =
-        principals.build(new SslAuthenticationContext(tls, address, listener));
+        connectionPrincipals.build(new SslAuthenticationContext(tls, address, listener));
     if (!principal.equals(KafkaPrincipal.ANONYMOUS)) {
       observer.signedIn(principal, address, listener, "TLS");
     }

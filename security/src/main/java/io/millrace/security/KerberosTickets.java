@@ -31,11 +31,8 @@ final class KerberosTickets {
   static SaslMechanisms.Way way(SaslCallbacks callbacks) {
     String mechanism = SaslConfigs.GSSAPI_MECHANISM;
     List<AppConfigurationEntry> jaas = callbacks.jaas(mechanism);
-    if (jaas.isEmpty()) {
-      throw new ConfigException(
-          "gssapi.sasl.jaas.config must name the node's keytab, and needs the listener's prefix");
-    }
-    Subject node = logIn(jaas);
+
+    Subject node = logIn(jaas, callbacks.settings());
     KerberosName principal =
         KerberosName.parse(node.getPrincipals(KerberosPrincipal.class).iterator().next().getName());
     Object service = callbacks.setting(mechanism, SaslConfigs.SASL_KERBEROS_SERVICE_NAME);
@@ -50,7 +47,7 @@ final class KerberosTickets {
         () -> new KerberosServer(node, principal, made.handler()), true, made.handler()::close);
   }
 
-  private static Subject logIn(List<AppConfigurationEntry> jaas) {
+  private static Subject logIn(List<AppConfigurationEntry> jaas, Map<String, ?> settings) {
     List<AppConfigurationEntry> accepting = new ArrayList<>();
     for (AppConfigurationEntry entry : jaas) {
       if (!entry.getLoginModuleName().equals(MODULE)) {
@@ -74,7 +71,9 @@ final class KerberosTickets {
       return login.getSubject();
     } catch (LoginException e) {
       throw new ConfigException(
-          "gssapi.sasl.jaas.config leads to no key of this node: " + e.getMessage());
+          JaasEntries.source(SaslConfigs.GSSAPI_MECHANISM, settings)
+              + " leads to no key of this node: "
+              + e.getMessage());
     }
   }
 

@@ -5,7 +5,9 @@ import io.millrace.metadata.peer.SaslTokens;
 import io.millrace.runtime.Entropy;
 import io.millrace.runtime.Invariant;
 import java.net.InetAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
@@ -16,7 +18,6 @@ import javax.security.auth.login.LoginException;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
@@ -36,13 +37,17 @@ public final class LoginCredentials implements PeerCredentials, AutoCloseable {
 
   private final String mechanism;
   private final Map<String, Object> clientSettings;
+  private final Map<String, ?> listenerSettings;
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile @Nullable LoginManager login;
   private volatile @Nullable Executor tokenMaker;
 
   /// @param mechanism GSSAPI or OAUTHBEARER
   /// @param clientSettings `sasl.*`, as Kafka's clients take them
-  LoginCredentials(String mechanism, Map<String, Object> clientSettings) {
+  /// @param listenerSettings for custom login classes, which may have settings of their own
+  LoginCredentials(
+      String mechanism, Map<String, Object> clientSettings, Map<String, ?> listenerSettings) {
+    this.listenerSettings = listenerSettings;
     this.mechanism = mechanism;
     this.clientSettings = clientSettings;
   }
@@ -57,14 +62,19 @@ public final class LoginCredentials implements PeerCredentials, AutoCloseable {
       AllowedUrls.forGood(url);
     }
     try {
-      Map<String, Object> values = new ConfigDef().withClientSaslSupport().parse(clientSettings);
+      Map<String, Object> values = new HashMap<>(listenerSettings);
+      // The mechanism's overrides are already part of the client settings.
+      values
+          .keySet()
+          .removeIf(key -> key.startsWith(mechanism.toLowerCase(Locale.ROOT) + ".sasl."));
+      values.putAll(new ConfigDef().withClientSaslSupport().parse(clientSettings));
       login =
           LoginManager.acquireLoginManager(
               JaasContext.loadClientContext(values),
               mechanism,
               isKerberos() ? KerberosLogin.class : OAuthBearerRefreshingLogin.class,
               values);
-    } catch (LoginException | KafkaException | IllegalArgumentException e) {
+    } catch (LoginException | RuntimeException | LinkageError e) {
       throw new ConfigException(
           "it gets no " + (isKerberos() ? "Kerberos ticket: " : "token: ") + reason(e));
     }

@@ -177,19 +177,13 @@ public final class NodeCredentials {
             mechanism,
             String.valueOf(entry.getOptions().get("username")),
             String.valueOf(entry.getOptions().get("password")))
-        : new LoginCredentials(mechanism, clientSettings(mechanism, entry, settings));
+        : new LoginCredentials(mechanism, clientSettings(mechanism, entry, settings), settings);
   }
 
   /// The entry that says who this node is.
   private static AppConfigurationEntry entry(
       ListenerName listener, String key, String mechanism, Map<String, ?> settings) {
-    List<AppConfigurationEntry> entries;
-    try {
-      entries = JaasContext.loadServerContext(listener, mechanism, settings).configurationEntries();
-    } catch (IllegalArgumentException _) {
-      // Its message may quote parts of a password.
-      entries = List.of();
-    }
+    List<AppConfigurationEntry> entries = JaasEntries.load(listener, mechanism, settings);
     String module = module(mechanism);
     for (AppConfigurationEntry entry : entries) {
       Map<String, ?> options = entry.getOptions();
@@ -207,13 +201,14 @@ public final class NodeCredentials {
       }
     }
     throw new ConfigException(
-        "%ssasl.jaas.config must say who this node is, since %s is %s. Write it with the login module %s required%s;"
+        "%ssasl.jaas.config must say who this node is, since %s is %s. Write it with the login module %s required%s; %s"
             .formatted(
                 listener.saslMechanismConfigPrefix(mechanism),
                 key,
                 mechanism,
                 module,
-                usualOptions(mechanism)));
+                usualOptions(mechanism),
+                JaasEntries.alternative(listener)));
   }
 
   private static String module(String mechanism) {

@@ -1,5 +1,6 @@
 package io.millrace.security;
 
+import io.millrace.metadata.config.Plugins;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -59,7 +60,8 @@ final class OAuthTokens implements AuthenticateCallbackHandler {
     JwtValidator validator =
         callbacks.setting(MECHANISM, SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS)
                 instanceof Class<?> type
-            ? Utils.newInstance(type.asSubclass(JwtValidator.class))
+            ? Plugins.create(
+                SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS, type, JwtValidator.class, _ -> {})
             : new DefaultJwtValidator();
     List<AppConfigurationEntry> jaas = callbacks.jaas(MECHANISM);
     try {

@@ -1,5 +1,6 @@
 package io.millrace.security;
 
+import io.millrace.metadata.config.Plugins;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.ClusterResource;
 import org.apache.kafka.common.Endpoint;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
@@ -74,31 +74,11 @@ public final class PluggedAuthorization implements Authorization, AutoCloseable 
       String className, Map<String, ?> settings, Time time, String role) {
     return new PluggedAuthorization(
         Plugin.wrapInstance(
-            authorizer(className, settings), new Metrics(time), CLASS_NAME, "role", role));
-  }
-
-  /// Tries the settings of an authorizer, without effect.
-  ///
-  /// @throws IllegalArgumentException that says why the node could not start with them
-  public static void check(String className, Map<String, ?> settings) {
-    Utils.closeQuietly(authorizer(className, settings), "authorizer");
-  }
-
-  private static Authorizer authorizer(String className, Map<String, ?> settings) {
-    Authorizer authorizer;
-    try {
-      authorizer = Utils.newInstance(className, Authorizer.class);
-    } catch (ClassNotFoundException e) {
-      throw new IllegalArgumentException("it is not on the class path", e);
-    } catch (KafkaException | ClassCastException e) {
-      throw new IllegalArgumentException("it is no authorizer of Kafka's that can be made", e);
-    }
-    try {
-      authorizer.configure(settings);
-    } catch (RuntimeException e) {
-      throw new IllegalArgumentException("it refuses its settings: " + e.getMessage(), e);
-    }
-    return authorizer;
+            Plugins.create(CLASS_NAME, className, Authorizer.class, settings),
+            new Metrics(time),
+            CLASS_NAME,
+            "role",
+            role));
   }
 
   /// Has the controller of this process take the changes of ACLs.

@@ -1,24 +1,22 @@
 package io.millrace.security;
 
+import io.millrace.metadata.config.Plugins;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import javax.security.auth.login.AppConfigurationEntry;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ListenerName;
-import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramServerCallbackHandler;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.security.CredentialProvider;
 import org.apache.kafka.server.config.DelegationTokenManagerConfigs;
 import org.jspecify.annotations.Nullable;
@@ -96,36 +94,34 @@ final class SaslCallbacks {
   /// @param usual made where the settings name no class
   Made make(String mechanism, Supplier<AuthenticateCallbackHandler> usual) {
     Class<?> named = named(mechanism);
-    AuthenticateCallbackHandler handler;
-    try {
-      handler =
-          named == null
-              ? usual.get()
-              : Utils.newInstance(named.asSubclass(AuthenticateCallbackHandler.class));
-    } catch (KafkaException | ClassCastException e) {
-      throw new ConfigException(CLASS, named, "it cannot be used: " + e.getMessage());
+    List<AppConfigurationEntry> jaas = jaas(mechanism);
+    if (named != null) {
+      String key = listener.saslMechanismConfigPrefix(mechanism) + CLASS;
+      return new Made(
+          Plugins.create(
+              key,
+              named,
+              AuthenticateCallbackHandler.class,
+              plugin -> plugin.configure(settings, mechanism, jaas)),
+          true);
     }
-    handler.configure(settings, mechanism, jaas(mechanism));
-    return new Made(handler, named != null);
+    AuthenticateCallbackHandler handler = usual.get();
+    handler.configure(settings, mechanism, jaas);
+    return new Made(handler, false);
   }
 
   /// What the JAAS text says for a mechanism; nothing where there is none and none is needed.
   List<AppConfigurationEntry> jaas(String mechanism) {
-    boolean needed = mechanism.equals(PlainSaslServer.PLAIN_MECHANISM) && named(mechanism) == null;
-    if (!needed
-        && settings.get(mechanism.toLowerCase(Locale.ROOT) + "." + SaslConfigs.SASL_JAAS_CONFIG)
-            == null) {
-      return List.of();
-    }
-    try {
-      return JaasContext.loadServerContext(listener, mechanism, settings).configurationEntries();
-    } catch (IllegalArgumentException e) {
+    boolean needed =
+        mechanism.equals(SaslConfigs.GSSAPI_MECHANISM)
+            || (mechanism.equals(PlainSaslServer.PLAIN_MECHANISM) && named(mechanism) == null);
+    List<AppConfigurationEntry> entries = JaasEntries.load(listener, mechanism, settings);
+    if (needed && entries.isEmpty()) {
       throw new ConfigException(
-          listener.configPrefix()
-              + mechanism.toLowerCase(Locale.ROOT)
-              + ".sasl.jaas.config is missing or wrong: "
-              // It quotes words that it does not understand: parts of a password, perhaps.
-              + String.valueOf(e.getMessage()).replaceAll("'.*'", "[hidden]"));
+          listener.saslMechanismConfigPrefix(mechanism)
+              + "sasl.jaas.config is missing. "
+              + JaasEntries.alternative(listener));
     }
+    return entries;
   }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -105,12 +106,16 @@ class PluggedAuthorizationTest {
   @Test
   void saysWhyAnAuthorizerCannotBeUsed() {
     for (String name : Set.of("com.example.Missing", "java.lang.String")) {
-      assertThatThrownBy(() -> PluggedAuthorization.check(name, Map.of()))
-          .isInstanceOf(IllegalArgumentException.class);
+      assertThatThrownBy(() -> PluggedAuthorization.of(name, Map.of(), Time.SYSTEM, "broker"))
+          .isInstanceOf(ConfigException.class)
+          .hasMessageContaining(name);
     }
     assertThatThrownBy(() ->
-            PluggedAuthorization.check(
-                StandardAuthorizer.class.getName(), Map.of("super.users", "no-type")))
-        .hasMessageContaining("refuses its settings");
+            PluggedAuthorization.of(
+                StandardAuthorizer.class.getName(),
+                Map.of("super.users", "no-type"),
+                Time.SYSTEM,
+                "broker"))
+        .hasMessageContainingAll("authorizer.class.name", "no-type");
   }
 }

@@ -84,7 +84,7 @@ public final class ListenerSecurity {
   }
 
   private Map<String, ?> settings(ListenerName listener) {
-    return config.values().valuesWithPrefixOverride(listener.configPrefix());
+    return config.values().ofListener(listener);
   }
 
   private boolean isOfNodes(ListenerName listener) {
@@ -230,15 +230,8 @@ public final class ListenerSecurity {
 
   /// Who the clients of a listener are.
   Authentication authentication(ListenerName listener) {
-    return switch (protocols.getOrDefault(listener, SecurityProtocol.PLAINTEXT)) {
-      case PLAINTEXT -> Authentication.NONE;
-      case SSL ->
-          new Authentication(
-              String.valueOf(
-                  settings(listener)
-                      .get(BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG)));
-      case SASL_PLAINTEXT, SASL_SSL -> Authentication.bySasl(settings(listener));
-    };
+    return Authentication.of(
+        protocols.getOrDefault(listener, SecurityProtocol.PLAINTEXT), settings(listener));
   }
 
   /// The ways to other nodes.

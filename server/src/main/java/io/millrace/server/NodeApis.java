@@ -89,7 +89,7 @@ final class NodeApis {
     forwardConnection =
         new LeaderConnection(
             controllers, forwardLoop, quorum.controllers(), "forwarding-" + config.nodeId());
-    envelopes = new EnvelopeRoute(forwardLoop, forwardConnection);
+    envelopes = new EnvelopeRoute(forwardLoop, forwardConnection, config::principalSerde);
     slowLane = WorkerShare.forClients(world.workers());
     sessions =
         new FetchSessions(

@@ -536,6 +536,7 @@ public final class NodeAssembly {
     quorumNode.stop(() ->
         dutyLoop.execute(() -> {
           close(ListenerRole.CONTROLLER);
+          quotas.close();
           LogDirectories logs = directories;
           if (logs == null) {
             onStopped.accept(null);

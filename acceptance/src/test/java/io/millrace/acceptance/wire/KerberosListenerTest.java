@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -50,19 +51,26 @@ class KerberosListenerTest {
         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
         super.users=User:ANONYMOUS;User:alice-of-office
         listener.name.clients.sasl.enabled.mechanisms=GSSAPI
-        listener.name.clients.gssapi.sasl.jaas.config=%s
         sasl.kerberos.service.name=kafka
         sasl.kerberos.principal.to.local.rules=RULE:[2:$1-of-$2](.*-of-office),DEFAULT
         """
-            .formatted(
-                PORTS.get(0),
-                CLIENTS,
-                PORTS.get(2),
-                DIRECTORY.resolve("data"),
-                MODULE.formatted(kdc.principal("kafka/localhost"), kdc.full("kafka/localhost"))));
+            .formatted(PORTS.get(0), CLIENTS, PORTS.get(2), DIRECTORY.resolve("data")));
+    Path jaas =
+        Files.writeString(
+            DIRECTORY.resolve("jaas.conf"),
+            "KafkaServer { %s required; %s };"
+                .formatted(
+                    PlainLoginModule.class.getName(),
+                    MODULE.formatted(
+                        kdc.principal("kafka/localhost"), kdc.full("kafka/localhost"))));
     node =
         Millrace.command("start", "-c", properties.toString())
-            .with("MILLRACE_OPTS", "-Djava.security.krb5.conf=" + kdc.config())
+            .with(
+                "MILLRACE_OPTS",
+                "-Djava.security.krb5.conf="
+                    + kdc.config()
+                    + " -Djava.security.auth.login.config="
+                    + jaas)
             .start();
     Await.untilTrue("the node is ready", () -> (node.out() + node.err()).contains("ready on"));
   }

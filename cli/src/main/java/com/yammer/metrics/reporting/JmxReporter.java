@@ -17,6 +17,12 @@ public class JmxReporter extends AbstractReporter implements MetricsRegistryList
     super(registry);
   }
 
+  /// Yammer's `Metrics` calls this when a plug-in first uses it.
+  public static void startDefault(MetricsRegistry registry) {}
+
+  /// Yammer's `Metrics` calls this from its shutdown hook.
+  public static void shutdownDefault() {}
+
   public void start() {}
 
   @Override

@@ -11,6 +11,7 @@ import io.millrace.server.NodeStartException;
 import io.millrace.server.config.InvalidConfiguration;
 import io.millrace.server.config.ModuleKeys;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.PluginChecks;
 import io.millrace.tiering.store.open.SegmentStores;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ final class ConfigurationCheck {
     }
     NodeProcess.exports(config);
     checkStore(config);
-    checkListeners(config);
+    checkSecurity(config);
     checkLogFile(config);
     console.line("The configuration is valid: node " + config.nodeId() + ", " + config.roles());
     console.line("  listeners " + config.properties().getOrDefault("listeners", "by default"));
@@ -54,11 +55,12 @@ final class ConfigurationCheck {
     return usable ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private static void checkListeners(NodeConfig config) {
+  private static void checkSecurity(NodeConfig config) {
     try {
       ListenerSecurity.check(config);
       WebConsole.check(config);
-    } catch (NodeStartException | IOException e) {
+      PluginChecks.instantiateAll(config.values());
+    } catch (ConfigException | NodeStartException | IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "the node cannot start: " + e.getMessage(), "", e);
     }
   }

@@ -4,6 +4,7 @@ import com.yammer.metrics.core.MetricsRegistry;
 import io.millrace.metadata.balance.RegionPlacer;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
+import io.millrace.metadata.config.Plugins;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.link.LinkedTopic;
@@ -16,6 +17,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -55,6 +57,8 @@ import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.apache.kafka.server.fault.FaultHandler;
+import org.apache.kafka.server.policy.AlterConfigPolicy;
+import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +89,7 @@ public final class ControllerHost implements AutoCloseable {
   private final BrokerSessionLengths sessions;
   private final MetricsRegistry metrics;
   private final DelegationTokenCache tokens;
+  private final List<AutoCloseable> policies = new ArrayList<>();
   private volatile boolean closed;
 
   private ControllerHost(
@@ -146,11 +151,23 @@ public final class ControllerHost implements AutoCloseable {
     MetricsRegistry registry = new MetricsRegistry();
     int sessionTimeoutMs = config.getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
     DelegationTokenCache tokens = new DelegationTokenCache(ScramMechanism.mechanismNames());
+    var topicPolicy =
+        Plugins.create(
+            config,
+            ServerLogConfigs.CREATE_TOPIC_POLICY_CLASS_NAME_CONFIG,
+            CreateTopicPolicy.class);
+    var configPolicy =
+        Plugins.create(
+            config,
+            ServerLogConfigs.ALTER_CONFIG_POLICY_CLASS_NAME_CONFIG,
+            AlterConfigPolicy.class);
     QuorumController.Builder builder =
         new QuorumController.Builder(identity.nodeId(), identity.clusterId())
             .setTime(time)
             .setThreadNamePrefix("controller-")
             .setConfigSchema(schema)
+            .setCreateTopicPolicy(topicPolicy)
+            .setAlterConfigPolicy(configPolicy)
             .setRaftClient(raft.client())
             .setQuorumFeatures(
                 new QuorumFeatures(
@@ -194,6 +211,8 @@ public final class ControllerHost implements AutoCloseable {
               image,
               registry,
               tokens);
+      topicPolicy.ifPresent(host.policies::add);
+      configPolicy.ifPresent(host.policies::add);
       host.loop.execute(host::tellThatItRuns);
       return host;
     } catch (Exception e) {
@@ -364,6 +383,7 @@ public final class ControllerHost implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    policies.forEach(Plugins::close);
     metrics.shutdown();
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
@@ -61,6 +62,11 @@ public final class ClientQuotas implements ImageListener {
   public void plug(PluggedQuotas deciding) {
     plugged = deciding;
     change(deciding);
+  }
+
+  /// Closes the plug-in, if there is one.
+  public void close() {
+    Utils.closeQuietly(plugged, "quota callback");
   }
 
   @Override

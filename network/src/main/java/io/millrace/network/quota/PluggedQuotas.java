@@ -1,15 +1,16 @@
 package io.millrace.network.quota;
 
+import io.millrace.metadata.config.Plugins;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.Sanitizer;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.MetadataCache;
+import org.apache.kafka.server.config.QuotaConfig;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.apache.kafka.server.quota.ClientQuotaEntity.ConfigEntity;
 import org.apache.kafka.server.quota.ClientQuotaManager;
@@ -34,15 +35,15 @@ public final class PluggedQuotas implements QuotaRules, AutoCloseable {
 
   /// @param type a [ClientQuotaCallback]
   /// @param settings all of the node's
-  /// @throws IllegalArgumentException where it cannot be made
+  /// @throws org.apache.kafka.common.config.ConfigException where it cannot be made
   public static PluggedQuotas of(Class<?> type, Map<String, ?> settings, String clusterId) {
-    try {
-      ClientQuotaCallback callback = Utils.newInstance(type.asSubclass(ClientQuotaCallback.class));
-      callback.configure(settings);
-      return new PluggedQuotas(callback, clusterId);
-    } catch (RuntimeException e) {
-      throw new IllegalArgumentException(e.toString(), e);
-    }
+    return new PluggedQuotas(
+        Plugins.create(
+            QuotaConfig.CLIENT_QUOTA_CALLBACK_CLASS_CONFIG,
+            type,
+            ClientQuotaCallback.class,
+            settings),
+        clusterId);
   }
 
   /// @return whether other quotas may count now

@@ -3,21 +3,15 @@ package io.millrace.server.config;
 import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.metadata.balance.BalancerSettings;
-import io.millrace.network.quota.PluggedQuotas;
-import io.millrace.security.PluggedAuthorization;
-import io.millrace.server.api.data.ReplicaChoice;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.raft.KRaftConfigs;
 import org.apache.kafka.raft.QuorumConfig;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
-import org.apache.kafka.server.config.QuotaConfig;
 import org.apache.kafka.server.config.ReplicationConfigs;
-import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.storage.internals.log.CleanerConfig;
 
@@ -37,9 +31,7 @@ final class CrossChecks {
     storage(values, problems);
     timing(values, problems, warnings);
     connections(values, problems);
-    replicaSelector(values, problems);
-    authorizer(values, problems);
-    quotas(values, problems);
+    PluginChecks.checkClasses(values, problems);
     groups(values, problems);
     GroupChecks.run(values, problems);
     metrics(values, problems);
@@ -124,56 +116,6 @@ final class CrossChecks {
           values.originals().get(JournalSettings.BYTES),
           "cannot be used: " + e.getMessage(),
           "Remove it to have journals of 64 MiB");
-    }
-  }
-
-  private static void authorizer(KafkaValues values, Problems problems) {
-    String key = ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG;
-    String name = values.getString(key).trim();
-    if (name.isEmpty()) {
-      return;
-    }
-    try {
-      PluggedAuthorization.check(name, values.originals());
-    } catch (IllegalArgumentException e) {
-      problems.require(
-          false,
-          key,
-          name,
-          "cannot be used: " + e.getMessage(),
-          "Kafka's own is " + StandardAuthorizer.class.getName());
-    }
-  }
-
-  private static void quotas(KafkaValues values, Problems problems) {
-    String key = QuotaConfig.CLIENT_QUOTA_CALLBACK_CLASS_CONFIG;
-    Class<?> type = values.getClass(key);
-    if (type == null) {
-      return;
-    }
-    try {
-      PluggedQuotas.of(type, values.originals(), "").close();
-    } catch (IllegalArgumentException e) {
-      problems.require(
-          false,
-          key,
-          type.getName(),
-          "cannot be used: " + e.getMessage(),
-          "Remove it to have the quotas of the cluster's metadata");
-    }
-  }
-
-  private static void replicaSelector(KafkaValues values, Problems problems) {
-    String key = ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG;
-    try {
-      ReplicaChoice.selector(values.getString(key), values.originals());
-    } catch (IllegalArgumentException e) {
-      problems.require(
-          false,
-          key,
-          values.getString(key),
-          "cannot be used: " + e.getMessage(),
-          "Set org.apache.kafka.common.replica.RackAwareReplicaSelector, or remove it");
     }
   }
 

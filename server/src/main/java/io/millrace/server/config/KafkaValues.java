@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.raft.MetadataLogConfig;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
@@ -24,6 +25,21 @@ public final class KafkaValues extends AbstractKafkaConfig {
         populateSynonyms(properties),
         Utils.castToStringObjectMap(populateSynonyms(properties)),
         false);
+  }
+
+  /// The settings of one listener as Kafka passes them to security plug-ins: the parsed values with
+  /// the listener's overrides, and all unknown properties as they are written.
+  public Map<String, Object> ofListener(ListenerName listener) {
+    String prefix = listener.configPrefix();
+    Map<String, Object> settings = new HashMap<>(valuesWithPrefixOverride(prefix));
+    originals()
+        .forEach((key, value) -> {
+          String name = key.startsWith(prefix) ? key.substring(prefix.length()) : key;
+          if (!CONFIG_DEF.names().contains(KeyPolicy.withoutMechanism(name))) {
+            settings.put(key, value);
+          }
+        });
+    return settings;
   }
 
   /// What a topic gets where its own configuration says nothing, under topic-level names; what

@@ -39,17 +39,6 @@ final class KeyPolicy {
                                   .DEFAULT_REMOTE_LOG_METADATA_MANAGER_CLASS_NAME),
                   "the metadata of remote segments is kept in __remote_log_metadata only")),
           Map.entry(
-              "create.topic.policy.class.name",
-              new Refusal(SET, "policies for new topics are not there yet")),
-          Map.entry(
-              "alter.config.policy.class.name",
-              new Refusal(SET, "policies for configuration changes are not there yet")),
-          Map.entry(
-              "principal.builder.class",
-              new Refusal(
-                  value -> !value.endsWith("DefaultKafkaPrincipalBuilder"),
-                  "principals of your own making are not there yet")),
-          Map.entry(
               "security.providers", new Refusal(SET, "security providers are not there yet")));
 
   /// Known to Kafka, but without effect here: threads and buffers that this design does not have,
@@ -133,7 +122,7 @@ final class KeyPolicy {
   }
 
   /// The name of a listener's setting that may stand for one SASL mechanism only.
-  private static String withoutMechanism(String name) {
+  static String withoutMechanism(String name) {
     return MECHANISMS.stream()
         .filter(name::startsWith)
         .findFirst()
@@ -151,6 +140,7 @@ final class KeyPolicy {
       String ofListener = withoutMechanism(withoutListener(name));
       return ofListener.startsWith("ssl.")
               || ofListener.startsWith("sasl.")
+              || ofListener.equals("principal.builder.class")
               || ofListener.equals("connections.max.reauth.ms")
           ? isMeaningless(ofListener)
           : !SocketLimits.isOfListener(key);

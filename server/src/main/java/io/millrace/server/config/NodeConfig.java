@@ -1,6 +1,7 @@
 package io.millrace.server.config;
 
 import io.millrace.metadata.config.QuorumSettings;
+import io.millrace.security.PrincipalBuilders;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,7 +12,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.raft.QuorumConfig;
 
@@ -68,6 +72,7 @@ public final class NodeConfig {
   private final Listeners listeners;
   private final SocketLimits sockets;
   private final List<String> warnings;
+  private final Map<ListenerName, KafkaPrincipalSerde> serdes = new ConcurrentHashMap<>();
 
   NodeConfig(
       Map<String, String> properties,
@@ -120,6 +125,12 @@ public final class NodeConfig {
 
   public Listeners listeners() {
     return listeners;
+  }
+
+  /// Encodes a listener's principals in forwarded requests, with its `principal.builder.class`.
+  public KafkaPrincipalSerde principalSerde(ListenerName listener) {
+    return serdes.computeIfAbsent(
+        listener, name -> PrincipalBuilders.serde(values.ofListener(name)));
   }
 
   public SocketLimits sockets() {

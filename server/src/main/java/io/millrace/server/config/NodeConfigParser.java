@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.metadata.config.Plugins;
 import io.millrace.server.feature.builtin.Features;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,7 +68,9 @@ final class NodeConfigParser {
     @Nullable SocketLimits sockets = socketLimits(values);
     if (!unknown.isEmpty()) {
       warnings.add(
-          "Kafka does not know these properties, and they have no effect: "
+          (PluginChecks.hasThirdPartyClass(properties)
+                  ? "Kafka does not know these properties, so only plug-ins can use them: "
+                  : "Kafka does not know these properties, and they have no effect: ")
               + String.join(", ", unknown));
     }
     if (!ignored.isEmpty()) {
@@ -283,7 +286,14 @@ final class NodeConfigParser {
       if (definition.hasDefault()) {
         allowed += ", or remove the property for the default " + defaultOf(definition);
       }
-      problems.add(key, shown(definition, value), reasonOf(e), allowed);
+      problems.add(
+          key,
+          shown(definition, value),
+          reasonOf(e),
+          definition.type == ConfigDef.Type.CLASS ? Plugins.INSTALL : allowed);
+      return false;
+    } catch (LinkageError e) {
+      problems.add(key, value, Plugins.reason(e), Plugins.INSTALL);
       return false;
     }
   }
@@ -300,7 +310,7 @@ final class NodeConfigParser {
   }
 
   /// Kafka's message without the key and value that we name ourselves.
-  private static String reasonOf(ConfigException e) {
+  static String reasonOf(ConfigException e) {
     String message = String.valueOf(e.getMessage());
     int colon = message.indexOf(": ");
     return message.startsWith("Invalid value") && colon > 0

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.apache.kafka.server.quota.ClientQuotaEntity;
@@ -113,7 +114,7 @@ class PluggedQuotasTest {
   @Test
   void whatIsNoCallbackIsRefused() {
     assertThatThrownBy(() -> PluggedQuotas.of(String.class, Map.of(), ""))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("ClassCastException");
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("does not implement");
   }
 }

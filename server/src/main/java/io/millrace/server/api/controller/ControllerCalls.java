@@ -51,6 +51,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterClientQuotasRequest;
 import org.apache.kafka.common.requests.AlterClientQuotasResponse;
+import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.controller.EligibleLeaders;
@@ -67,6 +68,7 @@ public final class ControllerCalls {
   private final Reassignments reassignments;
   private final ControllerContexts contexts;
   private final Authorization authorization;
+  private final QuorumAuthorization quorumAuthorization;
   private final NodeConfig config;
   private final QuorumRequests raft;
   private final Map<ApiKeys, ControllerCall<ApiMessage>> calls = new EnumMap<>(ApiKeys.class);
@@ -104,6 +106,7 @@ public final class ControllerCalls {
     this.raft = raft;
     this.contexts = new ControllerContexts(clock, quotas);
     this.authorization = authorization;
+    this.quorumAuthorization = new QuorumAuthorization(authorization);
     this.config = config;
     topics();
     configs(loggers);
@@ -277,7 +280,7 @@ public final class ControllerCalls {
 
   private ControllerCall<ApiMessage> askRaft(AclOperation operation) {
     return (request, body, forwarded) -> {
-      authorization.requireOnCluster(request.caller(), operation);
+      quorumAuthorization.require(request.caller(), operation);
       // The quorum knows nothing of the brokers' listeners.
       ListenerName listener =
           forwarded ? config.listeners().controllerNames().getFirst() : request.listenerName();
@@ -290,6 +293,11 @@ public final class ControllerCalls {
   @SuppressWarnings("unchecked")
   private <Q extends ApiMessage> void put(ApiKeys api, ControllerCall<Q> call) {
     calls.put(api, (ControllerCall<ApiMessage>) call);
+  }
+
+  /// Decodes the principals of the envelopes that arrive at a listener.
+  KafkaPrincipalSerde principalSerde(ListenerName listener) {
+    return config.principalSerde(listener);
   }
 
   /// The APIs that can be asked for.

@@ -32,7 +32,8 @@ public final class EnvelopeHandler implements ApiHandler<EnvelopeRequestData> {
   @Override
   public void handle(Request envelope, EnvelopeRequestData body, Responder out) {
     authorization.requireOnCluster(envelope.caller(), AclOperation.CLUSTER_ACTION);
-    Envelopes.Opened opened = Envelopes.open(envelope, body);
+    Envelopes.Opened opened =
+        Envelopes.open(envelope, body, calls.principalSerde(envelope.listenerName()));
     calls
         .apply(opened.request(), opened.body(), true)
         .whenComplete((response, failure) ->

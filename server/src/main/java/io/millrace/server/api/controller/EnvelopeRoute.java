@@ -10,14 +10,17 @@ import io.millrace.network.request.Request;
 import io.millrace.runtime.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
@@ -31,9 +34,14 @@ public final class EnvelopeRoute implements ControllerRoute, ImageListener {
 
   private final EventLoop loop;
   private final LeaderConnection leader;
+  private final Function<ListenerName, KafkaPrincipalSerde> principals;
 
   /// @param loop the connection's
-  public EnvelopeRoute(EventLoop loop, LeaderConnection leader) {
+  public EnvelopeRoute(
+      EventLoop loop,
+      LeaderConnection leader,
+      Function<ListenerName, KafkaPrincipalSerde> principals) {
+    this.principals = principals;
     this.loop = loop;
     this.leader = leader;
   }
@@ -50,7 +58,10 @@ public final class EnvelopeRoute implements ControllerRoute, ImageListener {
   public CompletionStage<Done> ask(Request request, ApiMessage body, int timeoutMs) {
     CompletableFuture<Done> answer = new CompletableFuture<>();
     PeerRequest sent =
-        PeerRequest.of(request.caller().isNode() ? body : Envelopes.wrap(request, body));
+        PeerRequest.of(
+            request.caller().isNode()
+                ? body
+                : Envelopes.wrap(request, body, principals.apply(request.listenerName())));
     loop.execute(() ->
         leader.send(
             sent,

@@ -25,7 +25,6 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
-import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 
 /// What is inside Kafka's Envelope, both ways: requests and answers with their headers, as they
 /// would stand on the client's own connection.
@@ -37,9 +36,6 @@ final class Envelopes {
 
   static final int COMMITTED_OFFSET_TAG = 10_000;
 
-  private static final KafkaPrincipalSerde PRINCIPALS =
-      new DefaultKafkaPrincipalBuilder(null, null);
-
   /// For the loops of all connections: envelopes are rare.
   private static final RequestMeter METER = new RequestMeter(HeapShares.requestBytes());
 
@@ -50,7 +46,8 @@ final class Envelopes {
 
   /// @throws InvalidRequestException where the request cannot be written again. Kafka's classes
   ///   read more than they write, such as tagged fields out of order.
-  static EnvelopeRequestData wrap(Request request, ApiMessage body) {
+  static EnvelopeRequestData wrap(
+      Request request, ApiMessage body, KafkaPrincipalSerde principals) {
     RequestHeader header = request.header();
     ByteBuffer bytes;
     try {
@@ -61,17 +58,17 @@ final class Envelopes {
     }
     return new EnvelopeRequestData()
         .setRequestData(bytes)
-        .setRequestPrincipal(PRINCIPALS.serialize(request.principal()))
+        .setRequestPrincipal(principals.serialize(request.principal()))
         .setClientHostAddress(request.peer().getAddress());
   }
 
   /// Takes the client's request out.
   ///
   /// @throws RuntimeException of Kafka's, as its `EnvelopeUtils` throws it
-  static Opened open(Request envelope, EnvelopeRequestData body) {
+  static Opened open(Request envelope, EnvelopeRequestData body, KafkaPrincipalSerde principals) {
     KafkaPrincipal principal;
     try {
-      principal = PRINCIPALS.deserialize(body.requestPrincipal());
+      principal = principals.deserialize(body.requestPrincipal());
     } catch (RuntimeException e) {
       throw new PrincipalDeserializationException(
           "Failed to deserialize client principal from envelope", e);

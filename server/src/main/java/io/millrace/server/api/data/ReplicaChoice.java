@@ -1,5 +1,6 @@
 package io.millrace.server.api.data;
 
+import io.millrace.metadata.config.Plugins;
 import io.millrace.replication.partition.Partition;
 import io.millrace.security.Caller;
 import java.util.LinkedHashSet;
@@ -13,6 +14,7 @@ import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.replica.ReplicaView;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.server.config.ReplicationConfigs;
 import org.jspecify.annotations.Nullable;
 
 /// Which replica a consumer is sent to, by `replica.selector.class` (KIP-392). Any thread.
@@ -71,22 +73,16 @@ public final class ReplicaChoice {
   /// The selector of that class, configured; null when none is named.
   ///
   /// @param className `replica.selector.class`
-  /// @throws IllegalArgumentException when it cannot be made
+  /// @throws org.apache.kafka.common.config.ConfigException when it cannot be made
   public static @Nullable ReplicaSelector selector(
       @Nullable String className, Map<String, ?> configs) {
     if (className == null || className.isBlank()) {
       return null;
     }
-    try {
-      ReplicaSelector made =
-          Class.forName(className)
-              .asSubclass(ReplicaSelector.class)
-              .getDeclaredConstructor()
-              .newInstance();
-      made.configure(configs);
-      return made;
-    } catch (ReflectiveOperationException | ClassCastException e) {
-      throw new IllegalArgumentException(e.toString(), e);
-    }
+    return Plugins.create(
+        ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG,
+        className,
+        ReplicaSelector.class,
+        configs);
   }
 }

@@ -7,6 +7,7 @@ import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.connection.ApiCaller;
 import io.millrace.runtime.Clock;
 import io.millrace.security.Authorization;
+import io.millrace.security.PrincipalBuilders;
 import io.millrace.server.api.Forwarder;
 import io.millrace.server.api.config.BrokerLoggers;
 import io.millrace.server.api.config.Loggers;
@@ -161,7 +162,10 @@ class ControllerForwarderTest {
                 handler,
                 ApiKeys.ENVELOPE,
                 0,
-                Envelopes.wrap(client.request(ApiKeys.CREATE_TOPICS, (short) 7), body));
+                Envelopes.wrap(
+                    client.request(ApiKeys.CREATE_TOPICS, (short) 7),
+                    body,
+                    PrincipalBuilders.serde(Map.of())));
 
     assertThat(answer)
         .isEqualTo(new EnvelopeResponseData().setErrorCode(Errors.REQUEST_TIMED_OUT.code()));
@@ -175,7 +179,8 @@ class ControllerForwarderTest {
     ControllerRoute wrapping =
         (request, sent, _) ->
             CompletableFuture.completedFuture(
-                new ControllerRoute.Done(Envelopes.wrap(request, sent), -1));
+                new ControllerRoute.Done(
+                    Envelopes.wrap(request, sent, PrincipalBuilders.serde(Map.of())), -1));
     Iterator<@Nullable ControllerRoute> routes =
         Arrays.<@Nullable ControllerRoute>asList(null, wrapping).iterator();
 
