@@ -82,7 +82,10 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
     directories.scrubber().listen(repairs);
     this.links =
         new RegionLinks(
-            this, environment.world().loops().getFirst(), () -> reportLoop.execute(onUnreachable));
+            this,
+            environment.world().loops().getFirst(),
+            this::hearsOfMetadata,
+            () -> reportLoop.execute(onUnreachable));
     this.logStarts = new LogStarts(directories, environment.world().workers(), reportLoop);
   }
 

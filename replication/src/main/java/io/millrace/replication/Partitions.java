@@ -189,12 +189,6 @@ public final class Partitions implements ImageListener {
     return services.links();
   }
 
-  /// Whether this broker has lost both another region and the controller. Its partitions probably
-  /// have other leaders by now. Any thread.
-  public boolean isCutOff() {
-    return !regionLinks().unreachable().isEmpty() && !services.hearsOfMetadata();
-  }
-
   /// Repairs corrupt batches of the replicas here. Any thread.
   public CorruptionRepairs repairs() {
     return services.repairs();

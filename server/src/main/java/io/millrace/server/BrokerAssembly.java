@@ -10,6 +10,7 @@ import io.millrace.metadata.peer.ClusterPeers;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
+import io.millrace.replication.region.Isolation;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.WorkerShare;
@@ -188,6 +189,10 @@ final class BrokerAssembly {
 
   Partitions partitions() {
     return partitions;
+  }
+
+  Isolation isolation() {
+    return partitions.regionLinks().isolation();
   }
 
   /// Which of its partitions get more than their share.

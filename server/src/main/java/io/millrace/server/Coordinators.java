@@ -13,10 +13,13 @@ import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.Partitions;
+import io.millrace.replication.region.RegionRoutes;
+import io.millrace.replication.region.RoutedConnections;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
+import io.millrace.server.api.transaction.TransactionRelay;
 import io.millrace.server.config.ConfigView;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -38,7 +41,8 @@ record Coordinators(
     MarkerWriter markers,
     CoordinatorVerifier verifier,
     ShareCoordinatorHost shares,
-    GroupStatePersister shareState) {
+    GroupStatePersister shareState,
+    TransactionRelay relay) {
 
   /// @param brokers the way to other brokers
   /// @param image that clients are shown
@@ -79,6 +83,7 @@ record Coordinators(
                 partitions,
                 new BrokerConnections(brokers, loop, "share-lag-" + nodeId, image),
                 image));
+    RegionRoutes routes = partitions.regionLinks().routes();
     MarkerWriter markers = new MarkerWriter(partitions::table, groups.service(), world.clock());
     TransactionCoordinator transactions =
         new TransactionCoordinator(
@@ -86,14 +91,19 @@ record Coordinators(
             nodeId,
             configs.node().values(),
             brokers,
+            routes,
             world.loops(),
             logs,
             producerIds,
             markers);
     CoordinatorVerifier verifier =
-        new CoordinatorVerifier(brokers, nodeId, world.loops().getFirst(), image, transactions);
+        new CoordinatorVerifier(brokers, routes, nodeId, loop, image, transactions);
     known.set(verifier);
-    return new Coordinators(groups, transactions, markers, verifier, shares, shareState);
+    var relayed = new BrokerConnections(brokers, loop, "transaction-relay-" + nodeId, image);
+    var relay =
+        new TransactionRelay(
+            nodeId, new RoutedConnections(relayed, loop, routes), loop, authorization);
+    return new Coordinators(groups, transactions, markers, verifier, shares, shareState, relay);
   }
 
   void start(MetadataImage image) {
@@ -113,5 +123,6 @@ record Coordinators(
     verifier.close();
     shareState.stop();
     shares.close();
+    relay.close();
   }
 }

@@ -6,6 +6,7 @@ import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.metadata.QuorumNode;
+import io.millrace.metadata.peer.ClusterPeers;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.network.management.BrokerFanOut;
 import io.millrace.network.management.ChangeAdapter;
@@ -37,6 +38,7 @@ import io.millrace.server.management.PartitionReports;
 import io.millrace.server.management.QuorumProbe;
 import io.millrace.server.management.ReplicationFactorChange;
 import io.millrace.server.management.TrafficReports;
+import io.millrace.server.management.VoterRackProbe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -69,7 +71,7 @@ final class ManagementAssembly {
       World world,
       ConfigView configs,
       QuorumNode quorum,
-      Peers peers,
+      ClusterPeers peers,
       Supplier<MetadataImage> image,
       Authorization authorization,
       ChangeCoordinator.Audit audit,
@@ -77,7 +79,7 @@ final class ManagementAssembly {
     this.world = world;
     this.configs = configs;
     this.nodeId = configs.node().nodeId();
-    this.peers = peers;
+    this.peers = peers.brokers();
     this.image = image;
     this.access = new AccessCheck(authorization);
 
@@ -94,10 +96,13 @@ final class ManagementAssembly {
             new OperationRegistry(fanOut(REPORT_TIMEOUT_MS)), authorization, loop, changes);
     // Its own connections: a slow report must not make a broker appear unresponsive.
     var disks = new DirectoryProbe(apis, fanOut(DirectoryProbe.TIMEOUT_MS));
+    var voters =
+        new VoterRackProbe(
+            peers.controllers(), quorum.controllers(), image, world.loops().getLast());
     health =
         new HealthService(
             dispatcher,
-            new QuorumProbe(apis, quorum.raft()::hasLostLeader, world.clock(), loop),
+            new QuorumProbe(apis, quorum.raft()::hasLostLeader, voters::racks, world.clock(), loop),
             disks,
             configs,
             image);

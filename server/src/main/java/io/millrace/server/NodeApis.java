@@ -189,7 +189,7 @@ final class NodeApis {
         coordinators.transactions()::shardOf,
         world.clock());
     features.forEach(feature -> feature.registerHandlers(apis));
-    ApiTable built = apis.build();
+    ApiTable built = coordinators.relay().around(apis.build());
 
     table.set(built);
     return built;

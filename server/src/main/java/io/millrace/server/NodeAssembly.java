@@ -18,6 +18,7 @@ import io.millrace.network.request.connection.ApiTable;
 import io.millrace.network.request.connection.RequestPath;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.replication.hosted.TopicTable;
+import io.millrace.replication.region.Isolation;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.TlsSettings;
@@ -225,7 +226,7 @@ public final class NodeAssembly {
             world,
             configs,
             quorumNode,
-            peers.brokers(),
+            peers,
             this::seen,
             rights(),
             observed::changed,
@@ -337,6 +338,7 @@ public final class NodeAssembly {
               onFault,
               () -> serveClients(rights, onReady));
       broker = assembled;
+      assembled.isolation().disconnectClientsWith(path::disconnectClients);
       brokerApis = assembled.apis(nodeApis);
       metrics.addAll(
           BrokerMetrics.of(
@@ -404,9 +406,11 @@ public final class NodeAssembly {
   /// it still serves its partitions. Any thread.
   NodeState state() {
     QuorumNode quorumNode = Invariant.present(quorum, "quorum");
-    if (config.roles().broker()) {
+    if (broker != null) {
       BrokerRegistration self = quorumNode.image().cluster().broker(config.nodeId());
-      return self == null || self.fenced() ? NodeState.FENCED : NodeState.READY;
+      return self == null || self.fenced() || broker.isolation().state() == Isolation.State.FENCED
+          ? NodeState.FENCED
+          : NodeState.READY;
     }
     boolean hasLeader =
         quorumNode.raft().client().leaderAndEpoch().leaderId().isPresent()

@@ -24,6 +24,7 @@ import io.millrace.simulation.cluster.ImagesAgree;
 import io.millrace.simulation.cluster.LeaderStory;
 import io.millrace.simulation.cluster.LeaderWasInSync;
 import io.millrace.simulation.cluster.LogMatching;
+import io.millrace.simulation.cluster.MetadataStalls;
 import io.millrace.simulation.cluster.NoHandlerFails;
 import io.millrace.simulation.cluster.NothingLeaks;
 import io.millrace.simulation.cluster.SimulatedCluster;
@@ -80,6 +81,7 @@ public final class ClusterRun {
   private final FaultInjector injector;
   private final ReplicaProbe probe = new ReplicaProbe();
   private final CommittedInRegions regions;
+  private final MetadataStalls stalls = new MetadataStalls();
   private final WallClocks clocks;
   private final ImagesAgree images = new ImagesAgree();
   private final SlowIsNotDead slow = new SlowIsNotDead();
@@ -162,8 +164,8 @@ public final class ClusterRun {
     }
 
     @Override
-    public boolean mayDisconnectProducers() {
-      return scenario.spansRegions() && !scenario.possibleFaults().isEmpty();
+    public boolean mayBeIsolated(String host, long sinceNanos) {
+      return stalls.hasStalledSince(host, sinceNanos);
     }
 
     @Override
@@ -312,6 +314,9 @@ public final class ClusterRun {
   }
 
   private void afterEvent() {
+    if (scenario.spansRegions()) {
+      stalls.observe(cluster.nodes(), world.nanos());
+    }
     if (scenario.durability() == Durability.FSYNC) {
       durable.check(cluster.nodes());
     }

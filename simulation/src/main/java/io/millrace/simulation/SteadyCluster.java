@@ -49,7 +49,7 @@ public final class SteadyCluster {
   /// Makes the topic.
   ///
   /// @return the clients' machine
-  VirtualNode makeTopic(int partitions) {
+  public VirtualNode makeTopic(int partitions) {
     VirtualNode machine = world.node(SimulatedCluster.CLIENTS);
     TopicSetUp topic =
         new TopicSetUp(

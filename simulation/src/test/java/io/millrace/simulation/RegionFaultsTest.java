@@ -3,6 +3,7 @@ package io.millrace.simulation;
 import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.simulation.scene.IsolationScenes;
 import io.millrace.simulation.scene.RegionScenes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,19 @@ class RegionFaultsTest {
       })
   void theChecksOfASceneHold(String scene) {
     RUNS.call(RegionScenes.class, scene, new Class<?>[0]);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "transactionsResumeWhenTwoRegionsLoseEachOther",
+        "transactionsResumeWhenARegionIsCutOff",
+        "theLastBrokerKeepsItsClientsWhenTheOthersCrash",
+        "theLastBrokerKeepsServingWhenTheOthersFreeze",
+        "anOvertakenMarkerIsRejected"
+      })
+  void clientsReachEveryBrokerDuringAFailure(String scene) {
+    RUNS.call(IsolationScenes.class, scene, new Class<?>[0]);
   }
 
   @ParameterizedTest

@@ -8,15 +8,16 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three regions of real processes. The region with the leaders fails in each way under
@@ -36,27 +37,6 @@ class RegionsTest {
 
   @Test
   void transactionsSurviveRegionFailuresWithoutClientRestarts() throws Exception {
-    run((admin, load) -> {
-      survive(admin, load, "kill --region eu", "restart --region eu");
-      survive(admin, load, "pause --region eu", "resume --region eu");
-      // The leaders keep the active controller, so they must shrink the ISR themselves.
-      int controller = Clients.get(admin.describeMetadataQuorum().quorumInfo()).leaderId();
-      survive(admin, load, "cut --between eu," + (controller == AP ? "us" : "ap"), "heal");
-    });
-  }
-
-  /// Can fail, by the known limit in `docs/regions.md`: clients still reach the isolated broker.
-  @Tag("chaos")
-  @Test
-  void transactionsContinueWhenTheLeadersLoseTheController() throws Exception {
-    run((admin, load) -> {
-      survive(admin, load, "cut --region eu", "heal --region eu");
-      survive(admin, load, "cut --between eu,us", "heal");
-      survive(admin, load, "cut --between eu,ap", "heal");
-    });
-  }
-
-  private void run(BiConsumer<Admin, PaymentLoad> faults) throws Exception {
     String started =
         cluster(
             "start --regions eu,us,ap --delay 20ms --json --set preferred.leader.region=eu --set transaction.state.log.num.partitions=1");
@@ -79,9 +59,38 @@ class RegionsTest {
                     .out())
             .contains("can lose a region: ap yes, eu yes, us yes");
 
-        faults.accept(admin, load);
+        assertRoundTripMetric(
+            new ObjectMapper().readTree(started).at("/nodes/2/metrics_port").asInt());
+
+        survive(admin, load, "kill --region eu", "restart --region eu");
+        survive(admin, load, "pause --region eu", "resume --region eu");
+        transactionsContinueWhenTheLeadersLoseTheController(admin, load);
+        // The leaders keep the active controller, so they must shrink the ISR themselves.
+        survive(admin, load, "cut --between eu," + (controller(admin) == AP ? "us" : "ap"), "heal");
         load.stopAndVerify();
       }
+    }
+  }
+
+  /// The clients still reach the isolated broker.
+  private void transactionsContinueWhenTheLeadersLoseTheController(Admin admin, PaymentLoad load) {
+    survive(admin, load, "cut --region eu", "heal --region eu");
+    survive(admin, load, "cut --between eu," + (controller(admin) == AP ? "ap" : "us"), "heal");
+  }
+
+  private static int controller(Admin admin) {
+    return Clients.get(admin.describeMetadataQuorum().quorumInfo()).leaderId();
+  }
+
+  /// The proxy's delay is a lower bound on any machine. The upper bound checks only the unit.
+  private static void assertRoundTripMetric(int port) throws IOException {
+    String series = "millrace_broker_round_trip_seconds{broker=\"" + EU + "\"} ";
+    try (var in = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+      assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines())
+          .filteredOn(line -> line.startsWith(series))
+          .map(line -> Double.parseDouble(line.substring(series.length())))
+          .singleElement()
+          .satisfies(seconds -> assertThat(seconds).isBetween(0.035, 30.0));
     }
   }
 

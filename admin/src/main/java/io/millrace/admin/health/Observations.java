@@ -58,6 +58,21 @@ public final class Observations {
     return FeatureCheck.collect(check -> await(Objects.requireNonNull(pending.get(check.name()))));
   }
 
+  /// Adds the racks of dedicated controllers, if there are any and the broker reports them. Blocks.
+  public static QuorumStatus withVoterRacks(
+      Admin admin, QuorumStatus quorum, ClusterFacts cluster) {
+    QuorumView view = quorum.active().orElse(null);
+    if (view == null
+        || view.voters().stream().allMatch(it -> cluster.brokers().containsKey(it.id()))) {
+      return quorum;
+    }
+    var racks =
+        new ManagementClient(admin, TIMEOUT_MS).read(VoterRacks.OPERATION, new NoParameters());
+    return new QuorumStatus.Active(
+        view,
+        racks.toCompletionStage().toCompletableFuture().exceptionally(_ -> VoterRacks.NONE).join());
+  }
+
   private static String reason(Throwable failure) {
     return switch (failure) {
       case TimeoutException _ -> "the request timed out";

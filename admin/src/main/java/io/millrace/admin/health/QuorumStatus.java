@@ -5,7 +5,11 @@ import java.util.Optional;
 /// The state of the controller quorum. A failed request alone is no evidence of a missing leader.
 public sealed interface QuorumStatus {
 
-  record Active(QuorumView view) implements QuorumStatus {}
+  record Active(QuorumView view, VoterRacks racks) implements QuorumStatus {
+    public Active(QuorumView view) {
+      this(view, VoterRacks.NONE);
+    }
+  }
 
   /// A responsive broker cannot reach an active controller.
   record NoLeader() implements QuorumStatus {}
@@ -17,6 +21,10 @@ public sealed interface QuorumStatus {
   record Unknown(String reason) implements QuorumStatus {}
 
   default Optional<QuorumView> active() {
-    return this instanceof Active(QuorumView view) ? Optional.of(view) : Optional.empty();
+    return this instanceof Active active ? Optional.of(active.view) : Optional.empty();
+  }
+
+  default VoterRacks racks() {
+    return VoterRacks.NONE;
   }
 }

@@ -1,10 +1,12 @@
 package io.millrace.admin.health;
 
+import io.millrace.metadata.config.Rack;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -12,11 +14,13 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.jspecify.annotations.Nullable;
 
 /// Checks for each region whether the quorum and every partition would survive its loss.
 final class RegionHealth {
   private static final String CHECK = "region_loss";
   private static final int RECOMMENDED_REGIONS = 3;
+  private static final long MAX_VOTER_SILENCE_MS = 5_000;
 
   private record Affected(Set<String> regions, Set<TopicPartition> partitions) {}
 
@@ -24,6 +28,7 @@ final class RegionHealth {
   private final ClusterFacts cluster;
   private final BrokerHealth brokers;
   private final Set<String> regions;
+  private final int brokerRegions;
   private final Map<RegionRisk, Affected> risks = new EnumMap<>(RegionRisk.class);
   private final Set<String> unknowns = new LinkedHashSet<>();
 
@@ -31,7 +36,12 @@ final class RegionHealth {
     this.snapshot = snapshot;
     this.cluster = snapshot.cluster();
     this.brokers = new BrokerHealth(snapshot);
-    this.regions = cluster.regions();
+    this.brokerRegions = cluster.regions().size();
+    this.regions = new TreeSet<>(cluster.regions());
+    snapshot.quorum().racks().racks().values().stream()
+        .map(Rack::regionOf)
+        .filter(Objects::nonNull)
+        .forEach(regions::add);
   }
 
   static void check(HealthSnapshot snapshot, Findings findings) {
@@ -67,12 +77,15 @@ final class RegionHealth {
       return List.of();
     }
     List<Integer> voters = quorum.voters().stream().map(QuorumView.Member::id).toList();
-    List<Integer> unlocated = voters.stream().filter(id -> cluster.region(id) == null).toList();
+    List<Integer> unlocated = voters.stream().filter(id -> regionOfVoter(id) == null).toList();
     if (!unlocated.isEmpty()) {
-      unknowns.add("the regions of voters " + unlocated + " are unknown");
+      unknowns.add(
+          "the regions of voters "
+              + unlocated
+              + " are unknown: they have no broker.rack, or did not report it");
     }
     List<Integer> running =
-        voters.stream().filter(id -> unlocated.contains(id) || brokers.answers(id)).toList();
+        voters.stream().filter(id -> unlocated.contains(id) || isRunning(quorum, id)).toList();
     List<String> needed = neededForMajority(running, voters.size());
     if (!needed.isEmpty()) {
       findings.add(
@@ -88,11 +101,23 @@ final class RegionHealth {
     return needed;
   }
 
+  private @Nullable String regionOfVoter(int id) {
+    return cluster.brokers().containsKey(id)
+        ? cluster.region(id)
+        : Rack.regionOf(snapshot.quorum().racks().racks().get(id));
+  }
+
+  private boolean isRunning(QuorumView quorum, int voter) {
+    long silentMs = quorum.silentMs(voter);
+    return cluster.brokers().containsKey(voter)
+        ? brokers.answers(voter)
+        : silentMs >= 0 && silentMs <= MAX_VOTER_SILENCE_MS;
+  }
+
   private List<String> neededForMajority(List<Integer> voters, int quorumSize) {
     return regions.stream()
         .filter(lost ->
-            2 * voters.stream().filter(id -> !lost.equals(cluster.region(id))).count()
-                <= quorumSize)
+            2 * voters.stream().filter(id -> !lost.equals(regionOfVoter(id))).count() <= quorumSize)
         .toList();
   }
 
@@ -143,16 +168,16 @@ final class RegionHealth {
   }
 
   private RegionRisk layoutRisk(int factor, int minInSync, int minRacks) {
-    if (regions.size() < RECOMMENDED_REGIONS) {
+    if (brokerRegions < RECOMMENDED_REGIONS) {
       return RegionRisk.TOO_FEW_REGIONS;
     }
     if (factor < RECOMMENDED_REGIONS) {
       return RegionRisk.TOO_FEW_REPLICAS;
     }
-    if (minRacks >= Math.min(factor, regions.size())) {
+    if (minRacks >= Math.min(factor, brokerRegions)) {
       return RegionRisk.MIN_RACKS_TOO_HIGH;
     }
-    return minInSync > factor - Math.ceilDiv(factor, regions.size())
+    return minInSync > factor - Math.ceilDiv(factor, brokerRegions)
         ? RegionRisk.MIN_ISR_TOO_HIGH
         : RegionRisk.UNEVEN_PLACEMENT;
   }

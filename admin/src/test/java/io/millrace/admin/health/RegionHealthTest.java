@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Brokers 1 and 4 are in eu, 2 and 5 in us, 3 and 6 in ap.
+/// Brokers 1 and 4 are in eu, 2 and 5 in us, 3 and 6 in ap. The dedicated controllers are 0 in eu
+/// (down), 7 in us, 8 in ap, and 9 without a rack.
 class RegionHealthTest {
   @ParameterizedTest
   @CsvSource(
@@ -31,7 +32,10 @@ class RegionHealthTest {
           123    | 12     | 2 | 2 | 123 | yes no no   | out of sync
           1234   | 14     | 2 | 2 | 123 | no no no    | 1 cannot be written
           123    | 123    | 2 | 2 | 124 | yes no yes  | quorum add
-          123    | 123    | 2 | 2 | 789 | unknown unknown unknown | voters [7, 8, 9]
+          123    | 123    | 2 | 2 | 789 | unknown unknown unknown | voters [9]
+          123    | 123    | 2 | 2 | 178 | yes yes yes | healthy
+          123    | 123    | 2 | 2 | 278 | yes yes no  | quorum add
+          123    | 123    | 2 | 2 | 078 | no yes no   | restore the missing voters
           """)
   void answersForEachRegion(
       String replicas,
@@ -71,8 +75,14 @@ class RegionHealthTest {
     }
     var partition = new TopicPartitionInfo(0, nodes(isr).getFirst(), nodes(replicas), nodes(isr));
     cluster.topics().put("orders", new TopicDescription("orders", false, List.of(partition)));
-    var members = nodes(voters).stream().map(it -> new QuorumView.Member(it.id(), 0, 1)).toList();
-    var quorum = new QuorumStatus.Active(new QuorumView(1, 1, 1, 0, members, List.of()));
+    var members =
+        nodes(voters).stream()
+            .map(it -> new QuorumView.Member(it.id(), 0, it.id() == 0 ? -1 : 1))
+            .toList();
+    var quorum =
+        new QuorumStatus.Active(
+            new QuorumView(1, 1, 1, 0, members, List.of()),
+            new VoterRacks(Map.of(0, "eu/a", 7, "us/a", 8, "ap/a")));
     return Diagnosis.of(
         new HealthSnapshot(
             cluster,

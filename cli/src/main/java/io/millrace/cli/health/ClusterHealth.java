@@ -199,7 +199,7 @@ public record ClusterHealth(
     var snapshot =
         new HealthSnapshot(
             cluster,
-            quorum,
+            regions ? Observations.withVoterRacks(admin, quorum, cluster) : quorum,
             policies.minInSync(),
             policies.minRacks(),
             regions,

@@ -5,6 +5,8 @@ import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.replication.region.RegionRoutes;
+import io.millrace.replication.region.RoutedConnections;
 import io.millrace.runtime.EventLoop;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +35,7 @@ public final class CoordinatorVerifier implements TransactionVerifier, AutoClose
 
   private final int nodeId;
   private final EventLoop loop;
-  private final BrokerConnections links;
+  private final RoutedConnections links;
   private final Supplier<MetadataImage> image;
   private final TransactionCoordinator own;
 
@@ -41,6 +43,7 @@ public final class CoordinatorVerifier implements TransactionVerifier, AutoClose
   /// @param loop where other nodes are asked
   public CoordinatorVerifier(
       Peers peers,
+      RegionRoutes routes,
       int nodeId,
       EventLoop loop,
       Supplier<MetadataImage> image,
@@ -50,7 +53,11 @@ public final class CoordinatorVerifier implements TransactionVerifier, AutoClose
     this.image = image;
     this.own = own;
     // The client id stays as it was released: other brokers show it in their logs.
-    this.links = new BrokerConnections(peers, loop, "transaction-enrolments-" + nodeId, image);
+    this.links =
+        new RoutedConnections(
+            new BrokerConnections(peers, loop, "transaction-enrolments-" + nodeId, image),
+            loop,
+            routes);
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.millrace.coordination.transaction;
 
 import io.millrace.coordination.transaction.MarkerWriter.Marker;
-import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.replication.region.RoutedConnections;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,7 +72,7 @@ final class MarkerSender {
 
   private final EventLoop loop;
   private final int nodeId;
-  private final BrokerConnections links;
+  private final RoutedConnections links;
   private final Supplier<MetadataImage> image;
   private final MarkerWriter local;
   private final Consumer<Ending> onTold;
@@ -84,7 +84,7 @@ final class MarkerSender {
   MarkerSender(
       EventLoop loop,
       int nodeId,
-      BrokerConnections links,
+      RoutedConnections links,
       Supplier<MetadataImage> image,
       MarkerWriter local,
       Consumer<Ending> onTold) {

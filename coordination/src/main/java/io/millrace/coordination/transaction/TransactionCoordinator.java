@@ -8,6 +8,8 @@ import io.millrace.coordination.shard.ShardLeadership;
 import io.millrace.coordination.transaction.TransactionShard.Decision;
 import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.Peers;
+import io.millrace.replication.region.RegionRoutes;
+import io.millrace.replication.region.RoutedConnections;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.time.Duration;
@@ -75,7 +77,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final LongSupplier producerIds;
   private final CoordinatorRuntime<TransactionShard, CoordinatorRecord> runtime;
   private final EventLoop loop;
-  private final BrokerConnections links;
+  private final RoutedConnections links;
   private final MarkerSender markers;
   private final TransactionCounters counters = new TransactionCounters();
 
@@ -94,6 +96,7 @@ public final class TransactionCoordinator implements AutoCloseable {
       int nodeId,
       AbstractConfig config,
       Peers peers,
+      RegionRoutes routes,
       List<EventLoop> shardLoops,
       CoordinatorLogs logs,
       LongSupplier producerIds,
@@ -105,7 +108,11 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.producerIds = producerIds;
     this.loop = shardLoops.getFirst();
     Supplier<MetadataImage> newest = () -> image;
-    this.links = new BrokerConnections(peers, loop, "transaction-markers-" + nodeId, newest);
+    this.links =
+        new RoutedConnections(
+            new BrokerConnections(peers, loop, "transaction-markers-" + nodeId, newest),
+            loop,
+            routes);
     this.markers = new MarkerSender(loop, nodeId, links, newest, local, this::complete);
     Surroundings surroundings = new Surroundings();
     TransactionCoordinatorRecordSerde records = new TransactionCoordinatorRecordSerde();

@@ -82,6 +82,13 @@ public final class BrokerConnections {
         : broker.listeners().get(peers.listener());
   }
 
+  /// Fails the pending requests to a broker. The next request reconnects.
+  public void disconnect(int broker) {
+    if (connections.remove(broker) instanceof PeerConnection connection) {
+      connection.close();
+    }
+  }
+
   public void close() {
     closed = true;
     connections.values().forEach(PeerConnection::close);

@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +45,14 @@ final class RegionLink implements ResponseHandler {
   private final AtomicInteger silentTicks = new AtomicInteger();
   private volatile int recoveryTicks;
   private boolean inFlight;
+  private int ticksWithoutResponse;
+  private boolean refused;
+  private boolean reportsFenced;
 
   RegionLink(FetcherHost host, EventLoop loop, BrokerRegistration peer) {
     this.host = host;
     this.peerEpoch = peer.epoch();
-    this.connection = host.connectionTo(peer.id(), loop, "region-heartbeat-", 1);
+    this.connection = host.connectionTo(peer.id(), loop, "region-heartbeat-", 2);
     // Kafka and earlier releases send no heartbeats, and their fetches wait this long when idle.
     this.maxSilentTicks = SILENT_TICKS + Math.ceilDiv(host.settings().fetchWaitMaxMs(), TICK_MS);
   }
@@ -69,12 +74,33 @@ final class RegionLink implements ResponseHandler {
     return recoveryTicks > 0 ? Reachability.RECOVERING : Reachability.REACHABLE;
   }
 
+  /// Whether the peer responds to this broker's heartbeats.
+  boolean responds() {
+    return ticksWithoutResponse < SILENT_TICKS;
+  }
+
+  /// Whether the peer's host refuses connections: the link works, and the process is down.
+  boolean isRefused() {
+    return refused;
+  }
+
+  /// Whether this broker is missing from the peer's metadata.
+  boolean reportsFenced() {
+    return reportsFenced && responds();
+  }
+
   /// @param expectsHeartbeats false while the peer may still be starting
-  void onTick(boolean expectsHeartbeats) {
+  /// @param staleMetadata if true, also asks the peer whether this broker is fenced
+  void onTick(boolean expectsHeartbeats, boolean staleMetadata) {
+    ticksWithoutResponse++;
+    reportsFenced &= staleMetadata;
     boolean silent = expectsHeartbeats && silentTicks.incrementAndGet() >= maxSilentTicks;
     recoveryTicks = silent ? RECOVERY_TICKS : Math.max(0, recoveryTicks - 1);
     if (connection != null && !inFlight) {
       inFlight = true;
+      if (staleMetadata) {
+        requestBrokers(connection);
+      }
       FetchRequestData heartbeat =
           new FetchRequestData()
               .setReplicaState(
@@ -89,14 +115,29 @@ final class RegionLink implements ResponseHandler {
     }
   }
 
+  private void requestBrokers(PeerConnection peer) {
+    peer.send(
+        PeerRequest.of(new MetadataRequestData()),
+        TIMEOUT_MS,
+        ResponseHandler.parsed(
+            ApiKeys.METADATA,
+            response ->
+                reportsFenced =
+                    ((MetadataResponseData) response).brokers().find(host.brokerId()) == null,
+            _ -> reportsFenced = false));
+  }
+
   @Override
   public void onResponse(short version, ByteBuffer body) {
     inFlight = false;
+    refused = false;
+    ticksWithoutResponse = 0;
   }
 
   @Override
   public void onFailure(PeerFailure failure) {
     inFlight = false;
+    refused = failure.kind() == PeerFailure.Kind.REFUSED;
   }
 
   void close() {

@@ -4,11 +4,12 @@ import io.millrace.metadata.config.Rack;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.state.Reachability;
 import io.millrace.runtime.EventLoop;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ public final class RegionLinks {
   private final FetcherHost host;
   private final EventLoop loop;
   private final Runnable onUnreachable;
+  private final BooleanSupplier receivesMetadata;
+  private final Isolation isolation = new Isolation();
+  private final RegionRoutes routes;
   private final Map<Integer, RegionLink> links = new ConcurrentSkipListMap<>();
 
   private volatile ClusterImage cluster = ClusterImage.EMPTY;
@@ -36,10 +40,13 @@ public final class RegionLinks {
   private volatile boolean closed;
 
   /// @param onUnreachable runs on `loop` at each tick while an unfenced broker is unreachable
-  public RegionLinks(FetcherHost host, EventLoop loop, Runnable onUnreachable) {
+  public RegionLinks(
+      FetcherHost host, EventLoop loop, BooleanSupplier receivesMetadata, Runnable onUnreachable) {
     this.host = host;
     this.loop = loop;
     this.onUnreachable = onUnreachable;
+    this.receivesMetadata = receivesMetadata;
+    this.routes = new RegionRoutes(host, broker -> regions.get(broker));
   }
 
   /// On the metadata loop.
@@ -56,6 +63,14 @@ public final class RegionLinks {
       active = true;
       loop.execute(this::tick);
     }
+  }
+
+  public Isolation isolation() {
+    return isolation;
+  }
+
+  public RegionRoutes routes() {
+    return routes;
   }
 
   public boolean isActive() {
@@ -109,24 +124,44 @@ public final class RegionLinks {
       return;
     }
     BrokerRegistration self = brokers.broker(host.brokerId());
-    List<Integer> silent = new ArrayList<>();
+    boolean staleMetadata = self != null && !self.fenced() && !receivesMetadata.getAsBoolean();
+    Map<Integer, RegionLink> unfenced = new TreeMap<>();
     for (int id : regions.keySet()) {
       BrokerRegistration peer = brokers.broker(id);
       if (self != null && peer != null && isRemote(id)) {
         RegionLink link = links.computeIfAbsent(id, _ -> new RegionLink(host, loop, peer));
-        link.onTick(!self.fenced() && !peer.fenced());
-        if (!peer.fenced() && link.reachability() == Reachability.UNREACHABLE) {
-          silent.add(id);
+        link.onTick(!self.fenced() && !peer.fenced(), staleMetadata);
+        if (!peer.fenced()) {
+          unfenced.put(id, link);
         }
       }
     }
+    isolation.onTick(staleMetadata ? isolationBy(unfenced.values()) : Isolation.State.NONE);
+    routes.update(unfenced);
+    reportUnreachable(unfenced.keySet());
+    loop.schedule(RegionLink.TICK_MS * 1_000_000L, this::tick);
+  }
+
+  /// Stale metadata alone is no evidence: the quorum may be down for all brokers.
+  private static Isolation.State isolationBy(Collection<RegionLink> peers) {
+    if (peers.stream().anyMatch(RegionLink::reportsFenced)) {
+      return Isolation.State.FENCED;
+    }
+    return peers.stream().anyMatch(RegionLink::responds)
+            || peers.stream().allMatch(RegionLink::isRefused)
+        ? Isolation.State.NONE
+        : Isolation.State.SUSPECTED;
+  }
+
+  private void reportUnreachable(Collection<Integer> peers) {
+    List<Integer> silent =
+        peers.stream().filter(id -> reachability(id) == Reachability.UNREACHABLE).toList();
     if (!silent.equals(unreachable)) {
       LOG.info("Unreachable brokers in other regions: {} (before: {})", silent, unreachable);
-      unreachable = List.copyOf(silent);
+      unreachable = silent;
     }
     if (!silent.isEmpty()) {
       onUnreachable.run();
     }
-    loop.schedule(RegionLink.TICK_MS * 1_000_000L, this::tick);
   }
 }

@@ -11,6 +11,7 @@ import io.millrace.admin.health.Observation;
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.StoredRecords;
+import io.millrace.admin.health.VoterRacks;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.metadata.config.Rack;
 import io.millrace.metadata.config.RegionSettings;
@@ -59,6 +60,9 @@ public record HealthService(
       Map<String, Observation<List<Problem>>> features) {}
 
   public void register(OperationRegistry registry) {
+    registry.read(
+        VoterRacks.OPERATION,
+        (context, _) -> quorum.status(context.caller()).thenApply(QuorumStatus::racks));
     registry.read(
         HealthReport.OPERATION,
         (context, _) ->

@@ -2,6 +2,7 @@ package io.millrace.server.management;
 
 import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.QuorumView;
+import io.millrace.admin.health.VoterRacks;
 import io.millrace.network.management.Deadlines;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.runtime.Clock;
@@ -9,6 +10,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.security.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -18,7 +20,12 @@ import org.apache.kafka.common.requests.DescribeQuorumRequest;
 /// Asks the active controller for the state of the quorum. Thread-safe.
 ///
 /// @param lostLeader whether this node's Raft client has lost contact with the quorum's leader
-public record QuorumProbe(LocalApis apis, BooleanSupplier lostLeader, Clock clock, EventLoop loop) {
+public record QuorumProbe(
+    LocalApis apis,
+    BooleanSupplier lostLeader,
+    Function<QuorumView, CompletableFuture<VoterRacks>> racks,
+    Clock clock,
+    EventLoop loop) {
 
   private static final int TIMEOUT_MS = 4_000;
 
@@ -31,7 +38,7 @@ public record QuorumProbe(LocalApis apis, BooleanSupplier lostLeader, Clock cloc
     var request = DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
     return Deadlines.run(
             loop, TIMEOUT_MS, () -> apis.call(caller.asking(ApiKeys.DESCRIBE_QUORUM), request))
-        .thenApply(response -> active((DescribeQuorumResponseData) response, sentMs))
+        .thenCompose(response -> active((DescribeQuorumResponseData) response, sentMs))
         .exceptionally(failure ->
             lostLeader.getAsBoolean()
                 ? new QuorumStatus.NoLeader()
@@ -39,10 +46,11 @@ public record QuorumProbe(LocalApis apis, BooleanSupplier lostLeader, Clock cloc
                     String.valueOf(ErrorResponses.unwrap(failure).getMessage())));
   }
 
-  private QuorumStatus active(DescribeQuorumResponseData response, long sentMs) {
+  private CompletableFuture<QuorumStatus> active(DescribeQuorumResponseData response, long sentMs) {
     Errors.forCode(response.errorCode()).maybeThrow();
     var quorum = response.topics().getFirst().partitions().getFirst();
     Errors.forCode(quorum.errorCode()).maybeThrow();
-    return new QuorumStatus.Active(QuorumView.of(quorum, sentMs, clock.wallMs()));
+    QuorumView view = QuorumView.of(quorum, sentMs, clock.wallMs());
+    return racks.apply(view).thenApply(found -> new QuorumStatus.Active(view, found));
   }
 }

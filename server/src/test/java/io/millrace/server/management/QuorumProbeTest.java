@@ -48,6 +48,7 @@ class QuorumProbeTest {
         new QuorumProbe(
                 (_, _) -> new CompletableFuture<>(),
                 () -> lostLeader,
+                _ -> new CompletableFuture<>(),
                 node.clock(),
                 node.loops().getFirst())
             .status(CALLER);

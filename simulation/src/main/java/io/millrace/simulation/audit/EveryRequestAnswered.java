@@ -40,9 +40,9 @@ public final class EveryRequestAnswered {
       return 0;
     }
 
-    /// Whether faults may cut a broker off from another region and from the controller. It then
-    /// disconnects the producers whose writes fail.
-    default boolean mayDisconnectProducers() {
+    /// Whether the node is in a cluster with regions and has lacked metadata updates at some time
+    /// since that moment. Only then may it disconnect clients.
+    default boolean mayBeIsolated(String host, long sinceNanos) {
       return false;
     }
 
@@ -134,7 +134,6 @@ public final class EveryRequestAnswered {
     private long calledNanos;
     private long lastAnswerNanos;
     private boolean mayBeClosed;
-    private boolean hasProduced;
 
     /// The lag of the node's clock at its last answer, if that had a throttle time.
     private OptionalLong throttledAtLagNanos = OptionalLong.empty();
@@ -150,7 +149,6 @@ public final class EveryRequestAnswered {
     public void called() {
       calledNanos = nanos.getAsLong();
       mayBeClosed = false;
-      hasProduced = false;
       throttledAtLagNanos = OptionalLong.empty();
     }
 
@@ -161,7 +159,6 @@ public final class EveryRequestAnswered {
 
     /// The request is on its way.
     public void sent(ApiKeys api, ApiMessage request) {
-      hasProduced |= api == ApiKeys.PRODUCE;
       open.add(new Asked(api, request, nanos.getAsLong(), interruptions.getAsInt()));
     }
 
@@ -213,9 +210,9 @@ public final class EveryRequestAnswered {
     /// happened to the node or the connection since that was there.
     public void closed() {
       Asked first = open.peek();
-      boolean redirected =
-          hasProduced && calledNanos < healedNanos && reach.mayDisconnectProducers();
-      if (first != null && !mayBeClosed && !redirected) {
+      if (first != null
+          && !mayBeClosed
+          && !reach.mayBeIsolated(host, first.sentNanos - SLACK_NANOS)) {
         judge(first, calledNanos, "has closed the connection instead of answering");
       }
       open.clear();

@@ -15,6 +15,7 @@ import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.Mailbox;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -140,6 +141,12 @@ public final class LoopContext {
   void resumeAll() {
     for (WireConnection connection : connections.toArray(WireConnection[]::new)) {
       connection.pauses().review();
+    }
+  }
+
+  void disconnectClients(BooleanSupplier stillNeeded) {
+    for (WireConnection connection : connections.toArray(WireConnection[]::new)) {
+      connection.disconnectClient(stillNeeded);
     }
   }
 

@@ -17,6 +17,7 @@ import io.millrace.security.Repeats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// What all connections of a node share: the loops' contexts, limits and counters. Makes the
@@ -114,6 +115,16 @@ public final class RequestPath {
   public void close(Request.ListenerRole role) {
     for (LoopContext context : contexts) {
       context.mailbox().post(() -> context.closeAll(role));
+    }
+  }
+
+  /// Disconnects the broker's clients, each with a request in flight: after losing an idle
+  /// connection, a client may just reconnect without looking for another broker. Any thread.
+  ///
+  /// @param stillNeeded checked when an idle connection receives its next request
+  public void disconnectClients(BooleanSupplier stillNeeded) {
+    for (LoopContext context : contexts) {
+      context.mailbox().post(() -> context.disconnectClients(stillNeeded));
     }
   }
 

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.KafkaException;
@@ -64,6 +65,8 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
   private String id = "";
   private boolean closed;
   private @Nullable Timer drainTimeout;
+  private boolean replica;
+  private @Nullable BooleanSupplier closeOnReceive;
   private @Nullable Object attachment;
   private @Nullable Map<Object, Runnable> whenClosed;
 
@@ -122,6 +125,10 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
     context().enter();
     activity.note();
     try {
+      if (closeOnReceive != null && closeOnReceive.getAsBoolean()) {
+        close();
+        return 0;
+      }
       return identity != null || authenticate() ? frames.cut(in) : 0;
     } finally {
       responses.setReceiving(false);
@@ -270,6 +277,20 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
 
   public void attach(Object kept) {
     attachment = kept;
+  }
+
+  /// Exempts a follower's connection from [RequestPath#disconnectClients].
+  public void markReplica() {
+    replica = true;
+  }
+
+  void disconnectClient(BooleanSupplier stillNeeded) {
+    if (listener.role() == ListenerRole.BROKER && !replica) {
+      closeOnReceive = stillNeeded;
+      if (!responses.isEmpty() || !pauses.reasons().isEmpty()) {
+        close();
+      }
+    }
   }
 
   public boolean isClosed() {

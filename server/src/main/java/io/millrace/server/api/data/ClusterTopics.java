@@ -48,11 +48,6 @@ public final class ClusterTopics {
     return partitions.regionLinks();
   }
 
-  /// See [Partitions#isCutOff].
-  boolean isCutOff() {
-    return partitions.isCutOff();
-  }
-
   public MetadataImage image() {
     return image.get();
   }

@@ -39,6 +39,7 @@ public final class FetchHandler implements WireHandler {
       if (topics.regionLinks().isActive()
           && authorization.allowsOnCluster(header.caller(), AclOperation.CLUSTER_ACTION)) {
         topics.regionLinks().onFetch(request.replicaId);
+        connection.markReplica();
       }
     } else {
       // What is more than a quota's whole window would be withheld again and again.

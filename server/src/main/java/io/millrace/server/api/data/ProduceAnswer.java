@@ -41,8 +41,6 @@ final class ProduceAnswer extends Answer implements AckWaiter {
   /// Tag of a partition.
   private static final int CURRENT_LEADER = 0;
 
-  private static final int CUT_OFF_CHECK_MS = 500;
-
   private final WireConnection connection;
   private final ConnectionData home;
   private final ClusterTopics topics;
@@ -212,32 +210,18 @@ final class ProduceAnswer extends Answer implements AckWaiter {
       respond();
     } else {
       waited = true;
-      waitFor(Math.max(0, timeoutMs));
+      timeout =
+          connection
+              .loop()
+              .schedule(
+                  Math.max(0, timeoutMs) * 1_000_000L,
+                  () -> connection.context().step(this::onTimeout));
     }
   }
 
-  /// Across regions, the wait also ends when this broker is cut off.
-  private void waitFor(int remainingMs) {
-    int ms =
-        topics.regionLinks().isActive() ? Math.min(remainingMs, CUT_OFF_CHECK_MS) : remainingMs;
-    timeout =
-        connection
-            .loop()
-            .schedule(
-                ms * 1_000_000L,
-                () -> {
-                  if (ms == remainingMs || topics.isCutOff()) {
-                    connection.context().step(this::onTimeout);
-                  } else {
-                    waitFor(remainingMs - ms);
-                  }
-                });
-  }
-
-  /// A broker that is cut off has stale metadata. Closing the connection makes the producer ask
-  /// another broker for the leader.
+  /// A producer whose write fails on an isolated broker need not wait for the periodic disconnect.
   private void respond() {
-    boolean disconnect = topics.isCutOff() && hasErrors();
+    boolean disconnect = topics.regionLinks().isolation().isIsolated() && hasErrors();
     connection.responses().ready(this);
     if (disconnect) {
       connection.close();
