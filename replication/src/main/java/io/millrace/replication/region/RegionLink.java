@@ -44,6 +44,7 @@ final class RegionLink implements ResponseHandler {
   private final int maxSilentTicks;
   private final AtomicInteger silentTicks = new AtomicInteger();
   private volatile int recoveryTicks;
+  private volatile boolean sendsHeartbeats;
   private boolean inFlight;
   private int ticksWithoutResponse;
   private boolean refused;
@@ -62,7 +63,10 @@ final class RegionLink implements ResponseHandler {
   }
 
   /// Any thread.
-  void onFetch() {
+  void onFetch(boolean heartbeat) {
+    if (heartbeat) {
+      sendsHeartbeats = true;
+    }
     silentTicks.set(0);
   }
 
@@ -132,6 +136,10 @@ final class RegionLink implements ResponseHandler {
     inFlight = false;
     refused = false;
     ticksWithoutResponse = 0;
+    if (!sendsHeartbeats) {
+      // Kafka and earlier releases send nothing while they follow no partition of this broker.
+      silentTicks.set(0);
+    }
   }
 
   @Override

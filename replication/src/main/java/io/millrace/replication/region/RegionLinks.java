@@ -93,10 +93,10 @@ public final class RegionLinks {
   }
 
   /// An authorized fetch or heartbeat has arrived from a broker.
-  public void onFetch(int broker) {
+  public void onFetch(int broker, boolean heartbeat) {
     RegionLink link = links.get(broker);
     if (link != null) {
-      link.onFetch();
+      link.onFetch(heartbeat);
     }
   }
 

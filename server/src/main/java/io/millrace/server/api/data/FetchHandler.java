@@ -38,7 +38,8 @@ public final class FetchHandler implements WireHandler {
       header.markFollowerFetch();
       if (topics.regionLinks().isActive()
           && authorization.allowsOnCluster(header.caller(), AclOperation.CLUSTER_ACTION)) {
-        topics.regionLinks().onFetch(request.replicaId);
+        boolean heartbeat = request.sessionId == 0 && request.partitions.isEmpty();
+        topics.regionLinks().onFetch(request.replicaId, heartbeat);
         connection.markReplica();
       }
     } else {
