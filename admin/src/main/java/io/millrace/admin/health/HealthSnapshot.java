@@ -7,6 +7,7 @@ import java.util.Map;
 ///
 /// @param minInSync `min.insync.replicas` by topic; fully replicated topics may be missing
 /// @param minRacks `min.insync.racks` of the same topics
+/// @param leaderRegions `preferred.leader.region` of the same topics, where it is set
 /// @param checkRegionLoss if true, the snapshot must include the fully replicated topics
 /// @param features the results of the [FeatureCheck]s, by name
 public record HealthSnapshot(
@@ -14,6 +15,7 @@ public record HealthSnapshot(
     QuorumStatus quorum,
     Map<String, Integer> minInSync,
     Map<String, Integer> minRacks,
+    Map<String, String> leaderRegions,
     boolean checkRegionLoss,
     Observation<StoredRecords> stored,
     Observation<List<Problem>> hotPartitions,

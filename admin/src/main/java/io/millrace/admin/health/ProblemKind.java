@@ -19,6 +19,7 @@ public enum ProblemKind {
   REGION_QUORUM(Impact.ADVISORY, Visibility.CLUSTER),
   REGION_AVAILABILITY(Impact.ADVISORY, Visibility.PUBLIC),
   REGION_DURABILITY(Impact.ADVISORY, Visibility.PUBLIC),
+  REGION_NAME(Impact.ADVISORY, Visibility.PUBLIC),
   DISK_FAILED(Impact.DEGRADED, Visibility.CLUSTER),
   LOG_MISSING(Impact.OUTAGE, Visibility.CLUSTER),
   DISK_FULL(Impact.OUTAGE, Visibility.CLUSTER),

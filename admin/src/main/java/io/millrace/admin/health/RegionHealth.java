@@ -47,6 +47,7 @@ final class RegionHealth {
   static void check(HealthSnapshot snapshot, Findings findings) {
     if (snapshot.checkRegionLoss()) {
       new RegionHealth(snapshot).report(findings);
+      RegionNameHealth.checkLeaderRegions(snapshot, findings);
     }
   }
 
@@ -55,6 +56,9 @@ final class RegionHealth {
         cluster.brokers().keySet().stream().filter(id -> cluster.region(id) == null).toList();
     if (!rackless.isEmpty()) {
       unknowns.add("brokers " + rackless + " have no broker.rack");
+    }
+    if (RegionNameHealth.differOnlyInCase(regions)) {
+      unknowns.add("some of the regions " + regions + " differ only in case: check broker.rack");
     }
     Set<String> needed = new TreeSet<>(checkQuorum(findings));
     cluster.topics().values().forEach(this::checkTopic);

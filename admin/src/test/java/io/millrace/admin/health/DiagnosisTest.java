@@ -218,6 +218,7 @@ class DiagnosisTest {
             quorum,
             Map.of("orders", 2),
             Map.of(),
+            Map.of(),
             false,
             stored,
             Observation.of(List.of()),

@@ -15,6 +15,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Brokers 1 and 4 are in eu, 2 and 5 in us, 3 and 6 in ap. The dedicated controllers are 0 in eu
 /// (down), 7 in us, 8 in ap, and 9 without a rack.
 class RegionHealthTest {
+  private String leaderRegion = "eu";
+  private String rackOfVoter7 = "us/a";
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -66,7 +69,24 @@ class RegionHealthTest {
     assertThat(diagnose("123", "123", Map.of(), 2, "123").survivesRegionLoss()).isFalse();
   }
 
-  private static Diagnosis diagnose(
+  @Test
+  void warnsOfAPreferredRegionWithoutBrokers() {
+    leaderRegion = "europe";
+
+    assertThat(diagnose("123", "123", Map.of("orders", 2), 2, "123").problems())
+        .extracting(Problem::remedy)
+        .containsExactly("set it to one of [ap, eu, us]");
+  }
+
+  @Test
+  void regionsThatDifferOnlyInCaseAreNotAYes() {
+    rackOfVoter7 = "US/a";
+
+    assertThat(diagnose("123", "123", Map.of("orders", 2), 2, "278").survivesRegionLoss())
+        .isFalse();
+  }
+
+  private Diagnosis diagnose(
       String replicas, String isr, Map<String, Integer> minIsr, int minRacks, String voters) {
     var cluster = new ImageFacts(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), 1);
     for (Node node : nodes("123456")) {
@@ -82,13 +102,14 @@ class RegionHealthTest {
     var quorum =
         new QuorumStatus.Active(
             new QuorumView(1, 1, 1, 0, members, List.of()),
-            new VoterRacks(Map.of(0, "eu/a", 7, "us/a", 8, "ap/a")));
+            new VoterRacks(Map.of(0, "eu/a", 7, rackOfVoter7, 8, "ap/a")));
     return Diagnosis.of(
         new HealthSnapshot(
             cluster,
             quorum,
             minIsr,
             Map.of("orders", minRacks),
+            Map.of("orders", leaderRegion),
             true,
             Observation.unknown("not requested"),
             Observation.of(List.of()),

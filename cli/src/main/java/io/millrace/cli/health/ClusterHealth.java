@@ -113,6 +113,7 @@ public record ClusterHealth(
               new QuorumStatus.Unknown(reason),
               Map.of(),
               Map.of(),
+              Map.of(),
               false,
               Observation.unknown(reason),
               Observation.unknown(reason),
@@ -202,6 +203,7 @@ public record ClusterHealth(
             regions ? Observations.withVoterRacks(admin, quorum, cluster) : quorum,
             policies.minInSync(),
             policies.minRacks(),
+            policies.leaderRegions(),
             regions,
             allRespond ? Observations.storedRecords(admin) : Observation.unknown(silent),
             allRespond

@@ -157,6 +157,13 @@ public record HealthService(
             topic -> spansRegions || minRacks.apply(topic) > 1);
     Map<String, Integer> minInSync = new TreeMap<>();
     facts.topics().keySet().forEach(topic -> minInSync.put(topic, minInSync(now, topic)));
+    Map<String, String> leaderRegions = new TreeMap<>();
+    for (String topic : facts.topics().keySet()) {
+      if (RegionSettings.ofTopic(now.configs(), topic, defaults).preferredLeaderRegion()
+          instanceof String region) {
+        leaderRegions.put(topic, region);
+      }
+    }
     Predicate<Problem> visible =
         problem -> problem.partitions().stream().map(TopicPartition::topic).allMatch(topics);
     var features = new LinkedHashMap<>(inputs.features);
@@ -167,6 +174,7 @@ public record HealthService(
             inputs.quorum,
             minInSync,
             minInSync.keySet().stream().collect(Collectors.toMap(topic -> topic, minRacks)),
+            leaderRegions,
             spansRegions,
             inputs.stored.map(stored -> stored.restrictedTo(topics)),
             inputs.hotPartitions.map(hot -> hot.stream().filter(visible).toList()),
