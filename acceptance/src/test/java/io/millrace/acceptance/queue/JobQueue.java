@@ -44,7 +44,9 @@ public record JobQueue(Clients clients, String topic, String group) {
           "share.coordinator.state.topic.num.partitions",
           "3",
           "offsets.topic.num.partitions",
-          "3");
+          "3",
+          "transaction.state.log.num.partitions",
+          "1");
 
   static final Duration POLL = Duration.ofMillis(50);
 

@@ -10,23 +10,20 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
-import org.apache.kafka.common.message.WriteShareGroupStateRequestData.PartitionData;
-import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
-import org.apache.kafka.common.message.WriteShareGroupStateResponseData.WriteStateResult;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.requests.WriteShareGroupStateResponse;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
@@ -38,12 +35,9 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.server.share.SharePartitionKey;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Kafka's share coordinator on this node's loops and partitions.
 final class ShareShards {
-  private static final Logger LOG = LoggerFactory.getLogger(ShareShards.class);
 
   private final ShardLeadership leadership;
   private final CoordinatorRuntime<ShareCoordinatorShard, CoordinatorRecord> runtime;
@@ -86,81 +80,41 @@ final class ShareShards {
   /// The service does not use its request context.
   CompletableFuture<? extends ApiMessage> handle(ApiMessage request) {
     return switch (request) {
-      case WriteShareGroupStateRequestData write -> write(write);
+      case WriteShareGroupStateRequestData write -> service.writeState(null, write);
       case ReadShareGroupStateRequestData read -> service.readState(null, read);
       case ReadShareGroupStateSummaryRequestData read -> service.readStateSummary(null, read);
-      case InitializeShareGroupStateRequestData initial -> service.initializeState(null, initial);
+      case InitializeShareGroupStateRequestData initial -> initialize(initial);
       case DeleteShareGroupStateRequestData delete -> service.deleteState(null, delete);
       default -> throw new IllegalArgumentException("not a share state request: " + request);
     };
   }
 
-  private CompletableFuture<WriteShareGroupStateResponseData> write(
-      WriteShareGroupStateRequestData request) {
-    var response = new WriteShareGroupStateResponseData();
-    CompletableFuture<WriteShareGroupStateResponseData> all =
-        CompletableFuture.completedFuture(response);
-    for (var topic : request.topics()) {
-      WriteStateResult result = new WriteStateResult().setTopicId(topic.topicId());
-      response.results().add(result);
-      for (PartitionData partition : topic.partitions()) {
-        var key =
-            SharePartitionKey.getInstance(
-                request.groupId(), topic.topicId(), partition.partition());
-        all =
-            all.thenCombine(
-                write(key, partition),
-                (_, one) -> {
-                  result.partitions().addAll(one.results().getFirst().partitions());
-                  return response;
-                });
-      }
+  /// An attempt that timed out may arrive after its retry has succeeded. Kafka's shard would apply
+  /// it again, and erase the progress made since.
+  private CompletableFuture<InitializeShareGroupStateResponseData> initialize(
+      InitializeShareGroupStateRequestData request) {
+    if (request.groupId().isEmpty()
+        || request.topics().size() != 1
+        || request.topics().getFirst().partitions().size() != 1) {
+      return service.initializeState(null, request);
     }
-    return all;
-  }
-
-  private CompletableFuture<WriteShareGroupStateResponseData> write(
-      SharePartitionKey key, PartitionData state) {
-    String name = "write-share-group-state";
-    return runtime
-        .scheduleWriteOperation(
-            name,
-            new TopicPartition(leadership.topic(), service.partitionFor(key)),
-            shard ->
-                shard.writeState(StateMessages.write(key, withMonotonicStart(shard, key, state))))
-        .exceptionally(failure ->
-            CoordinatorOperationExceptionHelper.handleOperationException(
-                name,
-                key,
-                failure,
-                (error, message) ->
-                    WriteShareGroupStateResponse.toErrorResponseData(
-                        key.topicId(), key.partition(), error, message),
-                LOG));
-  }
-
-  /// A write that timed out may still arrive, after later ones. If it lowered the start offset, the
-  /// next leader would deliver accepted records again.
-  private static PartitionData withMonotonicStart(
-      ShareCoordinatorShard shard, SharePartitionKey key, PartitionData state) {
-    var stored =
-        shard
-            .readStateSummary(StateMessages.summary(key))
-            .response()
-            .results()
-            .getFirst()
-            .partitions()
-            .getFirst();
-    boolean late =
-        state.startOffset() < stored.startOffset()
-            || (state.startOffset() == stored.startOffset()
-                && state.deliveryCompleteCount() < stored.deliveryCompleteCount());
-    return late && stored.stateEpoch() == state.stateEpoch()
-        ? state
-            .duplicate()
-            .setStartOffset(stored.startOffset())
-            .setDeliveryCompleteCount(stored.deliveryCompleteCount())
-        : state;
+    var topic = request.topics().getFirst();
+    var wanted = topic.partitions().getFirst();
+    var key = SharePartitionKey.getInstance(request.groupId(), topic.topicId(), wanted.partition());
+    return service
+        .readStateSummary(null, StateMessages.summary(key))
+        .thenCompose(summary -> {
+          var stored = summary.results().getFirst().partitions().getFirst();
+          boolean repeated =
+              wanted.startOffset() < 0
+                  && stored.startOffset() >= 0
+                  && stored.stateEpoch() == wanted.stateEpoch();
+          return repeated || stored.errorCode() != Errors.NONE.code()
+              ? CompletableFuture.completedFuture(
+                  InitializeShareGroupStateResponse.toGlobalErrorResponse(
+                      request, Errors.forCode(stored.errorCode())))
+              : service.initializeState(null, request);
+        });
   }
 
   void onImage(MetadataDelta delta, MetadataImage image) {

@@ -61,7 +61,7 @@ public final class StateMessages {
         .setTopics(List.of(topic));
   }
 
-  static InitializeShareGroupStateRequestData initialize(
+  public static InitializeShareGroupStateRequestData initialize(
       SharePartitionKey key, PartitionStateData state) {
     var partition =
         new InitializeShareGroupStateRequestData.PartitionData()

@@ -15,6 +15,7 @@ import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
@@ -51,6 +53,7 @@ final class Changes {
           ApiKeys.ALTER_CLIENT_QUOTAS,
           ApiKeys.ALTER_CONFIGS,
           ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
           ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
           ApiKeys.CREATE_ACLS,
           ApiKeys.CREATE_DELEGATION_TOKEN,
@@ -59,6 +62,7 @@ final class Changes {
           ApiKeys.DELETE_ACLS,
           ApiKeys.DELETE_GROUPS,
           ApiKeys.DELETE_RECORDS,
+          ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
           ApiKeys.DELETE_TOPICS,
           ApiKeys.ELECT_LEADERS,
           ApiKeys.EXPIRE_DELEGATION_TOKEN,
@@ -124,6 +128,8 @@ final class Changes {
       case DeleteRecordsRequestData r ->
           each(r.topics(), it -> change("TOPIC", it.name(), "records"));
       case DeleteGroupsRequestData r -> each(r.groupsNames(), it -> change("GROUP", it, null));
+      case AlterShareGroupOffsetsRequestData r -> List.of(change("GROUP", r.groupId(), "offsets"));
+      case DeleteShareGroupOffsetsRequestData r -> List.of(change("GROUP", r.groupId(), "offsets"));
       case OffsetDeleteRequestData r -> List.of(change("GROUP", r.groupId(), "offsets"));
       case AlterPartitionReassignmentsRequestData r ->
           each(r.topics(), it -> change("TOPIC", it.name(), "replicas"));

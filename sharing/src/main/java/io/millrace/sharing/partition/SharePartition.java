@@ -270,7 +270,7 @@ public final class SharePartition {
     return closeReason;
   }
 
-  /// Empty while the state is loading normally.
+  /// Empty while the state is loading.
   public Optional<SharePartitionStatus> status() {
     String failure =
         state.isUnavailable() ? "the share coordinator is unavailable" : archiver.failure();

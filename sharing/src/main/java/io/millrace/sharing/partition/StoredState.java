@@ -33,6 +33,7 @@ final class StoredState {
   private long storedFinished;
 
   private boolean readWanted = true;
+  private boolean lastWasRead;
   private boolean verified;
   private boolean inFlight;
   private boolean retrying;
@@ -101,7 +102,9 @@ final class StoredState {
       return;
     }
     sentNanos = loop.nanos();
-    if (readWanted) {
+    // Reads and writes take turns, so that a client that keeps opening sessions stalls nobody.
+    lastWasRead = readWanted && !(lastWasRead && needsWrite());
+    if (lastWasRead) {
       readWanted = false;
       call(
           StateMessages.read(owner.key(), owner.leaderEpoch()),
@@ -196,7 +199,7 @@ final class StoredState {
     stateEpoch = stored.stateEpoch();
     storedStart = stored.startOffset();
     storedFinished = finished;
-    verified = !readWanted;
+    verified = true;
     if (window != null) {
       complete();
     } else {

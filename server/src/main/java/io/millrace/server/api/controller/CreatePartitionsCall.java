@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
@@ -68,7 +69,9 @@ final class CreatePartitionsCall implements ControllerCall<CreatePartitionsReque
       if (allowed.contains(topic.name())) {
         partitions += Math.max(0, topic.count());
         Optional<String> error =
-            Features.internalTopic(topic.name()).flatMap(InternalTopic::expansionError);
+            topic.name().equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)
+                ? Optional.of("Share groups would no longer find their state.")
+                : Features.internalTopic(topic.name()).flatMap(InternalTopic::expansionError);
         if (error.isPresent()) {
           refused.add(refusal(topic.name(), Errors.INVALID_PARTITIONS, error.get()));
         } else if (partitions > MOST_PARTITIONS) {
