@@ -1,4 +1,5 @@
 /** Why a group does not go on, since when, and how to move it. */
+import { QueuePartitions } from './queue';
 import { ResetDialog } from './reset';
 import { Flow } from '../parts/flow';
 import { Say } from '../parts/marks';
@@ -76,7 +77,9 @@ function Details({ id }: { id: string }) {
               </a>
             </div>
             <h2>Partitions</h2>
-            {group.partitions.length ? (
+            {group.partitions.length && group.kind === 'share' ? (
+              <QueuePartitions partitions={group.partitions} />
+            ) : group.partitions.length ? (
               <Partitions group={group} stuck={before} />
             ) : (
               <Empty>It has committed no offset yet.</Empty>
@@ -95,7 +98,7 @@ function Details({ id }: { id: string }) {
 
 /** The partition whose next record holds a group in trouble; none where nobody reads. */
 function standsBefore(group: Figures): GroupPartition | undefined {
-  if (!group.reason || !group.members.length) return undefined;
+  if (!group.reason || group.kind === 'share' || !group.members.length) return undefined;
   const behind = group.partitions.filter((p) => p.committed !== undefined && p.behind !== undefined && p.behind !== '0' && !Number(p.expired));
   return behind.reduce<GroupPartition | undefined>((a, b) => (a && (a.behindMs ?? 0) >= (b.behindMs ?? 0) ? a : b), undefined);
 }

@@ -171,6 +171,8 @@ export interface Member {
 }
 
 export interface GroupPartition {
+  /** Of a share group, if the leader has loaded the partition. */
+  window?: { locked: number; backoff: number; redelivered: number; deadLetters: number; full: boolean; holder?: string };
   topic: string;
   partition: number;
   member?: number;

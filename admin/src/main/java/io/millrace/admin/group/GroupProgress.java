@@ -23,7 +23,7 @@ public record GroupProgress(List<PartitionLag> partitions) {
         Stream.concat(committed.keySet().stream(), assigned.stream())
             .distinct()
             .sorted(PartitionOffsets.ORDER)
-            .map(it -> new PartitionLag(it, committed.get(it), ranges.get(it)))
+            .map(it -> new PartitionLag(it, committed.get(it), ranges.get(it), null))
             .toList());
   }
 

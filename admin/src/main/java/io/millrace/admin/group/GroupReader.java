@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -15,7 +16,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.ShareGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
 import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
@@ -107,7 +110,7 @@ public final class GroupReader {
         .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().offset()));
   }
 
-  /// The consumer APIs report a streams group as not found.
+  /// The consumer APIs report streams and share groups as not found.
   private GroupSnapshot describe(
       String id,
       Map<String, KafkaFuture<ConsumerGroupDescription>> described,
@@ -119,9 +122,42 @@ public final class GroupReader {
         return streamsGroup(
             Futures.get(admin.describeStreamsGroups(List.of(id)).describedGroups(), id), committed);
       } catch (GroupIdNotFoundException | UnsupportedVersionException _) {
-        throw notFound;
+        return shareGroup(id).orElseThrow(() -> notFound);
       }
     }
+  }
+
+  /// Empty if there is no share group with this id.
+  public Optional<GroupSnapshot> shareGroup(String id) {
+    ShareGroupDescription group;
+    try {
+      group = Futures.get(admin.describeShareGroups(List.of(id)).describedGroups(), id);
+    } catch (GroupIdNotFoundException | UnsupportedVersionException _) {
+      return Optional.empty();
+    }
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    Map<TopicPartition, Long> lags = new HashMap<>();
+    Futures.get(
+            admin
+                .listShareGroupOffsets(Map.of(id, new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo(id))
+        .forEach((partition, info) -> {
+          if (info != null) {
+            starts.put(partition, info.startOffset());
+            info.lag().ifPresent(lag -> lags.put(partition, lag));
+          }
+        });
+    var members =
+        group.members().stream()
+            .map(it ->
+                new GroupSnapshot.Member(
+                    it.consumerId(),
+                    it.clientId(),
+                    it.host(),
+                    List.copyOf(it.assignment().topicPartitions())))
+            .toList();
+    return Optional.of(
+        new GroupSnapshot(id, GroupType.SHARE, group.groupState(), "", members, starts, lags));
   }
 
   private static GroupSnapshot consumerGroup(

@@ -13,21 +13,34 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// A classic, consumer or streams group, as its coordinator describes it.
+/// A classic, consumer, streams or share group, as its coordinator describes it.
 ///
 /// @param members ordered by id
+/// @param committed of a share group, the start offsets
+/// @param shareLag of a share group, the unfinished records; otherwise empty
 public record GroupSnapshot(
     String id,
     GroupType type,
     GroupState state,
     String assignor,
     List<Member> members,
-    Map<TopicPartition, Long> committed) {
+    Map<TopicPartition, Long> committed,
+    Map<TopicPartition, Long> shareLag) {
   /// A member and its assignment.
   public record Member(String id, String client, String host, List<TopicPartition> assigned) {}
 
   public GroupSnapshot {
     members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
+  }
+
+  public GroupSnapshot(
+      String id,
+      GroupType type,
+      GroupState state,
+      String assignor,
+      List<Member> members,
+      Map<TopicPartition, Long> committed) {
+    this(id, type, state, assignor, members, committed, Map.of());
   }
 
   /// A group without members.
@@ -36,12 +49,11 @@ public record GroupSnapshot(
     return new GroupSnapshot(id, type, GroupState.EMPTY, "", List.of(), committed);
   }
 
-  /// Whether such groups commit offsets. Share groups and Connect workers do not.
+  /// Whether such groups store offsets. Connect workers do not.
   public static boolean commitsOffsets(GroupType type, String protocol) {
     return switch (type) {
-      case CONSUMER, STREAMS -> true;
+      case CONSUMER, STREAMS, SHARE -> true;
       case CLASSIC, UNKNOWN -> protocol.isEmpty() || protocol.equals("consumer");
-      case SHARE -> false;
     };
   }
 
@@ -60,7 +72,15 @@ public record GroupSnapshot(
   }
 
   public GroupProgress progress(Map<TopicPartition, LogRange> ranges) {
-    return GroupProgress.of(committed, assigned(), ranges);
+    GroupProgress progress = GroupProgress.of(committed, assigned(), ranges);
+    return shareLag.isEmpty()
+        ? progress
+        : new GroupProgress(
+            progress.partitions().stream()
+                .map(it ->
+                    new PartitionLag(
+                        it.partition(), it.committed(), it.range(), shareLag.get(it.partition())))
+                .toList());
   }
 
   public boolean isRebalancing() {

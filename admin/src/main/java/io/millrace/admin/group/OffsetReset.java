@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +57,12 @@ public record OffsetReset(GroupSnapshot group, OffsetTarget target, List<Move> m
   }
 
   public Plan plan() {
+    // A share group also forgets the states of the records above its start offset.
     List<Move> changed =
-        moves.stream().filter(move -> move.from == null || move.from != move.to).toList();
+        moves.stream()
+            .filter(move ->
+                group.type() == GroupType.SHARE || move.from == null || move.from != move.to)
+            .toList();
     List<Plan.Row> rows = new ArrayList<>(changed.stream().limit(MAX_ROWS).map(Move::row).toList());
     if (changed.size() > MAX_ROWS) {
       rows.add(
@@ -93,10 +98,18 @@ public record OffsetReset(GroupSnapshot group, OffsetTarget target, List<Move> m
   /// Null if reverting takes more than one command.
   public @Nullable String undo() {
     Long from = moves.size() == 1 ? moves.getFirst().from : null;
-    return from == null ? null : command(new OffsetTarget.Offset(from));
+    return from == null || group.type() == GroupType.SHARE
+        ? null
+        : command(new OffsetTarget.Offset(from));
   }
 
   public KafkaFuture<Void> apply(Admin admin) {
+    if (group.type() == GroupType.SHARE) {
+      return admin
+          .alterShareGroupOffsets(
+              group.id(), moves.stream().collect(Collectors.toMap(Move::partition, Move::to)))
+          .all();
+    }
     return admin
         .alterConsumerGroupOffsets(
             group.id(),

@@ -9,11 +9,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param committed null before the first commit
 /// @param range null if the leader did not respond
+/// @param shareLag the lag of a share group, which excludes finished records above the start offset
 public record PartitionLag(
-    TopicPartition partition, @Nullable Long committed, @Nullable LogRange range) {
+    TopicPartition partition,
+    @Nullable Long committed,
+    @Nullable LogRange range,
+    @Nullable Long shareLag) {
   /// The high watermark minus the committed offset, as in Kafka. Before the first commit all
   /// records count. Null if unknown.
   public @Nullable Long lag() {
+    if (range != null && shareLag != null) {
+      return shareLag;
+    }
     return range == null
         ? null
         : Math.max(0, range.end() - (committed == null ? range.start() : committed));

@@ -27,6 +27,8 @@ public enum ProblemKind {
   CORRUPT_RECORDS(Impact.ADVISORY, Visibility.PUBLIC),
   STORE_FAILING(Impact.ADVISORY, Visibility.CLUSTER),
   REMOTE_UNREADABLE(Impact.DATA_UNAVAILABLE, Visibility.CLUSTER),
+  SHARE_WRITE_FAILING(Impact.ADVISORY, Visibility.CLUSTER),
+  SHARE_WINDOW_FULL(Impact.ADVISORY, Visibility.CLUSTER),
   HOT_PARTITION(Impact.ADVISORY, Visibility.PUBLIC);
 
   private enum Impact {

@@ -1,5 +1,7 @@
 package io.millrace.cli.group;
 
+import io.millrace.admin.group.GroupReader;
+import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.client.GroupOffsets;
@@ -7,6 +9,7 @@ import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -34,12 +37,25 @@ public final class GroupDeleteOffsets extends AdminCommand {
 
   @Override
   protected int run(Admin admin) {
+    Optional<GroupSnapshot> share =
+        Failures.call("group " + group, () -> new GroupReader(admin).shareGroup(group));
     Set<TopicPartition> partitions =
-        GroupOffsets.committed(admin, group).keySet().stream()
+        share
+            .map(it -> it.committed().keySet())
+            .orElseGet(() -> GroupOffsets.committed(admin, group).keySet())
+            .stream()
             .filter(partition -> topics.contains(partition.topic()))
             .collect(Collectors.toSet());
     if (!partitions.isEmpty()) {
-      Failures.await("group " + group, admin.deleteConsumerGroupOffsets(group, partitions).all());
+      Failures.await(
+          "group " + group,
+          share.isPresent()
+              ? admin
+                  .deleteShareGroupOffsets(
+                      group,
+                      partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()))
+                  .all()
+              : admin.deleteConsumerGroupOffsets(group, partitions).all());
     }
     if (json.wanted()) {
       console.json(Json.object("group", group, "deleted", partitions.size()));

@@ -1,9 +1,13 @@
 package io.millrace.cli.group;
 
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.client.Futures;
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.GroupReader;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.PartitionLag;
+import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
@@ -15,13 +19,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.errors.ApiException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// `millrace group describe`.
 @Command(
     name = "describe",
-    description = "Show a consumer group: state, members, committed offsets, lag.")
+    description = "Show a group: state, members, offsets, lag, and a share group's locks.")
 public final class GroupDescribe extends AdminCommand {
   @Parameters(arity = "1..*", paramLabel = "GROUP", description = "The groups.")
   List<String> groups = List.of();
@@ -39,23 +45,49 @@ public final class GroupDescribe extends AdminCommand {
               Failures.call("group " + name, () -> new GroupReader(admin).read(name));
           describe(
               group,
-              group.progress(LogRange.read(admin, GroupSnapshot.partitions(List.of(group)))));
+              group.progress(LogRange.read(admin, GroupSnapshot.partitions(List.of(group)))),
+              group.type() == GroupType.SHARE ? windows(admin, name) : List.of());
         });
   }
 
-  private void describe(GroupSnapshot group, GroupProgress progress) {
+  /// Only Millrace's brokers report them, for the partitions that members have fetched from.
+  private List<SharePartitionStatus> windows(Admin admin, String group) {
+    try {
+      var report =
+          Futures.get(
+              new ManagementClient(admin, client.timeoutSeconds() * 1_000)
+                  .read(
+                      SharePartitionStatus.OPERATION,
+                      new SharePartitionStatus.Request(List.of(group))));
+      report
+          .unavailable()
+          .forEach(
+              (id, reason) -> console.note("locks on broker " + id + " are unknown: " + reason));
+      return report.brokers().values().stream().flatMap(List::stream).toList();
+    } catch (ApiException e) {
+      console.note("locks are unknown: " + e.getMessage());
+      return List.of();
+    }
+  }
+
+  private void describe(
+      GroupSnapshot group, GroupProgress progress, List<SharePartitionStatus> windows) {
     List<Map<String, Object>> members = group.members().stream().map(this::describe).toList();
     if (json.wanted()) {
-      console.json(
+      Map<String, Object> described =
           Json.object(
               "group", group.id(),
               "type", group.type().toString(),
               "state", group.state().toString(),
               "assignor", group.assignor(),
               "members", members,
-              "offsets", LagOutput.json(progress)));
+              "offsets", LagOutput.json(progress));
+      if (group.type() == GroupType.SHARE) {
+        described.put("share_partitions", windows.stream().map(ApiJson::toMap).toList());
+      }
+      console.json(described);
     } else {
-      print(group, members, progress);
+      print(group, members, progress, windows);
     }
   }
 
@@ -72,7 +104,10 @@ public final class GroupDescribe extends AdminCommand {
   }
 
   private void print(
-      GroupSnapshot group, List<Map<String, Object>> members, GroupProgress progress) {
+      GroupSnapshot group,
+      List<Map<String, Object>> members,
+      GroupProgress progress,
+      List<SharePartitionStatus> windows) {
     console.line(
         TerminalText.oneLine(group.id())
             + "  "
@@ -95,6 +130,26 @@ public final class GroupDescribe extends AdminCommand {
               lag.range() == null ? "unknown" : lag.range().end(),
               Objects.toString(lag.lag(), "unknown"),
               LagOutput.expired(lag.expired())));
+      windows.stream().filter(it -> it.id().equals(lag.partition())).forEach(this::print);
+    }
+  }
+
+  private void print(SharePartitionStatus window) {
+    console.line(
+        "    locked %s  in back-off %s  redelivered %s  dead letters %s"
+            .formatted(
+                window.locked(),
+                window.backoff(),
+                window.totals().redelivered(),
+                window.totals().deadLettered()));
+    if (window.startDeliveries() > 0) {
+      console.line(
+          "    "
+              + (window.windowFull() ? "window full: " : "")
+              + TerminalText.oneLine(window.describeStart()));
+    }
+    if (!window.failure().isEmpty()) {
+      console.line("    " + TerminalText.oneLine(window.failure()));
     }
   }
 }

@@ -22,6 +22,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -122,7 +123,8 @@ public final class GroupResetOffsets extends AdminCommand {
     try {
       Failures.await("group " + group, reset.apply(admin));
     } catch (CommandFailure e) {
-      if (e.getCause() instanceof UnknownMemberIdException) {
+      if (e.getCause() instanceof UnknownMemberIdException
+          || e.getCause() instanceof GroupNotEmptyException) {
         throw new CommandFailure(
             e.exitCode(),
             "group " + group + " has members, which would commit over it",

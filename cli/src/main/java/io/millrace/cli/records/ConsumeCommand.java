@@ -27,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
@@ -59,6 +60,9 @@ public final class ConsumeCommand implements Callable<Integer> {
   /// A rebalance waits for the session of a killed member, which lasts 45 s by default.
   private static final Duration JOIN_ALLOWANCE = Duration.ofSeconds(45);
 
+  /// A new share group gets its assignment with a later heartbeat.
+  private static final Duration SHARE_JOIN_ALLOWANCE = Duration.ofSeconds(10);
+
   private static final long CLOSE_TIMEOUT_MS = 5_000;
 
   private final Console console;
@@ -77,6 +81,12 @@ public final class ConsumeCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description = "consumer (KIP-848) or classic (default: classic).")
   @Nullable String groupProtocol;
+
+  @Option(
+      names = "--share-group",
+      paramLabel = "ID",
+      description = "Consume as a member of this share group, and accept the printed records.")
+  @Nullable String shareGroup;
 
   @Mixin Extent extent = new Extent();
   @Mixin Selection selection = new Selection();
@@ -124,6 +134,9 @@ public final class ConsumeCommand implements Callable<Integer> {
     requireOptions();
     Logging.forCommand(console.err());
     var closed = new CountDownLatch(1);
+    if (shareGroup != null) {
+      return consumeShared(shareGroup, closed);
+    }
     try (var out = new ConsumeOutput(console, group != null);
         var warnings = ClientWarnings.listen(client.bootstrap());
         var consumer =
@@ -146,7 +159,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       ConsumeOutput out,
       CountDownLatch closed)
       throws IOException {
-    Thread onSignal = wakeOnSignal(consumer, closed);
+    Thread onSignal = wakeOnSignal(consumer::wakeup, closed);
     RecordPrinter printer = printer(RecordOutput.of(console, out, nullText));
     var run = new ConsumeRun(console, consumer, warnings, extent, topics);
     var commits = new GroupCommits(consumer, out, groupStartsAtEnd);
@@ -177,6 +190,51 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
   }
 
+  private int consumeShared(String id, CountDownLatch closed) throws IOException {
+    try (var out = new ConsumeOutput(console, true);
+        var warnings = ClientWarnings.listen(client.bootstrap());
+        var consumer =
+            new KafkaShareConsumer<>(
+                ShareConsumeRun.configure(
+                    client.connect(), id, out.isPipe() || extent.maxMessages != null),
+                new ByteArrayDeserializer(),
+                new ByteArrayDeserializer())) {
+      Deadline.current().explain(() -> timedOut(warnings, false));
+      Deadline.current().extend(client.hasTimeout() ? Duration.ZERO : SHARE_JOIN_ALLOWANCE);
+      Thread onSignal = wakeOnSignal(consumer::wakeup, closed);
+      consumer.subscribe(topics);
+      long printed =
+          new ShareConsumeRun(console, consumer, extent, out)
+              .print(printer(RecordOutput.of(console, out, nullText)));
+      Runtime.getRuntime().removeShutdownHook(onSignal);
+      return end(printed);
+    } catch (WakeupException _) {
+      return ExitCode.OK;
+    } catch (KafkaException e) {
+      throw Failures.of("share group " + id, e);
+    } finally {
+      console.flush();
+      closed.countDown();
+    }
+  }
+
+  private void requireShareOptions() {
+    if (group != null || groupProtocol != null || selection.key != null || selection.grep != null) {
+      throw CommandFailure.usage(
+          "--share-group excludes --group, --group-protocol, --key and --grep", "");
+    }
+    if (extent.isChosen() || extent.fromBeginning || !isolationLevel.equals("read_uncommitted")) {
+      throw CommandFailure.usage(
+          "a share group's start and isolation level are settings of the group",
+          "for example: millrace config set group ID share.auto.offset.reset=earliest");
+    }
+    if (extent.exitAtEnd || extent.until != null) {
+      throw CommandFailure.usage(
+          "--share-group excludes --exit-at-end and --until",
+          "use --idle-timeout or --max-messages");
+    }
+  }
+
   private CommandFailure timedOut(ClientWarnings warnings, boolean joining) {
     String step = joining ? "joining group " + group : "reading " + String.join(",", topics);
     ClientWarnings.Warning cause = warnings.latest();
@@ -190,6 +248,9 @@ public final class ConsumeCommand implements Callable<Integer> {
   }
 
   private void requireOptions() {
+    if (shareGroup != null) {
+      requireShareOptions();
+    }
     if (group != null && extent.isChosen()) {
       throw CommandFailure.usage(
           "--group excludes --partition and --offset", "move a group by `group reset-offsets`");
@@ -238,11 +299,11 @@ public final class ConsumeCommand implements Callable<Integer> {
   }
 
   /// On SIGINT or SIGTERM the consumer leaves its group before the process ends.
-  private static Thread wakeOnSignal(KafkaConsumer<?, ?> consumer, CountDownLatch closed) {
+  private static Thread wakeOnSignal(Runnable wakeUp, CountDownLatch closed) {
     var thread =
         new Thread(
             () -> {
-              consumer.wakeup();
+              wakeUp.run();
               try {
                 closed.await(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
               } catch (InterruptedException _) {

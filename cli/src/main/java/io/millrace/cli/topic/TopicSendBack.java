@@ -71,7 +71,7 @@ public final class TopicSendBack extends AdminCommand {
         long sent = 0;
         if (execute) {
           sent =
-              new SendBack(clients, letters, _ -> {})
+              new SendBack(clients, letters, _ -> {}, (_, _) -> {})
                   .run(
                       reader,
                       survey.ranges(),

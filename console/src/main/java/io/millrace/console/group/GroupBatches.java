@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -55,7 +56,7 @@ final class GroupBatches {
     List<GroupSnapshot> groups = new ArrayList<>();
     Map<String, Map<TopicPartition, Long>> active = new HashMap<>();
     for (CoordinatedGroup group : reported) {
-      if (group.state() == GroupState.EMPTY) {
+      if (group.state() == GroupState.EMPTY && group.type() != GroupType.SHARE) {
         groups.add(GroupSnapshot.empty(group.id(), group.type(), group.committed()));
       } else {
         active.put(group.id(), group.committed());

@@ -1,6 +1,7 @@
 package io.millrace.console.group;
 
 import io.millrace.admin.group.GroupProgress;
+import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.console.figures.History;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,5 +37,29 @@ record GroupView(
       @Nullable String behind,
       @Nullable String expired,
       @Nullable Long behindMs,
-      @Nullable Long lastCommit) {}
+      @Nullable Long lastCommit,
+      @Nullable Window window) {}
+
+  /// A share group's deliveries in one partition.
+  ///
+  /// @param holder describes the first unfinished record; null if it has not been delivered
+  record Window(
+      long locked,
+      long backoff,
+      long redelivered,
+      long deadLetters,
+      boolean full,
+      @Nullable String holder) {
+    static @Nullable Window of(@Nullable SharePartitionStatus status) {
+      return status == null
+          ? null
+          : new Window(
+              status.locked(),
+              status.backoff(),
+              status.totals().redelivered(),
+              status.totals().deadLettered(),
+              status.windowFull(),
+              status.startDeliveries() > 0 ? status.describeStart() : null);
+    }
+  }
 }

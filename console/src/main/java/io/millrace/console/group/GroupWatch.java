@@ -8,6 +8,7 @@ import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.report.CoordinatedGroup;
 import io.millrace.admin.report.LedPartition;
 import io.millrace.admin.report.ReaderPlace;
+import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.admin.topic.PartitionOffsets;
 import io.millrace.console.figures.History;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -91,6 +93,7 @@ public final class GroupWatch {
     Set<TopicPartition> overdue = overdue(groups, times);
     Map<TopicPartition, List<ReaderPlace>> readers = readers(overdue);
     Map<TopicPartition, Long> stable = lastStableOffsets(overdue);
+    var windows = windows(groups);
     long nowMs = System.currentTimeMillis();
     List<GroupView> judged = new ArrayList<>();
     for (int i = 0; i < groups.size(); i++) {
@@ -105,7 +108,17 @@ public final class GroupWatch {
         double rate = Math.max(0, seen.committed() - before) / ((nowMs - lookedMs) / 1e3);
         history.add(lookedMs, nowMs, rate, behind);
       }
-      judged.add(new Judgement(nowMs, group, seen, lag, times, readers, stable).view(history));
+      judged.add(
+          new Judgement(
+                  nowMs,
+                  group,
+                  seen,
+                  lag,
+                  times,
+                  readers,
+                  stable,
+                  windows.getOrDefault(group.id(), Map.of()))
+              .view(history));
     }
     judged.sort(Comparator.comparing(GroupView::row, GroupRow.SLOWEST_FIRST));
     Map<String, GroupView> found = LinkedHashMap.newLinkedHashMap(judged.size());
@@ -114,6 +127,19 @@ public final class GroupWatch {
     histories.keySet().retainAll(found.keySet());
     lookedMs = nowMs;
     return new Snapshot(found, complete);
+  }
+
+  /// The leaders' reports of share groups, by group.
+  private Map<String, Map<TopicPartition, SharePartitionStatus>> windows(List<GroupSnapshot> groups)
+      throws InterruptedException {
+    Map<String, Map<TopicPartition, SharePartitionStatus>> windows = new HashMap<>();
+    if (groups.stream().anyMatch(group -> group.type() == GroupType.SHARE)) {
+      reports
+          .sharePartitions()
+          .forEach(
+              it -> windows.computeIfAbsent(it.group(), _ -> new HashMap<>()).put(it.id(), it));
+    }
+    return windows;
   }
 
   private boolean hasAllCoordinators() {

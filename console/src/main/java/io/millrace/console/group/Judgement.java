@@ -4,7 +4,9 @@ import io.millrace.admin.group.Arrivals.Waiting;
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.PartitionLag;
+import io.millrace.admin.health.QueueHealth;
 import io.millrace.admin.report.ReaderPlace;
+import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.console.figures.History;
 import java.util.ArrayList;
@@ -14,7 +16,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +30,8 @@ record Judgement(
     GroupProgress lag,
     Map<Waiting, Long> times,
     Map<TopicPartition, List<ReaderPlace>> readers,
-    Map<TopicPartition, Long> stable) {
+    Map<TopicPartition, Long> stable,
+    Map<TopicPartition, SharePartitionStatus> windows) {
   GroupView view(History history) {
     PartitionLag worst = worst();
     String reason = worst == null ? null : reason(worst);
@@ -86,6 +91,17 @@ record Judgement(
   }
 
   private @Nullable String reason(PartitionLag worst) {
+    if (group.type() == GroupType.SHARE) {
+      Optional<String> problem =
+          windows.values().stream()
+              .flatMap(it -> QueueHealth.problem(it).stream())
+              .map(it -> "The " + it.text())
+              .findFirst();
+      // The other reasons, except for a lack of members, assume records that are read in order.
+      if (problem.isPresent() || !group.members().isEmpty()) {
+        return problem.orElse(null);
+      }
+    }
     TopicPartition partition = worst.partition();
     LogRange range = Objects.requireNonNull(worst.range());
     // A fetch does not name its group, so it can be attributed only if there is one reader.
@@ -121,7 +137,8 @@ record Judgement(
         text(it.lag()),
         text(it.expired()),
         it.delayMs(times, nowMs),
-        movedMs > 0 ? Long.valueOf(movedMs) : null);
+        movedMs > 0 ? Long.valueOf(movedMs) : null,
+        GroupView.Window.of(windows.get(it.partition())));
   }
 
   private static @Nullable String text(@Nullable Long number) {

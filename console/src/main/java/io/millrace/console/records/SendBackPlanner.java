@@ -171,6 +171,10 @@ final class SendBackPlanner implements Planner {
                   .begin(
                       visitor,
                       DelegatedAction.produce(topic, "send back records of " + letters.from()));
+            },
+            (original, to) -> {
+              Reading.requireRead(visitor, original);
+              reading.requireAsHidden(visitor, original, to);
             });
     try (TopicReader reader = reading.open(letters.from())) {
       long sent = back.run(reader, survey.ranges(), progress);

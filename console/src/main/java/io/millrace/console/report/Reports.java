@@ -8,6 +8,7 @@ import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.CoordinatedGroup;
 import io.millrace.admin.report.LedPartition;
 import io.millrace.admin.report.ReaderPlace;
+import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.report.TrafficReport;
 import io.millrace.console.access.NodeRights;
 import io.millrace.security.Caller;
@@ -55,6 +56,14 @@ public class Reports {
 
   public Map<Integer, List<CoordinatedGroup>> groups() throws InterruptedException {
     return read(BrokerReports.GROUPS, new NoParameters());
+  }
+
+  public List<SharePartitionStatus> sharePartitions() throws InterruptedException {
+    return read(SharePartitionStatus.OPERATION, new SharePartitionStatus.Request(List.of()))
+        .values()
+        .stream()
+        .flatMap(List::stream)
+        .toList();
   }
 
   /// @param positions up to which each broker's file has been read

@@ -11,13 +11,16 @@ import io.millrace.console.report.Reports;
 import io.millrace.server.Node;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,12 +82,57 @@ class GroupWatchTest {
     }
   }
 
+  @Test
+  void aShareGroupShowsItsLocksAndTheRecordThatHoldsTheWindow(@TempDir Path dir) throws Exception {
+    try (Node node = start(dir);
+        NodeClients clients = new NodeClients(node.view())) {
+      writeThreeRecords(clients);
+      clients.admin().alterShareGroupOffsets("workers", Map.of(ORDERS, 0L)).all().get();
+      Map<String, Object> config = new HashMap<>(clients.connection());
+      config.putAll(
+          Map.of(
+              "group.id",
+              "workers",
+              "share.acknowledgement.mode",
+              "explicit",
+              "share.acquire.mode",
+              "record_limit"));
+      try (var worker =
+          new KafkaShareConsumer<>(
+              config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        worker.subscribe(List.of(ORDERS.topic()));
+        worker.acknowledge(worker.poll(Duration.ofMinutes(1)).records(ORDERS).get(1));
+        worker.commitSync();
+
+        GroupView view =
+            new GroupWatch(node.view(), clients, new Reports(node.view())).views().get("workers");
+        assertThat(view.row())
+            .extracting(GroupRow::kind, GroupRow::members, GroupRow::behind)
+            .containsExactly("share", 1, "2");
+        GroupView.Window window = view.partitions().getFirst().window();
+        assertThat(window.locked()).isEqualTo(2);
+        assertThat(window.holder()).startsWith("offset 0 is locked by member");
+      }
+    }
+  }
+
   private static Map<TopicPartition, OffsetAndMetadata> at(long offset) {
     return Map.of(ORDERS, new OffsetAndMetadata(offset));
   }
 
   private static Node start(Path dir) throws Exception {
-    return TestNodes.start(dir, Map.of("offsets.topic.num.partitions", "3"), List.of());
+    return TestNodes.start(
+        dir,
+        Map.of(
+            "offsets.topic.num.partitions",
+            "3",
+            "share.coordinator.state.topic.num.partitions",
+            "1",
+            "group.share.assignor.offload.enable",
+            "false",
+            "group.share.assignment.interval.ms",
+            "0"),
+        List.of());
   }
 
   private static void writeThreeRecords(NodeClients clients) throws Exception {

@@ -59,6 +59,11 @@ public final class TopicReader implements AutoCloseable {
     return new TopicReader(clients, pace, TopicLayout.of(clients.admin(), topic));
   }
 
+  /// A reader of another topic, with the same clients and pace.
+  public TopicReader openOther(String topic) throws CallFailure, InterruptedException {
+    return open(clients, pace, topic);
+  }
+
   public TopicLayout layout() {
     return layout;
   }

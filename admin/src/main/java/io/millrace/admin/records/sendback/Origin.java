@@ -16,12 +16,14 @@ public record Origin(String topic, int partition) {
   /// @param prefix of all that it adds; they are taken off when a record goes back
   private record Names(String prefix, String topic, String partition) {}
 
+  static final String SHARE_PREFIX = "__dlq.errors.";
+
   private static final List<Names> FRAMEWORKS =
       List.of(
           // Kafka Connect, Kafka Streams, and the broker for share groups.
           of("__connect.errors."),
           of("__streams.errors."),
-          of("__dlq.errors."),
+          of(SHARE_PREFIX),
           // Spring Kafka; without `dlt` in its retry topics.
           new Names("kafka_dlt-", "kafka_dlt-original-topic", "kafka_dlt-original-partition"),
           new Names("kafka_original-", "kafka_original-topic", "kafka_original-partition"),
@@ -44,6 +46,13 @@ public record Origin(String topic, int partition) {
       }
     }
     return null;
+  }
+
+  /// The offset in a share group's dead letter; -1 if it is missing or invalid.
+  static long shareOffset(List<StoredRecord.Header> headers) {
+    byte[] value = last(headers, SHARE_PREFIX + "offset");
+    String digits = value == null ? "" : new String(value, StandardCharsets.US_ASCII);
+    return digits.matches("\\d{1,18}") ? Long.parseLong(digits) : -1;
   }
 
   /// Whether a framework added this header. The next failure adds its own.

@@ -36,13 +36,22 @@ public final class SendBack {
     void require(String topic) throws CallFailure;
   }
 
+  /// Checked before the original of a header-only letter is read. Any producer can write such a
+  /// letter.
+  @FunctionalInterface
+  public interface CopyCheck {
+    void require(String from, String to) throws CallFailure;
+  }
+
   private final ClusterClients clients;
+  private final CopyCheck copyCheck;
   private final DeadLetters letters;
   private final Right right;
   private final Map<String, Integer> partitions = new HashMap<>();
   private long sent;
 
-  public SendBack(ClusterClients clients, DeadLetters letters, Right right) {
+  public SendBack(ClusterClients clients, DeadLetters letters, Right right, CopyCheck copyCheck) {
+    this.copyCheck = copyCheck;
     this.clients = clients;
     this.letters = letters;
     this.right = right;
@@ -112,14 +121,14 @@ public final class SendBack {
     producer.beginTransaction();
     boolean committed = false;
     long[] count = {0};
-    try {
+    try (Originals originals = new Originals(reader, copyCheck)) {
       reader.readWhole(
           step,
           Reach.WHOLE,
           record -> {
             Origin to = letters.destination(record);
             if (to != null && letters.include(record)) {
-              producer.send(copy(record, to));
+              producer.send(copy(originals.resolve(record, to.topic()), to));
               count[0]++;
             }
           });

@@ -1,0 +1,74 @@
+package io.millrace.admin.records.sendback;
+
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.records.read.Reach;
+import io.millrace.admin.records.read.StoredRecord;
+import io.millrace.admin.records.read.TopicReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the records that dead letters without key and value refer to. Share groups write such
+/// letters by default.
+final class Originals implements AutoCloseable {
+  private final TopicReader letters;
+  private final SendBack.CopyCheck right;
+  private @Nullable TopicReader reader;
+
+  Originals(TopicReader letters, SendBack.CopyCheck right) {
+    this.letters = letters;
+    this.right = right;
+  }
+
+  /// Returns the original of a header-only letter, and any other letter itself.
+  StoredRecord resolve(StoredRecord letter, String destination) throws CallFailure, IOException {
+    List<StoredRecord.Header> headers =
+        letter.headers().stream().filter(it -> it.name().startsWith(Origin.SHARE_PREFIX)).toList();
+    Origin origin = Origin.of(headers);
+    if (origin == null || letter.key().bytes() != null || letter.value().bytes() != null) {
+      return letter;
+    }
+    right.require(origin.topic(), destination);
+    long offset = Origin.shareOffset(headers);
+    List<StoredRecord> found = new ArrayList<>();
+    try {
+      if (offset >= 0 && origin.partition() >= 0) {
+        readerOf(origin.topic())
+            .readWhole(
+                new TopicReader.Range(origin.partition(), offset, offset + 1),
+                Reach.WHOLE,
+                found::add);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new CallFailure(503, "Stopped");
+    }
+    if (found.isEmpty()) {
+      throw new CallFailure(
+          409,
+          "The dead letter at partition "
+              + letter.partition()
+              + ", offset "
+              + letter.offset()
+              + " has only headers, and its original record no longer exists. A query with p: and o: can leave it out");
+    }
+    return found.getFirst();
+  }
+
+  private TopicReader readerOf(String topic) throws CallFailure, InterruptedException {
+    if (reader == null || !reader.layout().topic().equals(topic)) {
+      close();
+      reader = letters.openOther(topic);
+    }
+    return reader;
+  }
+
+  @Override
+  public void close() {
+    if (reader != null) {
+      reader.close();
+      reader = null;
+    }
+  }
+}
