@@ -113,6 +113,7 @@ final class Clients {
         clients.add(new RecordDeleter(world, bootstrap, TOPIC, ledger));
       }
       case TIERED -> {} // Its clients need the store, and join later.
+      case QUEUE -> {} // Its clients inspect the nodes, and join later.
       case TRANSACTIONS -> transfers(scenario);
       case HOSTILE -> {
         topics.add(

@@ -32,6 +32,7 @@ import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.cluster.SlowIsNotDead;
 import io.millrace.simulation.cluster.SyncedSurvives;
 import io.millrace.simulation.cluster.WallClocks;
+import io.millrace.simulation.queue.QueueWork;
 import io.millrace.simulation.replica.CommittedInRegions;
 import io.millrace.simulation.replica.ReplicaProbe;
 import io.millrace.simulation.rewrite.CoverageMark;
@@ -41,6 +42,7 @@ import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultSchedule;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Workload;
 import io.millrace.simulation.tier.TieredWork;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,6 +95,7 @@ public final class ClusterRun {
   private final EveryRequestAnswered answers;
   private final Clients clients;
   private final Optional<TieredWork> tiered;
+  private final Optional<QueueWork> queue;
   private final MinimumContent content;
   private int scheduledFaults;
   private boolean chaos;
@@ -109,12 +112,7 @@ public final class ClusterRun {
     this.leaders = new LeaderStory(timeline);
     this.agenda = new Agenda(world, this::afterEvent);
     this.cluster =
-        new SimulatedCluster(
-            world,
-            scenario,
-            timeline,
-            this::mayFail,
-            scenario.isTiered() ? TieredWork.SETTINGS : Map.of());
+        new SimulatedCluster(world, scenario, timeline, this::mayFail, settings(scenario));
     this.clientMachine = world.node(SimulatedCluster.CLIENTS);
     this.clocks = new WallClocks(clientMachine.clock());
     this.answers = new EveryRequestAnswered(world::nanos, new Reach());
@@ -142,6 +140,20 @@ public final class ClusterRun {
                 new TieredWork(world, cluster, audited, scenario, timeline, circumstances))
             : Optional.empty();
     tiered.ifPresent(work -> clients.join(work.clients()));
+    this.queue =
+        scenario.workloads().contains(Workload.QUEUE)
+            ? Optional.of(new QueueWork(clientMachine, cluster, scenario))
+            : Optional.empty();
+    queue.ifPresent(work -> clients.join(List.of(work)));
+  }
+
+  private static Map<String, String> settings(Scenario scenario) {
+    Map<String, String> settings =
+        new LinkedHashMap<>(scenario.isTiered() ? TieredWork.SETTINGS : Map.of());
+    if (scenario.workloads().contains(Workload.QUEUE)) {
+      settings.putAll(QueueWork.settings(scenario));
+    }
+    return settings;
   }
 
   private boolean mayFail(SimulatedNode node) {
@@ -226,6 +238,7 @@ public final class ClusterRun {
     figures.put("elections", probe.elections());
     clients.figures().forEach(figures::put);
     tiered.ifPresent(work -> work.tell(figures));
+    queue.ifPresent(work -> work.addFigures(figures));
     return figures;
   }
 
@@ -236,6 +249,7 @@ public final class ClusterRun {
     clients.setUp();
     within(FORMING_NANOS, clients::isSetUp, "the topic is created");
     tiered.ifPresent(work -> work.begin(this::eventually));
+    queue.ifPresent(work -> work.begin(this::eventually));
     clients.start();
     long from = world.nanos();
     long to = from + scenario.seconds() * SECOND;
@@ -288,6 +302,7 @@ public final class ClusterRun {
         "every transaction has ended");
     clients.check();
     tiered.ifPresent(work -> work.audit(this::eventually));
+    queue.ifPresent(work -> work.audit(this::eventually));
     within(HEALING_NANOS, cluster::isWhole, "the cluster stays whole");
     // Groups are members still: one may have committed just now, and a follower is a fetch behind.
     until(QUIET_NANOS, () -> LogMatching.endsAreEqual(cluster.nodes()));

@@ -62,10 +62,10 @@ public record ScenarioMatrix(
   }
 
   private static EnumSet<Workload> workloads(SplittableRandom random) {
-    EnumSet<Workload> working = EnumSet.allOf(Workload.class);
+    EnumSet<Workload> working = Workload.general();
     int share = random.nextInt(4);
-    Workload missing = Workload.values()[random.nextInt(Workload.values().length)];
-    boolean[] left = new boolean[Workload.values().length];
+    Workload missing = Workload.values()[random.nextInt(working.size())];
+    boolean[] left = new boolean[working.size()];
     for (int i = 0; i < left.length; i++) {
       left[i] = random.nextBoolean();
     }

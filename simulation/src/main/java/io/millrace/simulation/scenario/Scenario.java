@@ -40,6 +40,7 @@ public record Scenario(
                   Workload.HOSTILE,
                   Workload.STRANGER,
                   Workload.QUOTAS,
+                  Workload.QUEUE,
                   Workload.TIERED)),
           Set.of(),
           1);
@@ -180,7 +181,7 @@ public record Scenario(
             faults.size() == FaultKind.values().length
                 ? "all"
                 : faults.equals(FaultKind.usual()) ? "usual" : Words.list(faults),
-            workloads.size() == Workload.values().length ? "all" : Words.list(workloads));
+            workloads.equals(Workload.general()) ? "all" : Words.list(workloads));
     text += regions > 1 ? " regions=" + regions : "";
     return without.isEmpty() ? text : text + " without=" + Words.list(without);
   }
@@ -219,7 +220,9 @@ public record Scenario(
       case "faults" ->
           withFaults(
               value.equals("usual") ? FaultKind.usual() : Words.some(FaultKind.class, value));
-      case "workloads" -> withWorkloads(Words.some(Workload.class, value));
+      case "workloads" ->
+          withWorkloads(
+              value.equals("all") ? Workload.general() : Words.some(Workload.class, value));
       case "without" -> {
         Set<Integer> numbers = new TreeSet<>();
         for (String item : value.split(",", -1)) {

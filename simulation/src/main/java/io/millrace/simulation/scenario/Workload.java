@@ -1,5 +1,7 @@
 package io.millrace.simulation.scenario;
 
+import java.util.EnumSet;
+
 /// Kinds of simulated clients.
 public enum Workload {
   /// Idempotent producers, acks=all, up to five requests in flight, repeated until acknowledged.
@@ -31,5 +33,12 @@ public enum Workload {
   QUOTAS,
   /// Producers, cold readers and an operator of tiered topics. The nodes have an object store then,
   /// with faults of its own.
-  TIERED
+  TIERED,
+  /// A share group with dead letters, whose workers freeze and crash. Runs only when named.
+  QUEUE;
+
+  /// The workloads that `all` selects and that explorations draw from.
+  public static EnumSet<Workload> general() {
+    return EnumSet.range(IDEMPOTENT, TIERED);
+  }
 }

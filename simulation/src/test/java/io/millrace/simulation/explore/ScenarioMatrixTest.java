@@ -63,7 +63,7 @@ class ScenarioMatrixTest {
     Set<Set<Workload>> companies = new HashSet<>();
     for (long seed = 0; seed < SEEDS; seed++) {
       Scenario scenario = matrix.of(seed);
-      all += scenario.workloads().size() == Workload.values().length ? 1 : 0;
+      all += scenario.workloads().equals(Workload.general()) ? 1 : 0;
       companies.add(scenario.workloads());
       assertThat(scenario.isBusy()).isTrue();
     }

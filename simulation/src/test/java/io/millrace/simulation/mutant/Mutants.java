@@ -31,6 +31,7 @@ final class Mutants {
             ControlMutants.all(),
             GroupMutants.all(),
             LateMutants.all(),
+            QueueMutants.all(),
             RightsMutants.all(),
             SceneMutants.all(),
             TierMutants.all(),

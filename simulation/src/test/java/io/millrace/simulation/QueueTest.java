@@ -1,0 +1,46 @@
+package io.millrace.simulation;
+
+import static io.millrace.simulation.SharedLoader.RUNS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.simulation.explore.ScenarioMatrix;
+import io.millrace.simulation.scenario.Scenario;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Share groups under random faults.
+class QueueTest {
+  private static final String SCENARIO = "workloads=queue seconds=20";
+
+  @Test
+  void aRunFinishesJobsAndIsReproducible() {
+    RunResult result = passed(1, SCENARIO);
+    assertThat(result.figures().get("jobs")).isGreaterThan(50);
+    assertThat(result.figures().get("dead letters")).isPositive();
+    assertThat(passed(1, SCENARIO).trace()).isEqualTo(result.trace());
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(2, 13);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void invariantsHold(long seed) {
+    passed(
+        seed,
+        new ScenarioMatrix(Scenario.parse(SCENARIO), true, true, true, false).of(seed).toString());
+  }
+
+  private static RunResult passed(long seed, String scenario) {
+    RunResult result = RUNS.run(seed, scenario);
+    assertThat(result.failed())
+        .as(() -> result.summary() + "\n" + String.join("\n", result.story()))
+        .isFalse();
+    return result;
+  }
+}

@@ -1,0 +1,118 @@
+package io.millrace.simulation.mutant;
+
+import static io.millrace.simulation.mutant.Edit.in;
+
+import java.util.List;
+import java.util.Set;
+
+/// Bugs of share groups.
+final class QueueMutants {
+  private static final String WINDOW = "sharing.window.DeliveryWindow";
+  private static final String STATE = "sharing.partition.StoredState";
+  private static final String CALM = "workloads=queue seconds=15 faults=none";
+  private static final Set<String> LEDGER = Set.of("QueueLedger", "Violation");
+
+  private QueueMutants() {}
+
+  private static Mutant scene(String name, String scene, Edit... edits) {
+    return SceneMutants.of("a queue " + name, "QueueScenes." + scene, edits);
+  }
+
+  static List<Mutant> all() {
+    return List.of(
+        scene(
+            "archives after a failed dead letter",
+            "aDeadLetterOutlastsFailedWritesAndARestart",
+            in("sharing.letter.DeadLetterSender", "write").doesNotCall("maybeThrow")),
+        scene(
+            "loads ARCHIVING as ARCHIVED",
+            "aDeadLetterOutlastsFailedWritesAndARestart",
+            in(STATE, "onRead").takes("forId", "ARCHIVED")),
+        scene(
+            "copies records of any size",
+            "anOversizedRecordGetsALetterWithoutItsValue",
+            in("sharing.letter.DeadLetterSender", "build").assumes(2, Integer.MAX_VALUE)),
+        scene(
+            "does not wake fetches after a step",
+            "aReleasedRecordGoesToTheLongestWaitingFetch",
+            in("sharing.partition.SharePartition", "onChange").doesNotCall("run")),
+        scene(
+            "applies a late write",
+            "aLateWriteDoesNotLowerTheStartOffset",
+            Edit.inKafka("coordinator.share.ShareCoordinatorShard", "generateShareStateRecord")
+                .takes("ShareGroupOffset.startOffset", -1L)),
+        scene(
+            "applies a late initialization",
+            "aLateWriteDoesNotLowerTheStartOffset",
+            in("coordination.share.ShareShards", "initialize")
+                .takes("PartitionResult.startOffset", -1L)),
+        scene(
+            "replays only the last state update",
+            "aRestartContinuesInsideABatch",
+            in("coordination.replay.ScannedWindow", "of").takes("equals", true)),
+        scene(
+            "rounds a stored range to its batch",
+            "aRestartContinuesInsideABatch",
+            in(STATE, "onRead").takes("firstOffset", 0L)),
+        scene(
+            "ignores the log start",
+            "retentionPassesLockedRecords",
+            in(WINDOW, "onLogStart").isEmpty()),
+        scene(
+            "ends a session with its old connection",
+            "closingAnOldConnectionKeepsTheNewSession",
+            in("sharing.session.SessionTable", "update").doesNotCall("unbind")),
+        scene(
+            "does not count crashes as deliveries",
+            "onlyTheRecordThatCrashesWorkersIsDeadLettered",
+            in(WINDOW, "release").takes("deliveries", 0)),
+        scene(
+            "retries a bad record with its neighbours",
+            "onlyTheRecordThatCrashesWorkersIsDeadLettered",
+            in(WINDOW, "acquire").takes("deliveryLimit", 99)),
+        scene(
+            "overflows its window",
+            "releasesDoNotWidenTheWindow",
+            in(WINDOW, "room").takes("retryBackoffMs", 1)),
+        scene(
+            "misses a reset",
+            "aResetReachesALeaderWithAnOpenSession",
+            in(STATE, "verify").doesNotStore("readWanted"),
+            in(STATE, "verify").doesNotStore("verified")),
+        scene(
+            "ignores its delay",
+            "aDelayAlsoEndsForTimestampsInTheFuture",
+            in("sharing.partition.RecordAcquirer", "isDelayed").returns(false)),
+        scene(
+            "unloads unfinished records",
+            "healthNamesTheRecordThatHoldsAnIdleWindow",
+            in("sharing.partition.SharePartition", "checkIdle").misreads("countedRanges", 0)),
+        scene(
+            "leaks sessions",
+            "aSessionBeyondTheLimitWaitsForAFreeOne",
+            in("sharing.session.SessionTable", "close").doesNotCall("add")),
+        scene(
+            "bypasses quotas",
+            "aQuotaDelaysFetchesAndWithholdsNoLockedRecords",
+            in("network.request.connection.MessageAnswer", "fetchedBytes").returns(0L)),
+        Mutant.of(
+                "a queue hashes only a part of its coordinator key",
+                CALM,
+                in("coordination.share.ShareCoordinatorHost", "shardOf")
+                    .calls("groupId", "asCoordinatorKey"))
+            .caught(1, Mutant.STUCK),
+        Mutant.of(
+                "a queue delivers aborted records",
+                CALM,
+                in("sharing.partition.BatchCursor", "isDeliverable").takes("touches", false))
+            .caught(1, LEDGER),
+        Mutant.of("a queue accepts without a lock", CALM, in(WINDOW, "check").returns("NONE"))
+            .caught(1, LEDGER),
+        Mutant.of(
+                "a queue confirms before the commit",
+                "workloads=queue faults=kill,cut,pause",
+                in(STATE, "whenStored").takes("hasChanges", false),
+                in(STATE, "whenStored").misreads("inFlight", false))
+            .caught(1, LEDGER));
+  }
+}

@@ -1,0 +1,221 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.queue.ShareRequests.GROUP;
+import static io.millrace.simulation.queue.ShareRequests.JOBS;
+import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
+import static org.apache.kafka.clients.consumer.AcknowledgeType.REJECT;
+import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.api.KafkaTransport;
+import io.millrace.admin.health.QueueHealth;
+import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.coordination.share.StateMessages;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.share.SharePartitionKey;
+import org.apache.kafka.server.share.persister.PartitionFactory;
+
+/// Directed tests of share groups.
+public final class QueueScenes {
+  private QueueScenes() {}
+
+  public static void aDeadLetterOutlastsFailedWritesAndARestart() {
+    QueueStage queue = new QueueStage().produce(1);
+    // A compacted topic refuses records without a key.
+    queue.configureLetters("cleanup.policy=compact");
+    var member = queue.member("a");
+    member.fetch(1);
+    member.acknowledge(REJECT, 0);
+    assertThat(queue.letters()).isEmpty();
+    assertThat(queue.lag()).isEqualTo(1);
+
+    queue.restart();
+    queue.configureLetters("cleanup.policy=delete");
+    assertThat(queue.member("b").fetch(1)).isEmpty();
+    assertThat(queue.letters()).containsExactly("job-0");
+    assertThat(queue.lag()).isZero();
+  }
+
+  public static void anOversizedRecordGetsALetterWithoutItsValue() {
+    QueueStage queue =
+        new QueueStage().produce(List.of("x".repeat(100_000), "y".repeat(1_900), "small"), 0);
+    queue.configureLetters("max.message.bytes=2000");
+    var member = queue.member("a");
+    member.fetch(3);
+    member.acknowledge(REJECT, 0, 1, 2);
+    assertThat(queue.letters()).containsExactly("", "", "small");
+  }
+
+  public static void aReleasedRecordGoesToTheLongestWaitingFetch() {
+    QueueStage queue = new QueueStage().produce(1);
+    var member = queue.member("a");
+    member.fetch(1);
+    var waiting = queue.member("b").start(it -> it.setMaxWaitMs(10_000));
+    queue.pass(1);
+    member.acknowledge(RELEASE, 0);
+    assertThat(member.fetch(1)).isEmpty();
+    assertThat(QueueStage.offsets(waiting.get())).containsExactly(0L);
+  }
+
+  public static void aLateWriteDoesNotLowerTheStartOffset() {
+    QueueStage queue = new QueueStage().produce(2);
+    var member = queue.member("a");
+    member.fetch(2);
+    member.acknowledge(ACCEPT, 0, 1);
+    var key = SharePartitionKey.getInstance(GROUP, queue.admin.topicId(JOBS), 0);
+    var stored = (ReadShareGroupStateResponseData) queue.call(StateMessages.read(key, 0));
+    int epoch = stored.results().getFirst().partitions().getFirst().stateEpoch();
+    queue.call(
+        StateMessages.write(
+            key,
+            new WriteShareGroupStateRequestData.PartitionData()
+                .setStateEpoch(epoch)
+                .setStartOffset(1)
+                .setDeliveryCompleteCount(0)));
+    queue.call(StateMessages.initialize(key, PartitionFactory.newPartitionStateData(0, epoch, -1)));
+    assertThat(queue.lag()).isZero();
+  }
+
+  public static void aRestartContinuesInsideABatch() {
+    QueueStage queue = new QueueStage().produce(6);
+    var member = queue.member("a");
+    member.fetch(5);
+    LongStream.of(0, 2, 4).forEach(offset -> member.acknowledge(ACCEPT, offset));
+    queue.restart();
+    assertThat(queue.member("b").fetch(9)).containsExactly(1L, 3L, 5L);
+  }
+
+  public static void retentionPassesLockedRecords() {
+    QueueStage queue = new QueueStage().produce(6);
+    var member = queue.member("a");
+    member.fetch(2);
+    var request = new DeleteRecordsRequestData().setTimeoutMs(1_000);
+    request
+        .topics()
+        .add(
+            new DeleteRecordsRequestData.DeleteRecordsTopic()
+                .setName(JOBS)
+                .setPartitions(
+                    List.of(new DeleteRecordsRequestData.DeleteRecordsPartition().setOffset(5))));
+    queue.call(request);
+    member.acknowledge(RELEASE, 1);
+    assertThat(member.fetch(9)).containsExactly(5L);
+    member.acknowledge(ACCEPT, 0, 5);
+    assertThat(queue.lag()).isZero();
+  }
+
+  public static void closingAnOldConnectionKeepsTheNewSession() {
+    QueueStage queue = new QueueStage().produce(2);
+    var old = queue.member("a");
+    old.fetch(1);
+    var current = queue.member("a");
+    current.fetch(1);
+    old.crash();
+    current.acknowledge(ACCEPT, 0, 1);
+  }
+
+  public static void onlyTheRecordThatCrashesWorkersIsDeadLettered() {
+    QueueStage queue = new QueueStage().produce(8);
+    for (int i = 0; i < 14; i++) {
+      var member = queue.member("worker-" + i);
+      List<Long> offsets = member.fetch(8);
+      if (!offsets.contains(2L)) {
+        offsets.forEach(offset -> member.acknowledge(ACCEPT, offset));
+      }
+      member.crash();
+    }
+    assertThat(queue.letters()).containsExactly("job-2");
+    assertThat(queue.lag()).isZero();
+  }
+
+  public static void releasesDoNotWidenTheWindow() {
+    QueueStage queue = new QueueStage().produce(150);
+    var member = queue.member("a");
+    member.fetch(100);
+    member.acknowledge(RELEASE, 0);
+    member.acknowledge(ACCEPT, 1, 2);
+    assertThat(member.fetch(100)).containsExactly(0L);
+  }
+
+  public static void aResetReachesALeaderWithAnOpenSession() {
+    QueueStage queue = new QueueStage().produce(2);
+    var member = queue.member("a");
+    member.fetch(2);
+    member.acknowledge(ACCEPT, 0, 1);
+    queue.reset(1);
+    assertThat(queue.member("b").fetch(2)).containsExactly(1L);
+  }
+
+  public static void aDelayAlsoEndsForTimestampsInTheFuture() {
+    QueueStage queue =
+        new QueueStage("share.delivery.delay.ms=5000")
+            .produce(1)
+            .produce(List.of("future"), 600_000);
+    var member = queue.member("a");
+    assertThat(QueueStage.offsets(member.start(it -> it.setMaxWaitMs(4_500)).get())).isEmpty();
+    queue.pass(1);
+    assertThat(member.fetch(2)).containsExactly(0L, 1L);
+  }
+
+  public static void aSessionBeyondTheLimitWaitsForAFreeOne() {
+    QueueStage queue = new QueueStage().produce(4);
+    var members = Stream.of("a", "b", "c").map(queue::member).toList();
+    members.forEach(member -> member.fetch(1));
+    assertThat(queue.member("d").start(_ -> {}).get().errorCode())
+        .isEqualTo(Errors.SHARE_SESSION_LIMIT_REACHED.code());
+    members.getFirst().acknowledge(ACCEPT, 0);
+    members.getLast().crash();
+    assertThat(queue.member("d").fetch(9)).containsExactly(2L, 3L);
+  }
+
+  public static void aQuotaDelaysFetchesAndWithholdsNoLockedRecords() {
+    QueueStage queue = new QueueStage().produce(100);
+    var entry = new AlterClientQuotasRequestData.EntryData();
+    entry
+        .entity()
+        .add(
+            new AlterClientQuotasRequestData.EntityData()
+                .setEntityType("client-id")
+                .setEntityName("a"));
+    entry
+        .ops()
+        .add(new AlterClientQuotasRequestData.OpData().setKey("consumer_byte_rate").setValue(100));
+    queue.call(new AlterClientQuotasRequestData().setEntries(List.of(entry)));
+    var member = queue.member("a");
+    var responses =
+        Stream.generate(() -> member.start(it -> it.setMaxRecords(1)).get()).limit(4).toList();
+    assertThat(responses)
+        .anyMatch(it -> it.throttleTimeMs() > 0)
+        .flatMap(QueueStage::offsets)
+        .containsExactly(0L, 1L, 2L, 3L);
+  }
+
+  public static void healthNamesTheRecordThatHoldsAnIdleWindow() {
+    QueueStage queue = new QueueStage().produce(150);
+    var member = queue.member("a");
+    member.fetch(100);
+    member.acknowledge(ACCEPT, LongStream.range(1, 100).toArray());
+    member.crash();
+    queue.pass(35);
+    var operation = SharePartitionStatus.OPERATION;
+    var response =
+        queue.call(
+            KafkaTransport.read(operation, new SharePartitionStatus.Request(List.of(GROUP))));
+    var status =
+        KafkaTransport.response(operation, (DescribeConfigsResponseData) response)
+            .brokers()
+            .get(1)
+            .getFirst();
+    assertThat(status.lag()).isEqualTo(51);
+    assertThat(QueueHealth.problem(status).orElseThrow().text())
+        .contains("offset 0 waits for a member (delivery count 1");
+  }
+}

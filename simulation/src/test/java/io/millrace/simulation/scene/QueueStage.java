@@ -1,0 +1,224 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.queue.ShareRequests.GROUP;
+import static io.millrace.simulation.queue.ShareRequests.JOBS;
+import static io.millrace.simulation.queue.ShareRequests.LETTERS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.runtime.World;
+import io.millrace.simulation.SteadyCluster;
+import io.millrace.simulation.client.ClientProcess;
+import io.millrace.simulation.client.ClientSoftware;
+import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.admin.TopicSetUp;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.queue.QueueWork;
+import io.millrace.simulation.queue.ShareRequests;
+import io.millrace.simulation.scenario.Scenario;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/// One node with a share group at offset 0 of one partition. Each call runs the simulation until
+/// its response has arrived.
+final class QueueStage {
+  final SteadyCluster stage;
+  final ClusterClient admin;
+
+  QueueStage(String... groupSettings) {
+    Map<String, String> settings = QueueWork.settings(Scenario.DEFAULT);
+    settings.put("group.share.max.share.sessions", "3");
+    settings.put("group.share.max.size", "3");
+    stage = new SteadyCluster(1, 1, settings);
+    stage.cluster.startAll();
+    stage.await("the node", stage.cluster::allReady);
+    admin = client(machine(), "admin");
+    for (String name : List.of(JOBS, LETTERS)) {
+      TopicSetUp topic = new TopicSetUp(machine(), stage.cluster.bootstrap(), name, 1, 1);
+      topic.start();
+      stage.await(name, topic::isDone);
+    }
+    refreshMetadata();
+    configureLetters("errors.deadletterqueue.group.enable=true");
+    call(
+        ShareRequests.configure(
+            ConfigResource.Type.GROUP,
+            GROUP,
+            "errors.deadletterqueue.topic.name=" + LETTERS,
+            "errors.deadletterqueue.copy.record.enable=true"));
+    call(ShareRequests.configure(ConfigResource.Type.GROUP, GROUP, groupSettings));
+    call(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(GROUP)));
+    pass(1);
+    reset(0);
+  }
+
+  private void refreshMetadata() {
+    admin.loop().execute(() -> admin.refresh(List.of(JOBS, LETTERS), _ -> {}));
+  }
+
+  private World machine() {
+    return stage.world.node(SimulatedCluster.CLIENTS);
+  }
+
+  private ClusterClient client(World world, String name) {
+    return new ClusterClient(
+        world, world.loops().getFirst(), name, stage.cluster.bootstrap(), 60_000);
+  }
+
+  ApiMessage call(ApiMessage request) {
+    return send(admin, request).get();
+  }
+
+  private Supplier<ApiMessage> send(ClusterClient client, ApiMessage request) {
+    List<ApiMessage> responses = new ArrayList<>();
+    client
+        .loop()
+        .execute(() -> client.toAny(ApiKeys.forId(request.apiKey()), request, responses::add));
+    return () -> {
+      stage.await("a response to " + request, () -> !responses.isEmpty());
+      return responses.getFirst();
+    };
+  }
+
+  void pass(int seconds) {
+    stage.world.runFor(seconds * SteadyCluster.SECOND);
+  }
+
+  void restart() {
+    stage.cluster.nodes().getFirst().kill();
+    stage.cluster.startAll();
+    pass(1);
+    stage.await("the node", stage.cluster::isWhole);
+    refreshMetadata();
+    pass(1);
+  }
+
+  void reset(long offset) {
+    var partition =
+        new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition()
+            .setStartOffset(offset);
+    var request = new AlterShareGroupOffsetsRequestData().setGroupId(GROUP);
+    request
+        .topics()
+        .add(
+            new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
+                .setTopicName(JOBS)
+                .setPartitions(List.of(partition)));
+    assertThat(((AlterShareGroupOffsetsResponseData) call(request)).errorCode()).isZero();
+  }
+
+  void configureLetters(String setting) {
+    call(ShareRequests.configure(ConfigResource.Type.TOPIC, LETTERS, setting));
+  }
+
+  QueueStage produce(int records) {
+    return produce(IntStream.range(0, records).mapToObj(i -> "job-" + i).toList(), 0);
+  }
+
+  /// Writes one compressed batch, whose timestamps are `aheadMs` in the future.
+  QueueStage produce(List<String> values, long aheadMs) {
+    var batch =
+        MemoryRecords.withRecords(
+            Compression.gzip().build(),
+            ShareRequests.records(values, machine().clock().wallMs() + aheadMs));
+    call(
+        Requests.produce(admin, new TopicPartition(JOBS, 0), batch)
+            .setAcks((short) -1)
+            .setTimeoutMs(1_000));
+    return this;
+  }
+
+  long lag() {
+    return ShareRequests.lags(
+            (DescribeShareGroupOffsetsResponseData) call(ShareRequests.describeOffsets()))
+        .getFirst();
+  }
+
+  /// The values of the dead letters, after their retries have had time.
+  List<String> letters() {
+    pass(2);
+    var response =
+        (FetchResponseData)
+            call(
+                Requests.fetch(
+                    admin,
+                    new TopicPartition(LETTERS, 0),
+                    0,
+                    1 << 20,
+                    0,
+                    IsolationLevel.READ_UNCOMMITTED));
+    List<String> values = new ArrayList<>();
+    ((MemoryRecords) response.responses().getFirst().partitions().getFirst().records())
+        .records()
+        .forEach(it -> values.add(ShareRequests.value(it)));
+    return values;
+  }
+
+  Member member(String id) {
+    return new Member(id);
+  }
+
+  /// A share session on its own connection.
+  final class Member {
+    private final ClientProcess process = new ClientProcess(machine(), ClientSoftware.NEWEST);
+    private final ClusterClient client;
+    private int epoch;
+
+    Member(String id) {
+      client = client(process, id);
+    }
+
+    /// Sends a fetch; the result waits for the response.
+    Supplier<ShareFetchResponseData> start(Consumer<ShareFetchRequestData> customize) {
+      var request = ShareRequests.fetch(client.name(), epoch++, admin.topicId(JOBS), 0, 1_000);
+      customize.accept(request);
+      Supplier<ApiMessage> response = send(client, request);
+      return () -> (ShareFetchResponseData) response.get();
+    }
+
+    List<Long> fetch(int maxRecords) {
+      return offsets(start(it -> it.setMaxRecords(maxRecords)).get());
+    }
+
+    void acknowledge(AcknowledgeType type, long... offsets) {
+      var response =
+          start(request ->
+                  LongStream.of(offsets)
+                      .forEach(offset ->
+                          ShareRequests.acknowledge(request.setMaxRecords(0), 0, offset, type)))
+              .get();
+      assertThat(ShareRequests.partitions(response))
+          .singleElement()
+          .matches(it -> it.acknowledgeErrorCode() == 0);
+    }
+
+    void crash() {
+      client.loop().execute(process::kill);
+      pass(1);
+    }
+  }
+
+  static List<Long> offsets(ShareFetchResponseData response) {
+    return ShareRequests.deliveries(response).stream().map(ShareRequests.Delivery::offset).toList();
+  }
+}
