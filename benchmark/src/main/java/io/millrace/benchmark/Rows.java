@@ -10,9 +10,11 @@ import io.millrace.benchmark.failover.Blow;
 import io.millrace.benchmark.failover.ClusterStartRow;
 import io.millrace.benchmark.failover.ControllerRow;
 import io.millrace.benchmark.failover.FailoverRow;
+import io.millrace.benchmark.failover.QueueFailoverRow;
 import io.millrace.benchmark.failover.TakeoverRow;
 import io.millrace.benchmark.hostile.GreedyProducer;
 import io.millrace.benchmark.hostile.HostileNeighbours;
+import io.millrace.benchmark.queue.QueueRow;
 import io.millrace.benchmark.replicated.LoadedFailoverRow;
 import io.millrace.benchmark.replicated.RegionsRow;
 import io.millrace.benchmark.replicated.ReplicatedRow;
@@ -219,6 +221,10 @@ public final class Rows {
         new FailoverRow(Blow.FROZEN),
         new FailoverRow(Blow.FROZEN_CONTROLLER),
         new LoadedFailoverRow(),
+        new QueueRow(QueueRow.Mode.WORK),
+        new QueueRow(QueueRow.Mode.SINGLE),
+        new QueueRow(QueueRow.Mode.WAITING),
+        new QueueFailoverRow(),
         new UploadRow(true),
         new UploadRow(false),
         new BacklogRow(),

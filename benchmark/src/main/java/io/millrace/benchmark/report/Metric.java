@@ -12,6 +12,7 @@ public enum Metric {
   METADATA_SECONDS("metadata complete", "s", 3),
   CPU_SECONDS_PER_GB("broker CPU", "s/GB", 3),
   CPU_MICROS_PER_REQUEST("broker CPU", "us/request", 1),
+  CPU_MICROS_PER_RECORD("broker CPU", "us/record", 3),
   PER_CPU_SECOND("done with a second of broker CPU", "1/s", 0),
   FREE_MICROS_PER_REQUEST("broker CPU without ACLs", "us/request", 1),
   ACLS_PERCENT("cost of ACLs", "% of a request's CPU", 1),

@@ -1,0 +1,143 @@
+package io.millrace.benchmark.queue;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.row.Topic;
+import io.millrace.benchmark.wire.Frames;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
+
+/// A member of a share group on a single broker. It accepts each record explicitly with its next
+/// fetch, and does not decode records, so that the load generator leaves the cores to the broker.
+final class WireWorker implements AutoCloseable {
+  /// The Java client's default.
+  private static final int MAX_WAIT_MS = 500;
+
+  private final Socket socket;
+  private final DataInputStream in;
+  private final Topic topic;
+  private final String group;
+  private final String member = Uuid.randomUuid().toString();
+  private List<ShareFetchResponseData.AcquiredRecords> held = List.of();
+  private byte[] buffer = new byte[0];
+  private int memberEpoch;
+  private int sessionEpoch;
+  private long heartbeatNanos = System.nanoTime();
+
+  WireWorker(Topic topic, String group) throws IOException {
+    this.topic = topic;
+    this.group = group;
+    this.socket = new Socket(topic.address().getAddress(), topic.address().getPort());
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(60_000);
+    this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+  }
+
+  void heartbeat() throws IOException {
+    var request =
+        new ShareGroupHeartbeatRequestData()
+            .setGroupId(group)
+            .setMemberId(member)
+            .setMemberEpoch(memberEpoch)
+            .setSubscribedTopicNames(memberEpoch == 0 ? List.of(topic.name()) : null);
+    var response = (ShareGroupHeartbeatResponseData) call(request);
+    require(response.errorCode());
+    memberEpoch = response.memberEpoch();
+    heartbeatNanos = System.nanoTime() + MILLISECONDS.toNanos(response.heartbeatIntervalMs());
+  }
+
+  /// Returns the number of records whose acceptance the broker has confirmed.
+  long fetch(int maxRecords) throws IOException {
+    if (System.nanoTime() - heartbeatNanos >= 0) {
+      heartbeat();
+    }
+    var partition = new ShareFetchRequestData.FetchPartition();
+    long accepted = 0;
+    for (var range : held) {
+      // The Java client also sends one type for a run of equal acknowledgements.
+      partition
+          .acknowledgementBatches()
+          .add(
+              new ShareFetchRequestData.AcknowledgementBatch()
+                  .setFirstOffset(range.firstOffset())
+                  .setLastOffset(range.lastOffset())
+                  .setAcknowledgeTypes(List.of(AcknowledgeType.ACCEPT.id)));
+      accepted += range.lastOffset() - range.firstOffset() + 1;
+    }
+    var fetched = new ShareFetchRequestData.FetchTopic().setTopicId(topic.id());
+    fetched.partitions().add(partition);
+    var request =
+        new ShareFetchRequestData()
+            .setGroupId(group)
+            .setMemberId(member)
+            .setShareSessionEpoch(sessionEpoch++)
+            .setMaxWaitMs(MAX_WAIT_MS)
+            .setMinBytes(1)
+            .setMaxBytes(ConsumerConfig.DEFAULT_FETCH_MAX_BYTES)
+            .setMaxRecords(maxRecords)
+            .setBatchSize(maxRecords)
+            .setShareAcquireMode((byte) (maxRecords == 1 ? 1 : 0));
+    request.topics().add(fetched);
+    var response = (ShareFetchResponseData) call(request);
+    require(response.errorCode());
+    held = List.of();
+    for (var each : response.responses()) {
+      var result = each.partitions().getFirst();
+      require(result.errorCode());
+      require(result.acknowledgeErrorCode());
+      held = result.acquiredRecords();
+    }
+    return accepted;
+  }
+
+  private static void require(short error) {
+    if (error != 0) {
+      throw new LoadException("a worker got " + Errors.forCode(error));
+    }
+  }
+
+  private ApiMessage call(ApiMessage body) throws IOException {
+    ApiKeys api = ApiKeys.forId(body.apiKey());
+    var header = new RequestHeader(api, api.latestVersion(), Frames.CLIENT_ID, 0);
+    ByteBuffer request =
+        RequestUtils.serialize(header.data(), header.headerVersion(), body, header.apiVersion());
+    socket
+        .getOutputStream()
+        .write(
+            ByteBuffer.allocate(Integer.BYTES + request.remaining())
+                .putInt(request.remaining())
+                .put(request)
+                .array());
+    int size = in.readInt();
+    buffer = size > buffer.length ? new byte[size] : buffer;
+    in.readFully(buffer, 0, size);
+    return AbstractResponse.parseResponse(ByteBuffer.wrap(buffer, 0, size), header).data();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (socket) {
+      memberEpoch = ShareGroupHeartbeatRequest.LEAVE_GROUP_MEMBER_EPOCH;
+      heartbeat();
+    }
+  }
+}

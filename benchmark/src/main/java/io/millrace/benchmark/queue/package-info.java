@@ -1,0 +1,5 @@
+/// Rows for share groups.
+@NullMarked
+package io.millrace.benchmark.queue;
+
+import org.jspecify.annotations.NullMarked;
