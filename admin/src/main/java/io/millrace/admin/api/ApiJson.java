@@ -98,6 +98,11 @@ public final class ApiJson {
             TopicPartition.class,
             new JsonDeserializer<>() {
               @Override
+              public Class<?> handledType() {
+                return TopicPartition.class;
+              }
+
+              @Override
               public TopicPartition deserialize(JsonParser parser, DeserializationContext context)
                   throws IOException {
                 return partition(parser.getText());
