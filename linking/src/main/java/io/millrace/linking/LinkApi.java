@@ -8,7 +8,10 @@ import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.linking.atomicity.MirrorLeaders;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.lease.LeaseGrantor;
+import io.millrace.linking.lease.LeaseRemoval;
 import io.millrace.linking.operation.LinkChanges;
 import io.millrace.linking.operation.PeerHandler;
 import io.millrace.linking.operation.ReportReader;
@@ -34,7 +37,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /// Registers the operations of links. Their handlers run on the loop `links`.
 record LinkApi(LinkHost host, OperationRegistry registry) {
 
-  void register(Function<String, BrokerStatus> brokerStatus) {
+  void register(Function<String, BrokerStatus> brokerStatus, MirrorLeaders leaders) {
     var changes = new LinkChanges(host);
     change(LinkOperations.CREATE, LinkSpec::name, changes::create);
     change(LinkOperations.PAUSE, changes::pause);
@@ -56,6 +59,12 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
                 .thenCompose(_ -> new PeerHandler(host).onNotice(context, notice)));
     read(PeerOperations.REPORT, new ReportReader(host)::local);
 
+    registry.change(LinkOperations.DROP_LEASE, new LeaseRemoval(host));
+    read(LeaseGrantor.ACQUIRE, (_, request) -> new LeaseGrantor(host).acquire(request));
+    read(LeaseGrantor.ENROLL, (_, request) -> new LeaseGrantor(host).enroll(request));
+
+    read(MirrorLeaders.SCAN, (_, request) -> leaders.scan(request));
+    read(MirrorLeaders.TRUNCATE, (_, request) -> leaders.truncate(request));
     read(
         BrokerOperations.STATUS,
         (_, request) -> completedFuture(brokerStatus.apply(request.name())));

@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
 final class LinkMetrics implements MetricSource {
 
   /// @param coordinatorProblems 0 unless this broker is the coordinator
-  record Row(LinkMirror mirror, int coordinatorProblems) {}
+  record Row(LinkMirror mirror, int coordinatorProblems, long cutDelayMs) {}
 
   private volatile List<Row> rows = List.of();
 
@@ -36,7 +36,7 @@ final class LinkMetrics implements MetricSource {
             "millrace_link_rpo_ms",
             MetricSink.Kind.GAUGE,
             "Time since this broker's mirror partitions were last known to be complete."),
-        row -> row.mirror.rpoMs());
+        row -> Math.max(row.mirror.rpoMs(), row.cutDelayMs));
     samples(
         out.family(
             "millrace_link_problems",

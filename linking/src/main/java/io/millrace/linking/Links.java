@@ -2,15 +2,19 @@ package io.millrace.linking;
 
 import io.millrace.admin.link.LinkState;
 import io.millrace.coordination.transaction.TransactionCoordinator;
+import io.millrace.linking.atomicity.MirrorLeaders;
 import io.millrace.linking.coordinator.LinkCoordinator;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.host.LinkSettings;
 import io.millrace.linking.host.LocalBroker;
+import io.millrace.linking.lease.Lease;
+import io.millrace.linking.lease.LeaseRenewer;
 import io.millrace.linking.mirror.LinkMirror;
 import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.tail.TailSaver;
+import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
@@ -42,6 +46,7 @@ public final class Links {
   private final LinkHost host;
   private final LinkCoordinator coordinator;
   private final TailSaver tails;
+  private final LeaseRenewer leases;
   private final LinkMetrics metrics = new LinkMetrics();
   private final AtomicBoolean updateRequested = new AtomicBoolean();
   private Map<String, LinkMirror> mirrors = new TreeMap<>();
@@ -59,14 +64,17 @@ public final class Links {
             settings.remotes().isEmpty() ? sharedLoop : broker.world().dedicatedLoop("links"));
     coordinator = new LinkCoordinator(host);
     tails = new TailSaver(host);
+    leases = new LeaseRenewer(host);
   }
 
   public void register(OperationRegistry registry) {
     new LinkApi(host, registry)
-        .register(name ->
-            new BrokerStatus(
-                mirrors.get(name) instanceof LinkMirror mirror ? mirror.status() : List.of(),
-                coordinator.progress(name)));
+        .register(
+            name ->
+                new BrokerStatus(
+                    mirrors.get(name) instanceof LinkMirror mirror ? mirror.status() : List.of(),
+                    coordinator.progress(name)),
+            new MirrorLeaders(host, tails));
   }
 
   public MetricSource metrics() {
@@ -80,6 +88,7 @@ public final class Links {
         delta.topicsDelta() != null
             || delta.clusterDelta() != null
             || LinkStore.isChanged(delta, Link.TABLE)
+            || LinkStore.isChanged(delta, LinkConstraints.LEASED_TABLE)
             || LinkStore.isChanged(delta, LinkedTopic.TABLE);
     if (relevant
         && (isInUse(image) || isInUse(delta.image()))
@@ -89,7 +98,9 @@ public final class Links {
   }
 
   private static boolean isInUse(MetadataImage image) {
-    return !LinkStore.isEmpty(image, Link.TABLE) || !LinkStore.isEmpty(image, LinkedTopic.TABLE);
+    return !LinkStore.isEmpty(image, Link.TABLE)
+        || !LinkStore.isEmpty(image, Lease.TABLE)
+        || !LinkStore.isEmpty(image, LinkedTopic.TABLE);
   }
 
   private void update() {
@@ -111,6 +122,7 @@ public final class Links {
     mirrors.values().forEach(LinkMirror::close);
     mirrors = next;
     coordinator.update(links);
+    leases.update();
     metrics.publish(
         next.values().stream()
             .map(mirror ->
@@ -118,6 +130,9 @@ public final class Links {
                     mirror,
                     coordinator.progress(mirror.link().name()) instanceof LinkProgress progress
                         ? progress.problems().size()
+                        : 0,
+                    coordinator.progress(mirror.link().name()) instanceof LinkProgress progress
+                        ? progress.cutDelayMs()
                         : 0))
             .toList());
     if (!ticking && isInUse(image)) {
@@ -183,6 +198,7 @@ public final class Links {
     host.loop()
         .execute(() -> {
           mirrors.values().forEach(LinkMirror::close);
+          coordinator.close();
           host.close();
         });
   }

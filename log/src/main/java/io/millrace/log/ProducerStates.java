@@ -67,4 +67,14 @@ public final class ProducerStates {
   public void removeExpired(long nowMs) {
     log.producers.removeExpired(nowMs, log.environment.producerExpirationMs());
   }
+
+  /// See [io.millrace.log.producer.ProducerTable#transactionalEnd].
+  public long transactionalEnd() {
+    return log.producers.transactionalEnd();
+  }
+
+  /// See [io.millrace.log.producer.ProducerTable#holdFrom].
+  public void holdFrom(long offset) {
+    log.producers.holdFrom(offset);
+  }
 }

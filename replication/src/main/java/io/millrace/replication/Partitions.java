@@ -5,6 +5,7 @@ import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.metadata.image.ImageListener;
+import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
@@ -120,7 +121,10 @@ public final class Partitions implements ImageListener {
     this.directories = directories;
     this.environment = environment;
     this.settings =
-        (image, topic) -> settings.of(image, topic).withLink(LinkedTopic.of(image, topic));
+        (image, topic) ->
+            settings
+                .of(image, topic)
+                .withLink(LinkedTopic.of(image, topic), LinkConstraints.of(image, topic));
     this.services =
         new BrokerServices(
             brokerId,
@@ -425,6 +429,7 @@ public final class Partitions implements ImageListener {
     for (HostedTopic topic : table.topics()) {
       if (all
           || LinkedTopic.differs(before, image, topic.name())
+          || LinkConstraints.differs(before, image, topic.name())
           || configs
               .changes()
               .containsKey(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))) {

@@ -50,6 +50,16 @@ public final class LinkOperations {
           LinkName.class,
           new TypeReference<>() {});
 
+  /// @param topics those that will no longer need the lease in this cluster
+  public record LeasePlan(String name, List<String> topics) {}
+
+  public static final Operation<LinkName, LeasePlan> DROP_LEASE =
+      Operation.change(
+          "links/drop-lease",
+          "Lets this cluster write or fail over without the lease.",
+          LinkName.class,
+          new TypeReference<>() {});
+
   private LinkOperations() {}
 
   private static Operation<LinkName, LinkPlan> change(String verb, String summary) {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param settingsExclude topic settings that are not copied
 /// @param replicationFactor of mirror topics; by default the source's, at most the number of
 ///   brokers
+/// @param witness the remote of a third cluster; if set, writes need a lease
+/// @param leaseMs the duration of the lease; by default 15 seconds
 public record LinkSpec(
     String name,
     String remote,
@@ -22,12 +24,15 @@ public record LinkSpec(
     @Nullable String prefix,
     @Nullable Boolean acls,
     @Nullable Boolean quotas,
-    @Nullable Integer replicationFactor) {
+    @Nullable Integer replicationFactor,
+    @Nullable String witness,
+    @Nullable Integer leaseMs) {
 
   /// A link for these topics and all groups.
   public static LinkSpec of(String name, String remote, List<String> topics) {
     return new LinkSpec(
-        name, remote, topics, List.of(), List.of(), List.of(), List.of(), null, null, null, null);
+        name, remote, topics, List.of(), List.of(), List.of(), List.of(), null, null, null, null,
+        null, null);
   }
 
   public LinkSpec withRemote(String other) {
@@ -42,6 +47,25 @@ public record LinkSpec(
         prefix,
         acls,
         quotas,
-        replicationFactor);
+        replicationFactor,
+        witness,
+        leaseMs);
+  }
+
+  public LinkSpec withLease(String witnessRemote, int durationMs) {
+    return new LinkSpec(
+        name,
+        remote,
+        topicsInclude,
+        topicsExclude,
+        groupsInclude,
+        groupsExclude,
+        settingsExclude,
+        prefix,
+        acls,
+        quotas,
+        replicationFactor,
+        witnessRemote,
+        durationMs);
   }
 }

@@ -28,6 +28,9 @@ public record LinkStatus(
     List<String> skipped,
     List<LinkedTopicStatus> topics) {
 
+  public static final String WHOLE_TRANSACTIONS = "whole transactions";
+
+  /// Followed by a colon and the reason.
   public static final String PER_PARTITION = "per partition";
 
   /// @param failure why this topic is no longer mirrored; its data is kept

@@ -90,4 +90,8 @@ public final class LinkCoordinator {
         });
     return updates;
   }
+
+  public void close() {
+    drivers.values().forEach(LinkDriver::stop);
+  }
 }

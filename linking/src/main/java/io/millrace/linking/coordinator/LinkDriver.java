@@ -3,7 +3,10 @@ package io.millrace.linking.coordinator;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkState;
+import io.millrace.linking.atomicity.CutTracker;
+import io.millrace.linking.atomicity.OffsetGate;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.lease.LeaseCoordinator;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
@@ -16,6 +19,7 @@ import io.millrace.linking.sync.TopicSync;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.network.request.ErrorResponses;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -38,6 +42,10 @@ final class LinkDriver {
   private final Link link;
   private final GroupSync groups;
   private final Switchover switchover;
+  private final @Nullable OffsetGate gate;
+
+  /// Passed on to the next driver while the topics are mirrors.
+  private @Nullable CutTracker cut;
 
   /// The error of each step whose last attempt has failed.
   private final Map<String, String> errors = new TreeMap<>();
@@ -56,7 +64,14 @@ final class LinkDriver {
         previous != null && !previous.link.state().acceptsWrites()
             ? previous.groups
             : new GroupSync(host);
-    this.switchover = new Switchover(host, link, groups);
+    if (CutTracker.runsIn(link.state())) {
+      cut =
+          previous != null && previous.takeCut(link) instanceof CutTracker running
+              ? running
+              : new CutTracker(host, link);
+    }
+    this.gate = cut == null ? null : new OffsetGate(host, cut);
+    this.switchover = new Switchover(host, link, groups, cut);
     LOG.info("Link {} is {} in epoch {}", link.name(), link.state(), link.epoch());
     host.after(0, this::run);
     if (link.state() == LinkState.MIRRORING && !link.remoteSupportsLinks()) {
@@ -70,6 +85,18 @@ final class LinkDriver {
 
   void stop() {
     stopped = true;
+    if (cut != null) {
+      cut.close();
+    }
+  }
+
+  private @Nullable CutTracker takeCut(Link next) {
+    if (!(cut instanceof CutTracker running) || !next.spec().equals(link.spec())) {
+      return null;
+    }
+    cut = null;
+    running.follow(next);
+    return running;
   }
 
   LinkProgress progress() {
@@ -78,7 +105,8 @@ final class LinkDriver {
         problems.values().stream().distinct().toList(),
         Stream.concat(selection.describeSkipped().stream(), groups.describeSkipped().stream())
             .toList(),
-        selection.failures());
+        selection.failures(),
+        cut == null ? 0 : cut.delayMs());
   }
 
   private void run() {
@@ -124,7 +152,9 @@ final class LinkDriver {
               .thenCompose(_ ->
                   CompletableFuture.allOf(
                       attempt("partitions", () -> topics.addPartitions(selected)),
-                      attempt("groups", () -> groups.sync(link, source, false)),
+                      attempt(
+                          "groups", () -> groups.sync(link, source, Objects.requireNonNull(gate))),
+                      attempt("lease", new LeaseCoordinator(host, link)::enrollTopics),
                       maybeCopySettings(topics)));
         });
   }

@@ -4,7 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.atomicity.CutFailover;
+import io.millrace.linking.atomicity.CutStore;
+import io.millrace.linking.atomicity.CutTracker;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.lease.LeaseCoordinator;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.state.LeaderEpochSteps;
@@ -39,14 +43,21 @@ final class Switchover {
   private final LinkHost host;
   private final Link link;
   private final GroupSync groups;
+  private final LeaseCoordinator lease;
+  private final @Nullable CutFailover cut;
   private Map<TopicIdPartition, Long> lastEnds = Map.of();
   private long quietSinceNanos;
   private @Nullable String waitingFor;
 
-  Switchover(LinkHost host, Link link, GroupSync groups) {
+  Switchover(LinkHost host, Link link, GroupSync groups, @Nullable CutTracker tracker) {
     this.host = host;
     this.link = link;
     this.groups = groups;
+    this.lease = new LeaseCoordinator(host, link);
+    this.cut =
+        tracker == null
+            ? null
+            : new CutFailover(host, link, tracker, offsets -> groups.commit(link, offsets));
   }
 
   @Nullable String waitingFor() {
@@ -121,7 +132,7 @@ final class Switchover {
             }
           }
           return groups
-              .sync(link, source, true)
+              .syncLast(link, source)
               .thenCompose(complete ->
                   complete
                       ? moveTo(
@@ -140,7 +151,16 @@ final class Switchover {
 
   /// FAILING_OVER.
   CompletableFuture<?> failOver() {
-    return moveTo(link.controlsRemote() ? LinkState.FAILED_OVER : LinkState.STOPPED);
+    return lease
+        .takeOver()
+        .thenCompose(condition ->
+            condition.isPresent()
+                ? completedFuture(condition)
+                : Objects.requireNonNull(cut).advance())
+        .thenCompose(condition ->
+            condition.isPresent()
+                ? waitFor(condition.get())
+                : moveTo(link.controlsRemote() ? LinkState.FAILED_OVER : LinkState.STOPPED));
   }
 
   /// FAILED_OVER.
@@ -211,6 +231,9 @@ final class Switchover {
   }
 
   private CompletableFuture<Void> store(Link next) {
-    return host.update(LinkUpdate.of(link.replace(host.image(), next)));
+    MetadataImage image = host.image();
+    LinkUpdate oldCut =
+        link.state() == LinkState.DEMOTED ? CutStore.delete(image, link.name()) : LinkUpdate.of();
+    return host.update(LinkUpdate.merge(List.of(LinkUpdate.of(link.replace(image, next)), oldCut)));
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.linking.mirror;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.linking.atomicity.CutStore;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
@@ -73,7 +74,10 @@ final class MirrorShard {
         delay(partition, 0);
       } else if (partition.fetcher != null
           && partition.sourceStart > partition.partition.logStartOffset()) {
-        partition.partition.tier().raiseStart(partition.sourceStart);
+        partition
+            .partition
+            .tier()
+            .raiseStart(Math.min(partition.sourceStart, partition.link.firstOffsetBeyondCut()));
       }
     }
     assigned = next;
@@ -133,7 +137,10 @@ final class MirrorShard {
       partition.onMismatch();
       handOver(
           partition,
-          () -> action.apply(mirror.truncation(partition.partition, position, metadata)));
+          () ->
+              CutStore.invalidate(host, mirror.link(), partition.partition.topicPartition())
+                  .thenCompose(_ ->
+                      action.apply(mirror.truncation(partition.partition, position, metadata))));
     } else {
       delay(partition, 0);
     }

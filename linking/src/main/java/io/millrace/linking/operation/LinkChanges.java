@@ -8,8 +8,11 @@ import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
+import io.millrace.linking.atomicity.Atomicity;
+import io.millrace.linking.atomicity.CutStore;
 import io.millrace.linking.coordinator.TopicModes;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.lease.Lease;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.TopicSync;
 import io.millrace.metadata.broker.ProducerIds;
@@ -182,16 +185,22 @@ public record LinkChanges(LinkHost host) {
         link,
         LinkState.FAILING_OVER,
         List.of(
-            "Stop mirroring, and end the transactions that are open in the mirror.",
+            "Stop mirroring, and end the transactions that are open in the mirror. Atomicity: "
+                + Atomicity.describe(host.image(), link)
+                + ".",
             "Accept writes in this cluster.",
             link.controlsRemote()
                 ? "When the remote cluster is reachable, make it the mirror and move its remaining records to side topics."
                 : "Leave the source unchanged."),
         List.of(
             "Records that have not been mirrored will be missing here; status shows the lag. If the source is available, promote or reverse loses nothing.",
-            link.controlsRemote()
-                ? "The remote cluster accepts writes until this cluster reaches it."
-                : "The source still accepts writes. Deny WRITE there."));
+            Lease.of(host.image(), link) instanceof Lease lease
+                ? "This needs the witness, and waits for the lease of "
+                    + lease.durationMs()
+                    + " ms to expire."
+                : link.controlsRemote()
+                    ? "The remote cluster accepts writes until this cluster reaches it."
+                    : "The source still accepts writes. Deny WRITE there."));
   }
 
   public CompletableFuture<?> apply(LinkPlan plan) {
@@ -207,7 +216,16 @@ public record LinkChanges(LinkHost host) {
             : current.state() == plan.from() && current.epoch() == plan.epoch(),
         "The link was changed concurrently. Try again.");
     if (!(plan.to() instanceof LinkState to)) {
-      return host.update(LinkUpdate.of(Put.of(image, Link.TABLE, name, null)));
+      LinkUpdate lease =
+          current != null && Lease.of(image, current) instanceof Lease held
+              ? held.remove(image)
+              : LinkUpdate.of();
+      return host.update(
+          LinkUpdate.merge(
+              List.of(
+                  LinkUpdate.of(Put.of(image, Link.TABLE, name, null)),
+                  CutStore.delete(image, name),
+                  lease)));
     }
     boolean newEpoch =
         to.isSwitching() || to == LinkState.CANCELLING || to == LinkState.FAILING_OVER;

@@ -8,6 +8,7 @@ import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.lease.LeaseCoordinator;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
@@ -63,6 +64,7 @@ record Preflight(LinkHost host, LinkSpec spec) {
         })
         .thenCompose(source ->
             identify(source.clusterId())
+                .thenCompose(link -> new LeaseCoordinator(host, link).check().thenApply(_ -> link))
                 .thenCompose(link ->
                     new TopicSync(host, link, source)
                         .select()

@@ -6,8 +6,10 @@ import io.millrace.admin.link.LinkOperations.LinkQuery;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.admin.link.LinkStatus.LinkedTopicStatus;
+import io.millrace.linking.atomicity.Atomicity;
 import io.millrace.linking.host.BrokerCalls;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.lease.LeaseCoordinator;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations;
 import io.millrace.linking.state.BrokerOperations.BrokerStatus;
@@ -60,7 +62,8 @@ public record StatusReader(LinkHost host) {
                     null,
                     List.of("The link's coordinator has not reported."),
                     List.of(),
-                    Map.of()));
+                    Map.of(),
+                    0));
     var logs = BrokerCalls.partitions(report);
     List<LinkedTopicStatus> topics =
         link.topics(image).keySet().stream()
@@ -71,6 +74,10 @@ public record StatusReader(LinkHost host) {
     List<String> problems = new ArrayList<>(progress.problems());
     host.broker().quorum().refusal(Capability.LINKS).ifPresent(problems::add);
     problems.addAll(errors(visible));
+    if (new LeaseCoordinator(host, link).isIncomplete()) {
+      problems.add(
+          "The lease does not cover all topics, so both clusters can accept writes after a failover.");
+    }
     boolean writable =
         link.state().acceptsWrites()
             && topics.stream()
@@ -85,8 +92,10 @@ public record StatusReader(LinkHost host) {
         link.stateSinceMs(),
         writable,
         combine(topics, LinkedTopicStatus::lag, Long::sum),
-        combine(topics, LinkedTopicStatus::rpoMs, Math::max),
-        LinkStatus.PER_PARTITION,
+        combine(topics, LinkedTopicStatus::rpoMs, Math::max) instanceof Long rpoMs
+            ? Long.valueOf(Math.max(rpoMs, progress.cutDelayMs()))
+            : null,
+        Atomicity.describe(image, link),
         progress.waitingFor(),
         problems,
         progress.skipped(),

@@ -67,6 +67,11 @@ public final class RemoteCluster {
     this.contact = candidates.getFirst();
   }
 
+  /// A client with its own connections, which the caller closes.
+  public RemoteCluster duplicate(World world) {
+    return new RemoteCluster(world, loop, settings);
+  }
+
   public String name() {
     return settings.name();
   }

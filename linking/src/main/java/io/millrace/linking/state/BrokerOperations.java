@@ -15,11 +15,13 @@ public final class BrokerOperations {
   /// What the coordinator found in its last round.
   ///
   /// @param failures why a topic is no longer mirrored, by name
+  /// @param cutDelayMs how long mirrored commits have been waiting for the closed cut
   public record LinkProgress(
       @Nullable String waitingFor,
       List<String> problems,
       List<String> skipped,
-      Map<String, String> failures) {}
+      Map<String, String> failures,
+      long cutDelayMs) {}
 
   /// @param partitions that the broker leads
   /// @param progress null unless the broker is the coordinator

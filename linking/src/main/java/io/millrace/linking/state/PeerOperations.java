@@ -48,7 +48,7 @@ public final class PeerOperations {
 
   private PeerOperations() {}
 
-  private static <Q, R> Operation<Q, R> peer(
+  public static <Q, R> Operation<Q, R> peer(
       String name, Class<Q> request, TypeReference<R> response, @Nullable AclOperation acl) {
     return new Operation<>(
         "links/peer/" + name,

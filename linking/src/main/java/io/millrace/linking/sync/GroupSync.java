@@ -3,6 +3,7 @@ package io.millrace.linking.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.atomicity.OffsetGate;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
@@ -56,16 +57,27 @@ public final class GroupSync {
         .toList();
   }
 
-  /// Fetches and commits.
-  ///
-  /// @param last whether every offset must be final and stored
-  public CompletableFuture<Boolean> sync(Link link, RemoteMetadata source, boolean last) {
+  /// Fetches the offsets, and commits those that have changed and that the gate lets pass.
+  public CompletableFuture<Boolean> sync(Link link, RemoteMetadata source, OffsetGate gate) {
+    return fetch(link, source, false)
+        .thenCompose(
+            offsets -> gate.pass(link, source, offsets.stream().filter(this::isDue).toList()))
+        .thenCompose(offsets -> commit(link, offsets));
+  }
+
+  /// Before a planned switch: every offset must be final and stored.
+  public CompletableFuture<Boolean> syncLast(Link link, RemoteMetadata source) {
+    return fetch(link, source, true).thenCompose(offsets -> commit(link, offsets));
+  }
+
+  private CompletableFuture<List<GroupOffset>> fetch(
+      Link link, RemoteMetadata source, boolean last) {
     return new SourceGroups(host, link, source)
         .fetch(last)
-        .thenCompose(offsets -> {
+        .thenApply(offsets -> {
           copied.keySet().retainAll(offsets.stream().map(Key::new).collect(Collectors.toSet()));
           skipped.retainAll(offsets.stream().map(GroupOffset::group).collect(Collectors.toSet()));
-          return commit(link, last ? offsets : offsets.stream().filter(this::isDue).toList());
+          return offsets;
         });
   }
 

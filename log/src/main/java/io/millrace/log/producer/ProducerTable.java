@@ -35,6 +35,8 @@ public final class ProducerTable {
 
   private final ControlRecord control = new ControlRecord();
   private long endOffset;
+  private long transactionalEnd;
+  private long heldFrom = Long.MAX_VALUE;
 
   private Errors refusal = Errors.NONE;
   private String refusalText = "";
@@ -58,6 +60,9 @@ public final class ProducerTable {
 
   /// The state was taken over elsewhere, or nothing below concerns producers.
   public void endOffset(long offset) {
+    if (offset > endOffset) {
+      transactionalEnd = offset;
+    }
     endOffset = offset;
   }
 
@@ -244,6 +249,7 @@ public final class ProducerTable {
     AbortedTransaction aborted = null;
     if (BatchHeader.magic(bytes, at) >= 2 && BatchHeader.hasProducerId(bytes, at)) {
       if (BatchHeader.isTransactional(bytes, at)) {
+        transactionalEnd = lastOffset + 1;
         verifications.onBatch(
             BatchHeader.producerId(bytes, at),
             BatchHeader.producerEpoch(bytes, at),
@@ -353,8 +359,20 @@ public final class ProducerTable {
   public long firstUnstableOffset() {
     long open = ongoing.isEmpty() ? Long.MAX_VALUE : ongoing.firstKey();
     long decided = unreplicated.isEmpty() ? Long.MAX_VALUE : unreplicated.firstKey();
-    long first = Math.min(open, decided);
+    long held = transactionalEnd > heldFrom ? heldFrom : Long.MAX_VALUE;
+    long first = Math.min(Math.min(open, decided), held);
     return first == Long.MAX_VALUE ? -1 : first;
+  }
+
+  /// No transactional batch lies at or above this offset. After a restart it may be too high.
+  public long transactionalEnd() {
+    return transactionalEnd;
+  }
+
+  /// Makes this offset unstable while transactional batches follow it, because a failover may undo
+  /// them.
+  public void holdFrom(long offset) {
+    heldFrom = offset;
   }
 
   /// Transactions decided below the offset are stable.
@@ -398,6 +416,7 @@ public final class ProducerTable {
     verifications.clear();
     ongoing.clear();
     unreplicated.clear();
+    transactionalEnd = offset;
     endOffset = offset;
   }
 

@@ -38,6 +38,13 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
         answer.refuse(error, null);
         return;
       }
+      if (replica.linkLimits.lacksLease()) {
+        replica.traffic.onProduce(origin, Errors.NOT_ENOUGH_REPLICAS);
+        answer.refuse(
+            Errors.NOT_ENOUGH_REPLICAS,
+            "This cluster does not hold the lease of the topic's cluster link");
+        return;
+      }
       if (requiredAcks == -1 && mustWaitForReplicas(bytes, position, length)) {
         replica.traffic.onProduce(origin, Errors.NOT_ENOUGH_REPLICAS);
         answer.refuse(Errors.NOT_ENOUGH_REPLICAS, notEnoughReplicas());
@@ -254,7 +261,7 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
       }
       long reached = all ? replica.highWatermark() : replica.acknowledgedEnd();
       if (reached >= endOffset) {
-        return all && replica.underMinInSync()
+        return (all && replica.underMinInSync()) || replica.linkLimits.lacksLease()
             ? Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND
             : Errors.NONE;
       }

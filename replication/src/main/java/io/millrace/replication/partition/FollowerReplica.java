@@ -106,8 +106,10 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
     if (replica.isMirror()
         && replica.log.config().compact()
         && !(point instanceof CutPoint.Unlike)
+        && !replica.linkLimits.cutIsFinal()
         && target < Math.min(replica.highWatermark(), replica.log.activeSegmentBaseOffset())) {
       // Compaction may have removed older values in favor of records that are truncated now.
+      // That is impossible at a closed cut, because compaction stays below it.
       target = Math.min(target, replica.log.logStartOffset());
     }
     long end = replica.log.logEndOffset();

@@ -4,6 +4,7 @@ import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.Reachability;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -394,5 +395,13 @@ final class LeaderReplica implements ReplicaRole {
     if (pending == proposal) {
       pending = null;
     }
+  }
+
+  /// Whether all in-sync followers have fetched from the log end in this epoch.
+  boolean followersAreAtEnd() {
+    return Arrays.stream(followers)
+        .allMatch(follower ->
+            !inMaximalIsr(follower.brokerId())
+                || follower.logEndOffset() == replica.log.logEndOffset());
   }
 }

@@ -73,6 +73,7 @@ public final class LogSwap {
       copy.producers().onHighWatermark(replica.highWatermark());
       partition.relocate(swap.run());
       replica.log = copy;
+      replica.linkLimits.holdLog();
       replica.forgetStoredLogStart();
       replica.progress++;
       if (!replica.isLogStartDurable()) {

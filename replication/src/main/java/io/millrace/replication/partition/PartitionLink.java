@@ -6,6 +6,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
+import io.millrace.metadata.link.PartitionCut;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedOutcome;
 import java.nio.ByteBuffer;
@@ -62,7 +63,8 @@ public final class PartitionLink {
           log.logEndOffset(),
           log.epochs().epochForOffset(log.logEndOffset() - 1),
           replica.isPromoted() ? replica.switchOffset() : -1,
-          new LinkedAppends(replica, topic).refusal() == Errors.NONE,
+          new LinkedAppends(replica, topic).refusal() == Errors.NONE
+              && !replica.linkLimits.lacksLease(),
           topic.mode() == Mode.FENCED && replica.stableOffset() == log.logEndOffset());
     }
   }
@@ -73,7 +75,7 @@ public final class PartitionLink {
     Effects effects;
     FetchedOutcome outcome;
     synchronized (replica) {
-      if (!mirrors(leaderEpoch, fetchOffset)) {
+      if (!mirrors(leaderEpoch, fetchOffset) || replica.linkLimits.cutIsFinal()) {
         return FetchedOutcome.STALE;
       }
       if (length == 0) {
@@ -146,6 +148,49 @@ public final class PartitionLink {
   public int awaitedEpoch() {
     synchronized (replica) {
       return replica.hasResigned() ? replica.resignedEpoch + 1 : -1;
+    }
+  }
+
+  /// No transactional batch lies at or above this offset.
+  public long transactionalEnd() {
+    synchronized (replica) {
+      return replica.log.producers().transactionalEnd();
+    }
+  }
+
+  /// The cut that a failover has chosen for this mirror. Once it is returned, the log no longer
+  /// grows.
+  public @Nullable PartitionCut finalCut() {
+    synchronized (replica) {
+      return replica.isMirror() && replica.linkLimits.cutIsFinal()
+          ? replica.linkLimits.cut()
+          : null;
+    }
+  }
+
+  /// Whether the mirror is unchanged, and no in-sync replica has a longer or shorter log.
+  public boolean isReplicated(Position log) {
+    synchronized (replica) {
+      return mirrors(log.leaderEpoch(), log.endOffset())
+          && replica.leader() instanceof LeaderReplica leader
+          && leader.followersAreAtEnd();
+    }
+  }
+
+  /// The offset from which the closed cut may still have to read the log.
+  public long firstOffsetBeyondCut() {
+    synchronized (replica) {
+      return replica.linkLimits.cut() instanceof PartitionCut cut
+              && transactionalEnd() > cut.stableOffset()
+          ? cut.stableOffset()
+          : Long.MAX_VALUE;
+    }
+  }
+
+  /// For leaders and followers.
+  public void leaseUntil(long nanos) {
+    synchronized (replica) {
+      replica.linkLimits.leaseUntil(nanos);
     }
   }
 

@@ -30,13 +30,17 @@ final class PromotedProducers {
     this.replica = replica;
   }
 
-  /// Aborts the transactions that were open when mirroring ended. No coordinator here knows them.
+  /// Ends the transactions that were open when mirroring ended. No coordinator here knows them.
   void endMirroredTransactions() {
     long switchOffset = replica.switchOffset();
     for (ActiveProducer producer : replica.log.producers().activeProducers()) {
       long start = producer.currentTxnStartOffset();
       if (start >= 0 && start < switchOffset) {
-        reset(producer.producerId());
+        reset(
+            producer.producerId(),
+            replica.linkLimits.commits(producer.producerId(), start)
+                ? ControlRecordType.COMMIT
+                : ControlRecordType.ABORT);
       }
     }
   }
@@ -92,6 +96,10 @@ final class PromotedProducers {
   }
 
   private Errors reset(long producerId) {
+    return reset(producerId, ControlRecordType.ABORT);
+  }
+
+  private Errors reset(long producerId, ControlRecordType type) {
     int leaderEpoch = replica.state.leaderEpoch();
     ByteBuffer marker =
         MemoryRecords.withEndTransactionMarker(
@@ -100,7 +108,7 @@ final class PromotedProducers {
                 leaderEpoch,
                 producerId,
                 (short) 0,
-                new EndTransactionMarker(ControlRecordType.ABORT, 0))
+                new EndTransactionMarker(type, 0))
             .buffer();
     int size = marker.limit();
     // Kafka's builder refuses this epoch.

@@ -83,6 +83,8 @@ final class Replica {
   /// Null unless the topic is part of a cluster link.
   @Nullable LinkedTopic linked;
 
+  final LinkLimits linkLimits = new LinkLimits(this);
+
   /// The leader epoch in which this replica stopped leading to truncate its mirror.
   int resignedEpoch = Integer.MIN_VALUE;
 
@@ -325,6 +327,7 @@ final class Replica {
     LeaderReplica leader = leader();
     if (leader != null) {
       leader.advance();
+      linkLimits.failAcksWithoutLease(effects);
       effects.acknowledge(acks.takeReached(highWatermark, acknowledgedEnd()));
     }
   }

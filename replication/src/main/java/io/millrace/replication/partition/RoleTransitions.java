@@ -29,6 +29,7 @@ final class RoleTransitions {
   /// Under the guard.
   private void take(TopicSettings settings) {
     replica.linked = settings.linked();
+    replica.linkLimits.configure(settings.constraints());
     replica.minInSyncReplicas(settings.minInSyncReplicas());
     replica.racks.configure(settings.minInSyncRacks());
     replica.throttledAsLeader = settings.throttledLeaders().includes(replica.id.partition());
@@ -121,6 +122,7 @@ final class RoleTransitions {
     Effects effects;
     synchronized (replica) {
       effects = replica.begin();
+      replica.linkLimits.failAcksWithoutLease(effects);
       take(settings);
       replica.log.updateConfig(settings.log());
       replica.progress++;

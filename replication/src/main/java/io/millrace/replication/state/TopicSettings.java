@@ -1,6 +1,7 @@
 package io.millrace.replication.state;
 
 import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.limits.ThrottledReplicas;
 import org.apache.kafka.image.MetadataImage;
@@ -18,7 +19,8 @@ public record TopicSettings(
     ThrottledReplicas throttledLeaders,
     ThrottledReplicas throttledFollowers,
     int minInSyncRacks,
-    @Nullable LinkedTopic linked) {
+    @Nullable LinkedTopic linked,
+    LinkConstraints constraints) {
 
   /// Without a cluster link.
   public TopicSettings(
@@ -27,7 +29,14 @@ public record TopicSettings(
       ThrottledReplicas throttledLeaders,
       ThrottledReplicas throttledFollowers,
       int minInSyncRacks) {
-    this(log, minInSyncReplicas, throttledLeaders, throttledFollowers, minInSyncRacks, null);
+    this(
+        log,
+        minInSyncReplicas,
+        throttledLeaders,
+        throttledFollowers,
+        minInSyncRacks,
+        null,
+        LinkConstraints.NONE);
   }
 
   /// With nothing throttled, and no regions required.
@@ -36,16 +45,15 @@ public record TopicSettings(
   }
 
   /// Only the primary cluster applies retention.
-  public TopicSettings withLink(@Nullable LinkedTopic topic) {
-    return topic == null
-        ? this
-        : new TopicSettings(
-            topic.mode() == LinkedTopic.Mode.WRITABLE ? log : log.withoutRetention(),
-            minInSyncReplicas,
-            throttledLeaders,
-            throttledFollowers,
-            minInSyncRacks,
-            topic);
+  public TopicSettings withLink(@Nullable LinkedTopic topic, LinkConstraints limits) {
+    return new TopicSettings(
+        topic == null || topic.mode() == LinkedTopic.Mode.WRITABLE ? log : log.withoutRetention(),
+        minInSyncReplicas,
+        throttledLeaders,
+        throttledFollowers,
+        minInSyncRacks,
+        topic,
+        limits);
   }
 
   /// Where effective settings come from. Thread-safe.

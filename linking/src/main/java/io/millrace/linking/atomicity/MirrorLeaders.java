@@ -1,0 +1,160 @@
+package io.millrace.linking.atomicity;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.tail.TailSaver;
+import io.millrace.metadata.link.PartitionCut;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionLink;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The operations that a link's coordinator calls on the leaders of mirror partitions.
+public final class MirrorLeaders {
+  private static final Logger LOG = LoggerFactory.getLogger(MirrorLeaders.class);
+  private static final int MAX_BATCHES = 20_000;
+
+  /// As the offset of a scan: returns the last stable offset, and no batches.
+  static final long START = -1;
+
+  public record ScanPosition(TopicPartition partition, long offset) {}
+
+  public record ScanRequest(List<ScanPosition> positions) {}
+
+  /// Scans below the high watermark. Omits partitions without progress.
+  public static final Operation<ScanRequest, List<TransactionScan>> SCAN =
+      Operation.internal("links/broker/scan", ScanRequest.class, new TypeReference<>() {});
+
+  /// Starts to truncate to the final cut. Returns the partitions whose in-sync replicas all end
+  /// there.
+  public static final Operation<LinkName, List<TopicPartition>> TRUNCATE =
+      Operation.internal("links/broker/truncate", LinkName.class, new TypeReference<>() {});
+
+  /// @param aborted the first offsets of the transactions that are open there and not kept, by
+  ///   producer id
+  private record Target(long offset, Map<Long, Long> aborted) {}
+
+  private final LinkHost host;
+  private final TailSaver tails;
+  private final Set<TopicPartition> truncating = new HashSet<>();
+
+  public MirrorLeaders(LinkHost host, TailSaver tails) {
+    this.host = host;
+    this.tails = tails;
+  }
+
+  public CompletableFuture<List<TransactionScan>> scan(ScanRequest request) {
+    return onWorker(() -> {
+      List<TransactionScan> scans = new ArrayList<>();
+      int batches = 0;
+      for (ScanPosition from : request.positions()) {
+        if (batches < MAX_BATCHES
+            && hosted(from.partition) instanceof Partition partition
+            && partition.link().position() instanceof PartitionLink.Position log
+            && from.offset < log.highWatermark()) {
+          scans.add(
+              from.offset == START
+                  ? new TransactionScan(from.partition, List.of(), partition.lastStableOffset())
+                  : TransactionScan.read(partition, log, from.offset, log.highWatermark()));
+          batches += scans.getLast().batches().size();
+        }
+      }
+      return scans;
+    });
+  }
+
+  public CompletableFuture<List<TopicPartition>> truncate(LinkName request) {
+    List<TopicPartition> done = new ArrayList<>();
+    return Requests.forAll(
+            Link.require(host.image(), request.name()).partitions(host.image()),
+            id ->
+                truncate(id.topicPartition())
+                    .thenAccept(isDone -> {
+                      if (isDone) {
+                        done.add(id.topicPartition());
+                      }
+                    }))
+        .thenApply(_ -> done);
+  }
+
+  private CompletableFuture<Boolean> truncate(TopicPartition id) {
+    if (truncating.contains(id)
+        || !(hosted(id) instanceof Partition partition)
+        || !(partition.link().finalCut() instanceof PartitionCut cut)
+        || !(partition.link().position() instanceof PartitionLink.Position log)) {
+      return completedFuture(false);
+    }
+    return onWorker(() -> findTarget(partition, log, cut))
+        .thenApply(target -> {
+          if (target.offset >= log.endOffset()) {
+            return partition.link().isReplicated(log);
+          }
+          if (truncating.add(id)) {
+            tails
+                .truncate(partition, log, target.offset, target.aborted)
+                .whenComplete((_, failure) -> {
+                  truncating.remove(id);
+                  if (failure != null) {
+                    LOG.warn("{} is not truncated yet: {}", id, Requests.reason(failure));
+                  }
+                });
+          }
+          return false;
+        })
+        .exceptionally(failure -> {
+          LOG.warn("Cannot find the closed cut in {}: {}", id, Requests.reason(failure));
+          return false;
+        });
+  }
+
+  private static Target findTarget(
+      Partition partition, PartitionLink.Position log, PartitionCut cut) {
+    Map<Long, Long> open = new TreeMap<>();
+    long offset = cut.resumeOffset();
+    while (offset < log.endOffset()) {
+      TransactionScan scan = TransactionScan.read(partition, log, offset, log.endOffset());
+      for (TransactionScan.ScannedBatch batch : scan.batches()) {
+        if (batch.kind() == TransactionScan.BatchKind.COMMIT && batch.offset() >= cut.offset()) {
+          cut.committing().forEach(open::remove);
+          return new Target(batch.offset(), open);
+        }
+        switch (batch.kind()) {
+          case DATA -> open.putIfAbsent(batch.producerId(), batch.offset());
+          case COMMIT, ABORT -> open.remove(batch.producerId());
+          case GAP -> {}
+        }
+      }
+      if (scan.nextOffset() == offset) {
+        throw Errors.OFFSET_NOT_AVAILABLE.exception();
+      }
+      offset = scan.nextOffset();
+    }
+    return new Target(log.endOffset(), Map.of());
+  }
+
+  private @Nullable Partition hosted(TopicPartition id) {
+    return host.broker().partitions().table().partition(id);
+  }
+
+  private <T> CompletableFuture<T> onWorker(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, host.broker().world().workers())
+        .whenCompleteAsync((_, _) -> {}, host.loop());
+  }
+}

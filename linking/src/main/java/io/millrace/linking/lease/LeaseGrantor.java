@@ -1,0 +1,139 @@
+package io.millrace.linking.lease;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LinkState;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations;
+import io.millrace.metadata.config.Capability;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.Put;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+
+/// Handles the lease requests of other clusters. Every grant commits a metadata record, so a broker
+/// or controller with outdated metadata cannot grant.
+public record LeaseGrantor(LinkHost host) {
+  private static final String TABLE = "grants";
+
+  /// Ordered like the claims of two primaries.
+  public record Holder(int epoch, String clusterId) {
+    boolean precedes(Holder other) {
+      return epoch != other.epoch ? epoch < other.epoch : clusterId.compareTo(other.clusterId) < 0;
+    }
+  }
+
+  /// @param grantorId the cluster that the request is for
+  /// @param holder null only checks that the grantor is reachable and permits the call
+  public record LeaseRequest(
+      Lease lease, String grantorId, @Nullable Holder holder, int brokerId) {}
+
+  public record Enrollment(Lease lease, List<String> topicIds) {}
+
+  public enum Decision {
+    GRANTED,
+    REFUSED,
+    LINK_DELETED
+  }
+
+  public static final Operation<LeaseRequest, Decision> ACQUIRE =
+      PeerOperations.peer(
+          "lease", LeaseRequest.class, new TypeReference<>() {}, AclOperation.ALTER);
+
+  /// Makes the primary's topics subject to the lease. Returns the number of changed entries.
+  public static final Operation<Enrollment, Integer> ENROLL =
+      PeerOperations.peer("enroll", Enrollment.class, new TypeReference<>() {}, AclOperation.ALTER);
+
+  static CompletableFuture<Decision> request(
+      LinkHost host, Lease lease, String grantorId, @Nullable Holder holder) {
+    return host.findRemote(grantorId)
+        .thenCompose(remote ->
+            remote.call(
+                ACQUIRE, new LeaseRequest(lease, grantorId, holder, host.broker().nodeId())));
+  }
+
+  public CompletableFuture<Decision> acquire(LeaseRequest request) {
+    require(
+        request.grantorId.equals(host.clusterId()), "The lease request is for another cluster.");
+    host.broker().quorum().refusal(Capability.LINKS).ifPresent(reason -> require(false, reason));
+    MetadataImage image = host.image();
+    Lease lease = request.lease;
+    if (!(request.holder instanceof Holder holder)) {
+      return completedFuture(Decision.REFUSED);
+    }
+    if (lease.witnessId().equals(host.clusterId())) {
+      return LinkStore.get(image, TABLE, lease.key()) instanceof String json
+              && holder.precedes(ApiJson.read(Holder.class, json))
+          ? completedFuture(Decision.REFUSED)
+          : commit(
+              request, Put.of(image, TABLE, lease.key(), ApiJson.write(holder)), Decision.GRANTED);
+    }
+    Put unchanged =
+        Put.of(image, Link.TABLE, lease.link(), LinkStore.get(image, Link.TABLE, lease.link()));
+    if (lease.findLink(image) instanceof Link link) {
+      return link.state().acceptsWrites() || link.state() == LinkState.FAILING_OVER
+          ? completedFuture(Decision.REFUSED)
+          : commit(
+              request,
+              unchanged,
+              link.spec().witness() == null ? Decision.LINK_DELETED : Decision.GRANTED);
+    }
+    // The first primary has the lease, but no link.
+    return LinkStore.get(image, Lease.TABLE, lease.key()) != null
+        ? completedFuture(Decision.REFUSED)
+        : commit(request, unchanged, Decision.LINK_DELETED);
+  }
+
+  private CompletableFuture<Decision> commit(
+      LeaseRequest request, Put condition, Decision decision) {
+    Put nonce =
+        Put.of(
+            host.image(),
+            TABLE,
+            request.lease.key() + " " + request.brokerId,
+            host.broker().world().entropy().uuid().toString());
+    return host.update(LinkUpdate.of(condition, nonce)).thenApply(_ -> decision);
+  }
+
+  /// Changes nothing unless this cluster can call both grantors.
+  public CompletableFuture<Integer> enroll(Enrollment request) {
+    Lease lease = request.lease;
+    require(
+        lease.clusterIds().size() == 2
+            && lease.clusterIds().contains(host.clusterId())
+            && lease.durationMs() >= LeaseCoordinator.MIN_DURATION_MS,
+        "The lease is not valid for this cluster.");
+    host.broker().quorum().refusal(Capability.LINKS).ifPresent(reason -> require(false, reason));
+    List<Put> puts = lease.add(host.image(), request.topicIds);
+    require(
+        puts.stream()
+            .allMatch(put ->
+                Objects.equals(
+                    put.expected(), LinkStore.get(host.image(), put.table(), put.key()))),
+        "A topic already has the lease of another link.");
+    return puts.isEmpty()
+        ? completedFuture(0)
+        : Requests.forAll(
+                List.of(lease.witnessId(), lease.peerOf(host.clusterId())),
+                grantor -> request(host, lease, grantor, null))
+            .thenCompose(_ -> host.update(LinkUpdate.of(puts.toArray(Put[]::new))))
+            .thenApply(_ -> puts.size());
+  }
+
+  static void require(boolean condition, String problem) {
+    if (!condition) {
+      throw new InvalidRequestException(problem);
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.millrace.metadata.link;
+
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
+
+/// The closed cut and the lease that apply to a topic.
+///
+/// @param cuts by partition
+/// @param cutIsFinal whether a failover has chosen this cut
+/// @param lease the lease that writes need; null for none
+public record LinkConstraints(
+    Map<Integer, PartitionCut> cuts, boolean cutIsFinal, @Nullable String lease) {
+
+  /// The key of the lease by topic id.
+  public static final String LEASED_TABLE = "leased";
+
+  public static final LinkConstraints NONE = new LinkConstraints(Map.of(), false, null);
+
+  public static LinkConstraints of(MetadataImage image, String topic) {
+    return new LinkConstraints(
+        PartitionCut.parse(cuts(image, topic)), isFinal(image, topic), lease(image, topic));
+  }
+
+  public static boolean differs(MetadataImage before, MetadataImage after, String topic) {
+    return !cuts(before, topic).equals(cuts(after, topic))
+        || isFinal(before, topic) != isFinal(after, topic)
+        || !Objects.equals(lease(before, topic), lease(after, topic));
+  }
+
+  public static @Nullable String lease(MetadataImage image, String topic) {
+    return image.topics().getTopic(topic) instanceof TopicImage existing
+        ? LinkStore.get(image, LEASED_TABLE, existing.id().toString())
+        : null;
+  }
+
+  private static String cuts(MetadataImage image, String topic) {
+    return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
+        ? LongValues.get(image, PartitionCut.TABLE, linked.link() + " " + linked.topicId())
+        : "";
+  }
+
+  private static boolean isFinal(MetadataImage image, String topic) {
+    return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
+        && !LongValues.get(image, PartitionCut.TABLE, linked.link() + " " + PartitionCut.FINAL)
+            .isEmpty();
+  }
+}

@@ -1,0 +1,67 @@
+package io.millrace.replication.partition;
+
+import io.millrace.metadata.link.LinkConstraints;
+import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.PartitionCut;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the closed cut and the lease of a cluster link to one replica, under its guard.
+final class LinkLimits {
+  private final Replica replica;
+  private LinkConstraints constraints = LinkConstraints.NONE;
+  private long leaseEndNanos = Long.MIN_VALUE;
+
+  LinkLimits(Replica replica) {
+    this.replica = replica;
+  }
+
+  void configure(LinkConstraints next) {
+    constraints = next;
+    holdLog();
+  }
+
+  /// Keeps `read_committed`, compaction and uploads below the cut.
+  void holdLog() {
+    replica
+        .log
+        .producers()
+        .holdFrom(
+            replica.isMirror() && cut() instanceof PartitionCut cut
+                ? cut.stableOffset()
+                : Long.MAX_VALUE);
+  }
+
+  @Nullable PartitionCut cut() {
+    return constraints.cuts().get(replica.id.partition());
+  }
+
+  /// From now on the link appends nothing, not even a response that was in flight.
+  boolean cutIsFinal() {
+    return constraints.cutIsFinal();
+  }
+
+  /// Whether the failover commits the transaction that is open from this offset.
+  boolean commits(long producerId, long firstOffset) {
+    return cut() instanceof PartitionCut cut
+        && firstOffset < cut.offset()
+        && cut.committing().contains(producerId);
+  }
+
+  void leaseUntil(long nanos) {
+    leaseEndNanos = nanos;
+  }
+
+  /// A read-only topic needs no lease to end its transactions.
+  boolean lacksLease() {
+    return constraints.lease() != null
+        && (replica.linked == null || replica.linked.mode() == LinkedTopic.Mode.WRITABLE)
+        && replica.host.nanos() >= leaseEndNanos;
+  }
+
+  void failAcksWithoutLease(Effects effects) {
+    if (lacksLease()) {
+      effects.fail(replica.acks.takeAll(), Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+    }
+  }
+}
