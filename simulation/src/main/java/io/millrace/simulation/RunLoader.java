@@ -148,7 +148,9 @@ public final class RunLoader {
 
   /// Called in the runs' own loader; gives back what [#unpack] takes.
   public static Object[] inside(long seed, String scenario) {
-    RunReport report = ClusterRun.run(seed, Scenario.parse(scenario));
+    Scenario parsed = Scenario.parse(scenario);
+    RunReport report =
+        parsed.clusters() > 1 ? LinkRun.run(seed, parsed) : ClusterRun.run(seed, parsed);
     Map<String, Integer> faults = new LinkedHashMap<>();
     report.faults().forEach((kind, count) -> faults.put(kind.name(), count));
     List<String> story = new ArrayList<>(report.timeline());

@@ -2,6 +2,8 @@ package io.millrace.simulation;
 
 import static io.millrace.simulation.SharedLoader.RUNS;
 
+import io.millrace.simulation.scene.ClosedCutScenes;
+import io.millrace.simulation.scene.LeaseScenes;
 import io.millrace.simulation.scene.LinkSecurityScenes;
 import io.millrace.simulation.scene.LinkStorageScenes;
 import io.millrace.simulation.scene.MirrorScenes;
@@ -25,6 +27,8 @@ class LinkScenesTest {
     Pattern selected = Pattern.compile(System.getProperty("simulation.scene", ""));
     return Stream.of(
             SeparateClusterScenes.class,
+            ClosedCutScenes.class,
+            LeaseScenes.class,
             MirrorScenes.class,
             SwitchScenes.class,
             LinkStorageScenes.class,

@@ -87,6 +87,12 @@ final class SimCommand implements Callable<Integer> {
   @Nullable Integer regions;
 
   @Option(
+      names = "--clusters",
+      paramLabel = "N",
+      description = "1 (default); 2 with a cluster link; 3 with a link and a lease.")
+  @Nullable Integer clusters;
+
+  @Option(
       names = "--durability",
       paramLabel = "D",
       completionCandidates = Choices.Durabilities.class,
@@ -186,6 +192,7 @@ final class SimCommand implements Callable<Integer> {
     List<String> words = new ArrayList<>();
     add(words, "nodes", nodes);
     add(words, "regions", regions);
+    add(words, "clusters", clusters);
     add(words, "durability", durability);
     add(words, "faults", faults);
     add(words, "workloads", workloads);

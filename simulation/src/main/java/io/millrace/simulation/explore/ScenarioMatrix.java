@@ -48,6 +48,11 @@ public record ScenarioMatrix(
     EnumSet<Workload> working = workloads(random);
     boolean spansRegions = random.nextInt(4) == 0 && nodes > 1;
 
+    if (base.clusters() > 1) {
+      // Linked clusters have their own clients and faults.
+      Scenario linked = nodesVary ? base.withNodes(random.nextBoolean() ? 1 : 3) : base;
+      return durabilityVaries ? linked.withDurability(durability) : linked;
+    }
     Scenario scenario = nodesVary ? base.withNodes(nodes) : base;
     scenario = nodesVary && spansRegions ? scenario.withRegions(3) : scenario;
     scenario = durabilityVaries ? scenario.withDurability(durability) : scenario;

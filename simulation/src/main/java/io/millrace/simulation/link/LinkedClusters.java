@@ -25,7 +25,7 @@ public final class LinkedClusters {
   public static final long MS = 1_000_000L;
   public static final long SECOND = 1_000 * MS;
 
-  private static final long TIMEOUT_NANOS = 90 * SECOND;
+  private static final long TIMEOUT_NANOS = 50 * SECOND;
   private static final long STEP_NANOS = 5 * MS;
 
   public final VirtualWorld world;

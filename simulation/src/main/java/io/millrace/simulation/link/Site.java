@@ -122,9 +122,17 @@ public final class Site {
   }
 
   public Errors produce(TopicPartition partition, MemoryRecords records) {
+    return produce(partition, records, null);
+  }
+
+  public Errors produce(
+      TopicPartition partition, MemoryRecords records, @Nullable String transactionalId) {
     SimulatedNode leader = leader(partition);
     var request =
-        Requests.produce(client, partition, records).setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
+        Requests.produce(client, partition, records)
+            .setTransactionalId(transactionalId)
+            .setAcks((short) -1)
+            .setTimeoutMs(TIMEOUT_MS);
     request.topicData().iterator().next().setTopicId(topicId(partition.topic()));
     var response = (ProduceResponseData) send(leader, request);
     return Errors.forCode(

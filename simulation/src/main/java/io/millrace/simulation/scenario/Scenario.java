@@ -14,6 +14,7 @@ import java.util.TreeSet;
 /// @param workloads the clients
 /// @param without numbers of the faults that are left out
 /// @param regions 1, or 3 with long links between them and `min.insync.racks=2`
+/// @param clusters 1; 2 with a cluster link; or 3, where the third is the witness of a lease
 public record Scenario(
     int nodes,
     Durability durability,
@@ -21,7 +22,8 @@ public record Scenario(
     Set<FaultKind> faults,
     Set<Workload> workloads,
     Set<Integer> without,
-    int regions) {
+    int regions,
+    int clusters) {
 
   /// Three nodes, everything that usually goes wrong, every kind of client but those who administer
   /// or write in transactions, who are asked for by name or with `all`, as long faults are: seeds
@@ -43,6 +45,7 @@ public record Scenario(
                   Workload.QUEUE,
                   Workload.TIERED)),
           Set.of(),
+          1,
           1);
 
   /// Of chaos, a virtual day: what a run remembers of every record grows with it. There are no more
@@ -141,31 +144,35 @@ public record Scenario(
   }
 
   public Scenario withRegions(int count) {
-    return new Scenario(nodes, durability, seconds, faults, workloads, without, count);
+    return new Scenario(nodes, durability, seconds, faults, workloads, without, count, clusters);
+  }
+
+  public Scenario withClusters(int count) {
+    return new Scenario(nodes, durability, seconds, faults, workloads, without, regions, count);
   }
 
   public Scenario withNodes(int count) {
-    return new Scenario(count, durability, seconds, faults, workloads, without, regions);
+    return new Scenario(count, durability, seconds, faults, workloads, without, regions, clusters);
   }
 
   public Scenario withDurability(Durability other) {
-    return new Scenario(nodes, other, seconds, faults, workloads, without, regions);
+    return new Scenario(nodes, other, seconds, faults, workloads, without, regions, clusters);
   }
 
   public Scenario withSeconds(int other) {
-    return new Scenario(nodes, durability, other, faults, workloads, without, regions);
+    return new Scenario(nodes, durability, other, faults, workloads, without, regions, clusters);
   }
 
   public Scenario withFaults(Set<FaultKind> kinds) {
-    return new Scenario(nodes, durability, seconds, kinds, workloads, without, regions);
+    return new Scenario(nodes, durability, seconds, kinds, workloads, without, regions, clusters);
   }
 
   public Scenario withWorkloads(Set<Workload> kinds) {
-    return new Scenario(nodes, durability, seconds, faults, kinds, without, regions);
+    return new Scenario(nodes, durability, seconds, faults, kinds, without, regions, clusters);
   }
 
   public Scenario withoutFaults(Set<Integer> numbers) {
-    return new Scenario(nodes, durability, seconds, faults, workloads, numbers, regions);
+    return new Scenario(nodes, durability, seconds, faults, workloads, numbers, regions, clusters);
   }
 
   /// As [#parse] takes it.
@@ -183,6 +190,7 @@ public record Scenario(
                 : faults.equals(FaultKind.usual()) ? "usual" : Words.list(faults),
             workloads.equals(Workload.general()) ? "all" : Words.list(workloads));
     text += regions > 1 ? " regions=" + regions : "";
+    text += clusters > 1 ? " clusters=" + clusters : "";
     return without.isEmpty() ? text : text + " without=" + Words.list(without);
   }
 
@@ -215,6 +223,7 @@ public record Scenario(
             default ->
                 throw new IllegalArgumentException("regions: '" + value + "' is neither 1 nor 3");
           };
+      case "clusters" -> withClusters(Words.number(key, value, 1, 3));
       case "durability" -> withDurability(Words.one(Durability.class, value));
       case "seconds" -> withSeconds(Words.number(key, value, 1, MOST_SECONDS));
       case "faults" ->

@@ -204,9 +204,14 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
         new InitProducerIdRequestData()
             .setTransactionalId(transactionalId)
             .setTransactionTimeoutMs(600_000);
+    List<InitProducerIdResponseData> responses = new ArrayList<>();
     clusters.await(
-        "a producer id", () -> ((InitProducerIdResponseData) site.send(request)).errorCode() == 0);
-    return (InitProducerIdResponseData) site.send(request);
+        "a producer id",
+        () -> {
+          responses.add((InitProducerIdResponseData) site.send(request));
+          return responses.getLast().errorCode() == 0;
+        });
+    return responses.getLast();
   }
 
   /// Writes one value in a new transaction.

@@ -42,7 +42,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 /// Each step is taken when the one before has called back. What can be repeated is, until it has an
 /// answer; when another process has taken over, or the coordinator has given it up, nobody is
 /// called back any more but `onFenced`.
-final class TransactionalProducer {
+public final class TransactionalProducer {
 
   static final int TRANSACTION_TIMEOUT_MS = 6_000;
   private static final long REQUEST_NANOS = 3_000_000_000L;
@@ -51,7 +51,7 @@ final class TransactionalProducer {
   ///
   /// @param onRequest called when a request leaves
   /// @param onFenced called when the producer is of no use any more
-  record Owner(
+  public record Owner(
       TransactionLedger ledger,
       FencedWritesNothing fencing,
       Runnable onRequest,
@@ -82,7 +82,7 @@ final class TransactionalProducer {
   private String last = "nothing";
 
   /// @param topic that it writes to
-  TransactionalProducer(
+  public TransactionalProducer(
       ClientProcess process,
       ClusterClient cluster,
       String transactionalId,
@@ -183,7 +183,7 @@ final class TransactionalProducer {
 
   /// Gets a producer id, at which the transactions of earlier processes are over; or the next
   /// epoch, where it has an id.
-  void initialize(Runnable then) {
+  public void initialize(Runnable then) {
     ask(
         ApiKeys.INIT_PRODUCER_ID,
         new InitProducerIdRequestData()
@@ -208,7 +208,7 @@ final class TransactionalProducer {
   }
 
   /// @return the transaction's number
-  int begin() {
+  public int begin() {
     transaction = owner.ledger().begin();
     added.clear();
     groups.clear();
@@ -216,7 +216,7 @@ final class TransactionalProducer {
   }
 
   /// Puts a batch where [#flush] finds it.
-  void send(int partition, List<Transferred> records) {
+  public void send(int partition, List<Transferred> records) {
     records.forEach(owner.ledger()::sent);
     unflushed.add(partition);
     writer.add(partition, records);
@@ -225,7 +225,7 @@ final class TransactionalProducer {
   /// Writes what was sent.
   ///
   /// @param then gets whether all is written; else the transaction can only be aborted
-  void flush(Consumer<Boolean> then) {
+  public void flush(Consumer<Boolean> then) {
     unflushed.removeAll(added);
     if (bumps || unflushed.isEmpty()) {
       unflushed.clear();
@@ -266,7 +266,7 @@ final class TransactionalProducer {
   /// Has a group's offsets committed with the transaction.
   ///
   /// @param then gets NONE, or why the transaction can only be aborted
-  void commitOffsets(
+  public void commitOffsets(
       GroupOffsets group, Membership member, Map<Integer, Long> offsets, Consumer<Errors> then) {
     if (bumps || groups.contains(group.group())) {
       FencedWritesNothing.Answer heard = leaving();
@@ -304,7 +304,7 @@ final class TransactionalProducer {
   /// Ends the transaction.
   ///
   /// @param then run when the next one may begin
-  void end(boolean commit, Runnable then) {
+  public void end(boolean commit, Runnable then) {
     if (!commit) {
       owner.ledger().ended(transaction, false);
     }

@@ -1,0 +1,154 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.LinkPair.LINK;
+import static io.millrace.simulation.scene.LinkPair.ORDERS;
+import static io.millrace.simulation.scene.LinkPair.SPEC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.audit.link.LinkLedger;
+import io.millrace.simulation.client.link.Application;
+import io.millrace.simulation.link.Applications;
+import io.millrace.simulation.link.Site;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/// Transactions at a failover, and the events that invalidate a cut.
+public final class ClosedCutScenes {
+  private static final Map<String, String> COMPACTED =
+      Map.of("cleanup.policy", "compact", "segment.ms", "500", "min.cleanable.dirty.ratio", "0");
+
+  private ClosedCutScenes() {}
+
+  public static void aHalfMirroredTransactionIsNeitherReadNorCompactedNorKept() {
+    var pair = new LinkPair(3);
+    pair.east.createTopic("orders", 3, COMPACTED);
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
+    TopicPartition current = ledBy(pair.west, 2);
+    TopicPartition lagging = ledBy(pair.west, 3);
+    commit(pair, "old", current, lagging);
+    pair.await(() -> pair.west.values(current).contains("old"));
+
+    pair.east
+        .cluster
+        .nodes()
+        .forEach(node -> pair.clusters.world.network().cut(node.name(), "west3"));
+    commit(pair, "new", current, lagging);
+    for (String plain : List.of("x", "y")) {
+      pair.runSeconds(1);
+      pair.write(
+          pair.east,
+          current,
+          MemoryRecords.withRecords(Compression.NONE, pair.record(plain, plain)));
+    }
+    pair.runSeconds(2);
+    assertThat(pair.west.values(current)).containsExactly("old");
+
+    pair.clusters.isolate(pair.east);
+    pair.west.cluster.nodes().getFirst().kill();
+    pair.runSeconds(1);
+    pair.failOver();
+
+    assertThat(pair.status(pair.west).atomicity()).isEqualTo(LinkStatus.WHOLE_TRANSACTIONS);
+    assertThat(pair.west.values(current)).containsExactly("old");
+    assertThat(pair.west.values(lagging)).containsExactly("old");
+    assertThat(pair.west.values(new TopicPartition("orders.diverged", current.partition())))
+        .containsExactly("new", "x", "y");
+  }
+
+  public static void statusNamesATopicOutsideTheLinkBeforeAnyFailover() {
+    var pair = new LinkPair(1);
+    pair.east.createTopic("orders", 1, Map.of());
+    pair.east.createTopic("audit", 1, Map.of());
+    pair.west.apply(LinkOperations.CREATE, LinkSpec.of(LINK.name(), "east", List.of("orders")));
+    awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
+
+    commit(pair, "a", ORDERS, new TopicPartition("audit", 0));
+
+    awaitAtomicity(pair, "outside the link: 'audit'");
+    pair.await(() -> pair.west.values(ORDERS).contains("a"));
+  }
+
+  public static void aProducerThatReusesItsEpochIsCoveredOnceItPauses() {
+    var pair = new LinkPair(1);
+    pair.east.createTopic("orders", Application.OUTPUT, Map.of());
+    var applications = new Applications(pair.clusters, pair.east, new LinkLedger(), 0);
+    applications.startProducers();
+    applications.awaitWrites();
+
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    awaitAtomicity(pair, "pause or restart: 'old-client'");
+
+    applications.drain();
+    awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
+  }
+
+  /// A single node that loses its page cache is elected with a shorter log.
+  public static void recordsThatTheSourceLostAreSavedAndTheCutStartsAgain() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
+    List<String> written = new ArrayList<>(List.of("a"));
+    pair.await(() -> {
+      written.add(written.size() + "x".repeat(20_000));
+      pair.write(pair.east, written.getLast());
+      pair.awaitEqual(ORDERS);
+      pair.east.leader(ORDERS).powerOff();
+      pair.clusters.start();
+      return pair.east.values(ORDERS).size() < written.size();
+    });
+    written.removeAll(pair.east.values(ORDERS));
+
+    commit(pair, "b", ORDERS);
+
+    pair.await(() -> pair.west.values(ORDERS).contains("b"));
+    pair.awaitEqual(ORDERS);
+    assertThat(pair.west.values(new TopicPartition("orders.diverged", 0))).isEqualTo(written);
+    awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
+  }
+
+  private static void awaitAtomicity(LinkPair pair, String ending) {
+    pair.await(() ->
+        pair.status(pair.west) instanceof LinkStatus status && status.atomicity().endsWith(ending));
+  }
+
+  private static TopicPartition ledBy(Site site, int broker) {
+    return IntStream.range(0, 3)
+        .mapToObj(index -> new TopicPartition("orders", index))
+        .filter(id -> site.leader(id).id() == broker)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Writes the value under one key to each partition at the source, in one transaction.
+  private static void commit(LinkPair pair, String value, TopicPartition... partitions) {
+    var producer = new SiteAdmin(pair.clusters, pair.east).initProducer("writer");
+    for (TopicPartition partition : partitions) {
+      var batch =
+          MemoryRecords.withTransactionalRecords(
+              Compression.NONE,
+              producer.producerId(),
+              producer.producerEpoch(),
+              0,
+              pair.record("key", value));
+      pair.await(() -> pair.east.produce(partition, batch, "writer") == Errors.NONE);
+    }
+    var end =
+        new EndTxnRequestData()
+            .setTransactionalId("writer")
+            .setProducerId(producer.producerId())
+            .setProducerEpoch(producer.producerEpoch())
+            .setCommitted(true);
+    pair.await(() -> ((EndTxnResponseData) pair.east.send(end)).errorCode() == Errors.NONE.code());
+  }
+}

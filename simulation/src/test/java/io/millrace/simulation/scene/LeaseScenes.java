@@ -1,0 +1,99 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.LinkPair.LINK;
+import static io.millrace.simulation.scene.LinkPair.ORDERS;
+import static io.millrace.simulation.scene.LinkPair.SPEC;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+
+/// A link from `east` to `west` whose lease has the witness `north`.
+public final class LeaseScenes {
+  private static final int LEASE_MS = 3_000;
+  private static final int BEYOND_LEASE_SECONDS = 4;
+
+  private LeaseScenes() {}
+
+  public static void aPrimaryWritesWhileItReachesOneOtherCluster() {
+    LinkPair pair = leased();
+    for (String lost : List.of("west", "north")) {
+      pair.clusters.isolate(pair.clusters.site(lost));
+      pair.runSeconds(BEYOND_LEASE_SECONDS);
+      assertThat(pair.east.produce(ORDERS, lost)).isEqualTo(Errors.NONE);
+      pair.clusters.heal();
+      pair.runSeconds(2);
+    }
+
+    pair.clusters.isolate(pair.east);
+    pair.east.leader(ORDERS).kill();
+    pair.clusters.start();
+    assertRefuses(pair.east);
+
+    pair.east.apply(LinkOperations.DROP_LEASE, LINK);
+    awaitWrite(pair, pair.east);
+  }
+
+  public static void aFailoverEndsTheLeaseOfAPrimaryThatStillReachesTheWitness() {
+    LinkPair pair = leased();
+    pair.clusters.cut(pair.west, pair.east);
+
+    pair.failOver();
+
+    assertRefuses(pair.east);
+    pair.write(pair.west, "b");
+  }
+
+  public static void aFailoverWithoutTheWitnessWaitsUntilTheLeaseIsDropped() {
+    LinkPair pair = leased();
+    pair.clusters.isolate(pair.west);
+
+    pair.west.apply(LinkOperations.FAILOVER, LINK);
+    pair.await(() -> String.valueOf(pair.status(pair.west).waitingFor()).contains("witness"));
+    assertRefuses(pair.west);
+    assertThat(pair.east.produce(ORDERS, "b")).isEqualTo(Errors.NONE);
+
+    assertThat(pair.west.read(LinkOperations.DROP_LEASE, LINK).topics()).containsExactly("orders");
+    pair.west.apply(LinkOperations.DROP_LEASE, LINK);
+    awaitWrite(pair, pair.west);
+  }
+
+  public static void deletingTheLinkRemovesTheLeaseAtTheSource() {
+    LinkPair pair = leased();
+
+    pair.west.apply(LinkOperations.DELETE, LINK);
+    pair.runSeconds(2);
+
+    assertThatThrownBy(
+            () -> pair.west.apply(LinkOperations.CREATE, SPEC.withLease("east", LEASE_MS)))
+        .hasMessageContaining("third cluster");
+    assertThatThrownBy(() -> pair.west.apply(LinkOperations.CREATE, SPEC.withLease("north", 1)))
+        .hasMessageContaining("A lease lasts");
+    pair.clusters.isolate(pair.east);
+    pair.runSeconds(BEYOND_LEASE_SECONDS);
+    assertThat(pair.east.produce(ORDERS, "b")).isEqualTo(Errors.NONE);
+  }
+
+  private static LinkPair leased() {
+    var pair = new LinkPair(new LinkedClusters(2, 1, Map.of(), "east", "west", "north"));
+    pair.east.createTopic("orders", 1, Map.of());
+    pair.west.apply(LinkOperations.CREATE, SPEC.withLease("north", LEASE_MS));
+    pair.west.leader(ORDERS);
+    pair.await(() -> pair.status(pair.west).problems().isEmpty());
+    awaitWrite(pair, pair.east);
+    return pair;
+  }
+
+  private static void awaitWrite(LinkPair pair, Site site) {
+    pair.await(() -> site.produce(ORDERS, "a") == Errors.NONE);
+  }
+
+  private static void assertRefuses(Site site) {
+    assertThat(site.produce(ORDERS, "refused")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+  }
+}
