@@ -18,6 +18,7 @@
     <!-- The tests measure hot paths alone. -->
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-server</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-fuzz</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-artifacts</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

@@ -1,14 +1,14 @@
 package io.millrace.benchmark.broker;
 
+import io.millrace.artifacts.MavenResolver;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 
 /// The jars of Apache Kafka's broker, in a directory: given, or fetched once from Maven Central
-/// with the machine's own Maven.
+/// with Maven's resolver.
 ///
 /// @param directory where the jars lie
 /// @param version Kafka's version
@@ -16,8 +16,6 @@ public record KafkaLibrary(Path directory, String version) {
   /// Where fetched jars stay.
   public static final Path CACHE = Path.of(System.getProperty("user.home"), ".cache", "millrace");
 
-  private static final String COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy";
-  private static final String MAVEN = "mvn";
   private static final String CORE_JAR = "kafka_2.13-";
 
   /// Jars that somebody has already, such as the `libs` directory of a distribution.
@@ -35,32 +33,23 @@ public record KafkaLibrary(Path directory, String version) {
         directory + " holds no " + CORE_JAR + "*.jar: give the libs directory of Apache Kafka");
   }
 
-  /// The jars of `version` below `cache`, fetched by `mvn` where they are not there yet. They get
-  /// their final name when all of them have arrived.
+  /// The jars of `version` below `cache`, fetched where they are not there yet. They get their
+  /// final name when all of them have arrived.
   public static KafkaLibrary fetched(String version, Path cache) throws IOException {
     Path directory = cache.resolve("kafka-" + version);
     if (Files.exists(directory)) {
       return in(directory);
     }
-    System.err.printf(
-        "bench: fetching Apache Kafka %s with Maven into %s, once%n", version, directory);
-    Files.createDirectories(cache);
-    Path pom = Files.createTempFile("kafka-", ".pom.xml");
-    Path arriving = cache.resolve("kafka-" + version + ".part");
+    System.err.printf("bench: fetching Apache Kafka %s into %s, once%n", version, directory);
     try {
-      Files.writeString(pom, Template.of("kafka-pom.xml", Map.of("version", version)));
-      Command.run(
-          List.of(
-              MAVEN,
-              "-B",
-              "-q",
-              "-f",
-              pom.toString(),
-              COPY + "-dependencies",
-              "-DincludeScope=runtime",
-              "-DoutputDirectory=" + arriving),
-          cache);
-      Files.move(arriving, directory);
+      // As in Kafka's own distribution, slf4j goes to log4j2.
+      MavenResolver.ofUser()
+          .copy(
+              List.of(
+                  "org.apache.kafka:kafka_2.13:" + version,
+                  "org.apache.kafka:kafka-tools:" + version,
+                  "org.apache.logging.log4j:log4j-slf4j-impl:2.25.4"),
+              directory);
     } catch (IOException e) {
       throw new IOException(
           "Apache Kafka "
@@ -69,28 +58,14 @@ public record KafkaLibrary(Path directory, String version) {
               + " libs directory of a distribution of Kafka. "
               + e.getMessage(),
           e);
-    } finally {
-      Files.delete(pom);
     }
     return in(directory);
   }
 
   /// The jar with Kafka's `LocalTieredStorage`, fetched once.
   public static Path tierPlugin(String version) throws IOException {
-    Path jar =
-        Files.createDirectories(CACHE).resolve("kafka-storage-" + version + "-test-fixtures.jar");
-    if (!Files.exists(jar)) {
-      Command.run(
-          List.of(
-              MAVEN,
-              "-B",
-              "-q",
-              COPY,
-              "-Dartifact=org.apache.kafka:kafka-storage:" + version + ":jar:test-fixtures",
-              "-DoutputDirectory=" + CACHE),
-          CACHE);
-    }
-    return jar;
+    return MavenResolver.ofUser()
+        .file("org.apache.kafka:kafka-storage:jar:test-fixtures:" + version);
   }
 
   /// The class path of all jars.
