@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import io.millrace.cli.acl.AclCommands;
+import io.millrace.cli.cdc.CdcCommands;
 import io.millrace.cli.cert.CertCommands;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.cluster.ClusterCommands;
@@ -10,6 +11,7 @@ import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.Examples;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.completion.CompletionCommand;
+import io.millrace.cli.connect.ConnectCommands;
 import io.millrace.cli.demo.DemoCommand;
 import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.log.LogCommands;
@@ -62,6 +64,8 @@ final class CommandLines {
           "quorum",
           "txn",
           "tier",
+          "connect",
+          "cdc",
           "profile",
           "completion",
           "demo",
@@ -143,6 +147,8 @@ final class CommandLines {
       case "quorum" -> OperateCommands.quorum(console);
       case "tier" -> TierCommands.commandLine(console);
       case "txn" -> TxnCommands.commandLine(console);
+      case "connect" -> ConnectCommands.commandLine(console);
+      case "cdc" -> CdcCommands.commandLine(console);
       case "profile" -> ProfileCommands.commandLine(console);
       case "completion" -> new CompletionCommand(console, () -> commandLine(console, ""));
       case "demo" -> new DemoCommand(console);

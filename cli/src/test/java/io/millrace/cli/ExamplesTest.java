@@ -46,8 +46,8 @@ class ExamplesTest {
 
   private void parse(String example) {
     String words = example.replaceFirst(" +#.*| > .*", "");
-    CommandLines.commandLine(console, "")
-        .parseArgs(words.substring("millrace ".length()).split(" "));
+    String[] arguments = words.substring("millrace ".length()).split(" ");
+    CommandLines.commandLine(console, arguments[0]).parseArgs(arguments);
   }
 
   @Test

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -16,6 +15,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SerializationException;
@@ -52,7 +52,11 @@ public final class ApiJson {
 
   /// The fields of a record, for embedding in another document.
   public static Map<String, Object> toMap(Record value) {
-    return MAPPER.convertValue(value, new TypeReference<>() {});
+    // A typed map would reject null fields.
+    Map<String, Object> fields = new LinkedHashMap<>();
+    ((Map<?, ?>) MAPPER.convertValue(value, Object.class))
+        .forEach((name, field) -> fields.put(name.toString(), field));
+    return fields;
   }
 
   /// Ignores unknown fields, which a later release may have added.

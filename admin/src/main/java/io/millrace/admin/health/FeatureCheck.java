@@ -14,7 +14,8 @@ import java.util.function.Function;
 /// @param name identifies the check when it is skipped
 public record FeatureCheck<Q, R>(
     String name, Operation<Q, R> operation, Q request, Function<R, List<Problem>> problems) {
-  public static final List<FeatureCheck<?, ?>> ALL = List.of(QueueHealth.check());
+  public static final List<FeatureCheck<?, ?>> ALL =
+      List.of(QueueHealth.check(), ConnectHealth.check());
 
   /// Calls a management operation.
   public interface Reader {

@@ -20,6 +20,7 @@ public enum ProblemKind {
   REGION_AVAILABILITY(Impact.ADVISORY, Visibility.PUBLIC),
   REGION_DURABILITY(Impact.ADVISORY, Visibility.PUBLIC),
   REGION_NAME(Impact.ADVISORY, Visibility.PUBLIC),
+  CONNECT_FAILED(Impact.ADVISORY, Visibility.CLUSTER),
   DISK_FAILED(Impact.DEGRADED, Visibility.CLUSTER),
   LOG_MISSING(Impact.OUTAGE, Visibility.CLUSTER),
   DISK_FULL(Impact.OUTAGE, Visibility.CLUSTER),

@@ -7,11 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Starts a node as a process of its own: in its own session, so that no terminal's end or Ctrl-C
 /// reaches it, output to a file. Every program on the way replaces itself by the next, so the pid
 /// is the JVM's.
-final class NodeLauncher {
+public final class NodeLauncher {
   private NodeLauncher() {}
 
   /// Starts `millrace start` for a node of the cluster; does not wait.
@@ -37,17 +38,7 @@ final class NodeLauncher {
       List<String> jvmOptions,
       List<String> arguments,
       Path output) {
-    List<String> command = new ArrayList<>(ownSession());
-    command.addAll(millrace());
-    command.addAll(arguments);
-    var builder =
-        new ProcessBuilder(command)
-            .directory(cluster.directory().toFile())
-            .redirectInput(new File("/dev/null"))
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
-            .redirectErrorStream(true);
-    // What is built is what this process runs: a node must not wait for Maven.
-    builder.environment().put("MILLRACE_SKIP_BUILD", "1");
+    var builder = detached(millrace(arguments), output).directory(cluster.directory().toFile());
     for (String option : jvmOptions) {
       builder.environment().merge("JDK_JAVA_OPTIONS", option, (set, added) -> set + " " + added);
     }
@@ -56,6 +47,18 @@ final class NodeLauncher {
     } catch (IOException e) {
       throw CommandFailure.failed("cannot start " + name + ": " + e.getMessage(), "");
     }
+  }
+
+  /// Prepares any command to run in its own session, with its output appended to a file.
+  public static ProcessBuilder detached(List<String> command, Path output) {
+    var builder =
+        new ProcessBuilder(Stream.concat(ownSession().stream(), command.stream()).toList())
+            .redirectInput(new File("/dev/null"))
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
+            .redirectErrorStream(true);
+    // What is built is what this process runs: a node must not wait for Maven.
+    builder.environment().put("MILLRACE_SKIP_BUILD", "1");
+    return builder;
   }
 
   /// What makes the next program a session leader under the same pid: util-linux' setsid (which
@@ -68,6 +71,11 @@ final class NodeLauncher {
       }
     }
     return List.of("perl", "-MPOSIX=setsid", "-e", "setsid(); exec @ARGV or die $!;");
+  }
+
+  /// The command line of `millrace` with these arguments.
+  public static List<String> millrace(List<String> arguments) {
+    return Stream.concat(millrace().stream(), arguments.stream()).toList();
   }
 
   /// The launcher that started this process; without one (tests, an IDE) this JVM's own program.

@@ -7,8 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Runs the simulator or the benchmark in a second JVM. Their jars are in `lib/tools`, off a node's
-/// class path, because they rewrite classes and send malformed requests.
+/// Runs the simulator, the benchmark or Maven's resolver in a second JVM. Their jars are in
+/// `lib/tools`, off a node's class path, because they rewrite classes, send malformed requests and
+/// download code.
 public final class ToolProcess {
   private ToolProcess() {}
 
@@ -20,13 +21,9 @@ public final class ToolProcess {
     command.addAll(jvmFlags);
     command.addAll(List.of("-cp", classPath(), mainClass));
     command.addAll(arguments);
-    // Ctrl-C reaches both processes, SIGTERM only this one.
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroy),
-                "stop-tool"));
     Process tool = new ProcessBuilder(command).inheritIO().start();
+    // Ctrl-C reaches both processes, SIGTERM only this one.
+    Runtime.getRuntime().addShutdownHook(new Thread(tool::destroy, "stop-tool"));
     try {
       return tool.waitFor();
     } catch (InterruptedException e) {

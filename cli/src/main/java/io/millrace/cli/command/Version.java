@@ -15,6 +15,11 @@ public final class Version {
     return property("millrace");
   }
 
+  /// The version of Kafka's libraries.
+  public static String kafka() {
+    return property("kafka");
+  }
+
   private static String property(String key) {
     try (InputStream in =
         Version.class.getResourceAsStream("/io/millrace/cli/version.properties")) {

@@ -208,7 +208,7 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
   }
 
   /// The XDG data directory's `millrace/dev`.
-  static Path defaultDirectory(Map<String, String> environment) {
+  public static Path defaultDirectory(Map<String, String> environment) {
     String data = environment.get("XDG_DATA_HOME");
     if (data != null && data.startsWith("/")) {
       return Path.of(data, "millrace", "dev");

@@ -1,0 +1,169 @@
+package io.millrace.cli.cdc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.text.Durations;
+import io.millrace.cli.cdc.database.Database;
+import io.millrace.cli.cdc.database.DatabaseUrl;
+import io.millrace.cli.cdc.database.Engine;
+import io.millrace.cli.cdc.database.Table;
+import io.millrace.cli.client.ClientOptions;
+import io.millrace.cli.client.DeadlineAdmin;
+import io.millrace.cli.client.Failures;
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Deadline;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Json;
+import io.millrace.cli.connect.RestCommand;
+import io.millrace.cli.connect.rest.ConnectClient;
+import io.millrace.cli.connect.rest.ConnectorStatus;
+import io.millrace.metadata.balance.ByteCount;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/// `millrace cdc status`.
+@Command(
+    name = "status",
+    description = {
+      "Show snapshot progress, delay and retained WAL.",
+      "Exits with 1 if a task has failed, or the database reports a problem."
+    })
+final class CdcStatus extends RestCommand {
+  @Parameters(paramLabel = "NAME", arity = "0..1", description = "The capture (default: all).")
+  @Nullable String name;
+
+  @Mixin DatabaseOptions source = new DatabaseOptions();
+  @Mixin ClientOptions client = new ClientOptions();
+
+  /// Both numbers are estimates, and null if unknown.
+  record Snapshot(@Nullable Long records, @Nullable Long estimatedRows) {}
+
+  CdcStatus(Console console) {
+    super(console);
+  }
+
+  @Override
+  protected int timeoutSeconds() {
+    return client.timeoutSeconds();
+  }
+
+  @Override
+  protected int run() throws IOException, InterruptedException {
+    Deadline.current().lift();
+    ConnectClient connect = connect();
+    boolean healthy = true;
+    for (ConnectorStatus status : name == null ? connect.list() : List.of(connect.status(name))) {
+      Map<String, String> config = connect.config(status.name());
+      if (name != null || DatabaseUrl.ofConnector(config).isPresent()) {
+        healthy &= report(connect, status, config);
+      }
+    }
+    return healthy ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private boolean report(ConnectClient connect, ConnectorStatus status, Map<String, String> config)
+      throws IOException, InterruptedException {
+    DatabaseUrl url = source.ofConnector(console, config, directory().secrets(status.name()));
+    JsonNode offset =
+        connect.get(ConnectClient.path(status.name()) + "/offsets").at("/offsets/0/offset");
+    boolean inSnapshot = offset.has("snapshot") && !offset.path("snapshot_completed").asBoolean();
+    String phase = offset.isEmpty() ? "starting" : inSnapshot ? "snapshot" : "streaming";
+    Map<String, Object> result = status.toJson();
+    result.putAll(Json.object("database", url, "phase", phase));
+    List<String> lines =
+        new ArrayList<>(status.failed() ? status.lines(false) : List.of(status.summary()));
+    lines.add("  " + url + "  " + phase);
+
+    Database.Lag lag;
+    try (Database database = source.open(console, url, timeout())) {
+      lag = database.lag(config, offset);
+      if (inSnapshot) {
+        var snapshot =
+            new Snapshot(records(connect, status.name()), estimatedRows(database, config));
+        result.put("snapshot", ApiJson.toMap(snapshot));
+        lines.add(
+            "  rows copied, estimated: "
+                + text(snapshot.records, Long::toString)
+                + " of "
+                + text(snapshot.estimatedRows, Long::toString));
+      }
+    } catch (CommandFailure e) {
+      lag = Database.Lag.unknown(e.message());
+    }
+    result.putAll(ApiJson.toMap(lag));
+    lines.add(
+        "  delay "
+            + text(lag.delayMs(), Durations::rounded)
+            + "  behind by "
+            + text(lag.behindBytes(), ByteCount::text)
+            + (url.engine() == Engine.POSTGRESQL
+                ? "  retained WAL " + text(lag.retainedWalBytes(), ByteCount::text)
+                : ""));
+    if (lag.problem() != null) {
+      lines.add("  problem: " + lag.problem());
+    }
+    print(result, lines);
+    return !status.failed() && lag.problem() == null;
+  }
+
+  private static @Nullable Long estimatedRows(Database database, Map<String, String> config) {
+    List<String> included = List.of(config.getOrDefault(DebeziumConfig.TABLES, "").split(","));
+    var rows =
+        database.tables().stream()
+            .filter(table -> included.contains(table.pattern()))
+            .mapToLong(Table::estimatedRows)
+            .summaryStatistics();
+    return rows.getCount() == 0 || rows.getMin() < 0 ? null : rows.getSum();
+  }
+
+  /// The sum of the end offsets of the connector's topics.
+  private @Nullable Long records(ConnectClient connect, String connector)
+      throws InterruptedException {
+    try (Admin admin = DeadlineAdmin.create(client.connect())) {
+      if (!connect
+          .kafkaClusterId()
+          .equals(Failures.await("cluster", admin.describeCluster().clusterId()))) {
+        throw CommandFailure.failed(
+            "the worker belongs to another cluster than " + client.bootstrap(), "");
+      }
+      List<String> topics =
+          connect
+              .get(ConnectClient.path(connector) + "/topics")
+              .path(connector)
+              .path("topics")
+              .valueStream()
+              .map(JsonNode::asText)
+              .filter(topic -> !topic.equals(DebeziumConfig.heartbeatTopic(connector)))
+              .toList();
+      Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+      Failures.await("topics", admin.describeTopics(topics).allTopicNames())
+          .forEach((topic, description) ->
+              description
+                  .partitions()
+                  .forEach(each ->
+                      ends.put(new TopicPartition(topic, each.partition()), OffsetSpec.latest())));
+      return Failures.await("offsets", admin.listOffsets(ends).all()).values().stream()
+          .mapToLong(end -> end.offset())
+          .sum();
+    } catch (CommandFailure e) {
+      console.note("The snapshot's progress is unknown: " + e.message());
+      return null;
+    }
+  }
+
+  private static String text(@Nullable Long value, LongFunction<String> format) {
+    return value == null ? "unknown" : format.apply(value);
+  }
+}

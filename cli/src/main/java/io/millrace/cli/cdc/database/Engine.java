@@ -1,0 +1,54 @@
+package io.millrace.cli.cdc.database;
+
+import java.util.Locale;
+import java.util.Map;
+
+/// A supported type of database.
+public enum Engine {
+  POSTGRESQL(
+      "io.debezium.connector.postgresql.PostgresConnector",
+      5432,
+      "PGPASSWORD",
+      Map.of(
+          "sslmode",
+          "database.sslmode",
+          "sslrootcert",
+          "database.sslrootcert",
+          "sslcert",
+          "database.sslcert",
+          "sslkey",
+          "database.sslkey")),
+  MARIADB(
+      "io.debezium.connector.mariadb.MariaDbConnector",
+      3306,
+      "MYSQL_PWD",
+      Map.of("sslMode", "database.ssl.mode"));
+
+  final String connectorClass;
+  final int defaultPort;
+  private final String passwordVariable;
+
+  /// The supported URL parameters, which are JDBC properties, with their names in Debezium.
+  final Map<String, String> parameters;
+
+  Engine(
+      String connectorClass,
+      int defaultPort,
+      String passwordVariable,
+      Map<String, String> parameters) {
+    this.connectorClass = connectorClass;
+    this.defaultPort = defaultPort;
+    this.passwordVariable = passwordVariable;
+    this.parameters = parameters;
+  }
+
+  /// The URL scheme, and the alias of the plug-in.
+  public String id() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// The environment variable that the database's own client reads.
+  public String passwordVariable() {
+    return passwordVariable;
+  }
+}

@@ -1,0 +1,26 @@
+package io.millrace.cli.cdc.database;
+
+import java.util.List;
+
+/// A result of the preflight.
+///
+/// @param severity `error` prevents the capture, `warning` does not
+/// @param check a stable name
+/// @param fix SQL for an administrator, with comments for steps that SQL cannot do
+public record Finding(String severity, String check, String text, String fix) {
+  public static Finding error(String check, String text, String fix) {
+    return new Finding("error", check, text, fix);
+  }
+
+  static Finding warning(String check, String text, String fix) {
+    return new Finding("warning", check, text, fix);
+  }
+
+  public boolean isError() {
+    return severity.equals("error");
+  }
+
+  public List<String> lines() {
+    return List.of("%-8s %s".formatted(severity, text), fix.indent(9).stripTrailing());
+  }
+}

@@ -1,0 +1,78 @@
+package io.millrace.cli.connect;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.admin.text.ShellWords;
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.connect.rest.ConnectClient;
+import io.millrace.cli.connect.rest.ConnectorStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `millrace connect offsets`.
+@Command(
+    name = "offsets",
+    description = {
+      "Show, reset or alter a connector's offsets.",
+      "A change leaves the connector stopped: continue with `connect resume`."
+    })
+final class ConnectOffsets extends ConnectorCommands.Named {
+  @Option(names = "--reset", description = "Delete all offsets.")
+  boolean reset;
+
+  @Option(
+      names = "--alter",
+      paramLabel = "FILE",
+      description = "Set the offsets in this file, in the format of --json.")
+  @Nullable Path file;
+
+  @Option(names = "--execute", description = "Apply the change.")
+  boolean execute;
+
+  ConnectOffsets(Console console) {
+    super(console);
+  }
+
+  @Override
+  protected int run() throws IOException, InterruptedException {
+    if (reset && file != null) {
+      throw CommandFailure.usage("--reset and --alter exclude each other", "");
+    }
+    JsonNode wanted = file == null ? null : ConnectorFile.json(file);
+    if (wanted != null && wanted.path("offsets").isEmpty()) {
+      throw CommandFailure.usage(
+          file + " has no offsets", "expected the output of millrace connect offsets NAME --json");
+    }
+    boolean changes = reset || wanted != null;
+    ConnectClient connect = connect();
+    String path = ConnectClient.path(name);
+    if (changes && execute) {
+      connect.send("PUT", path + "/stop", null);
+      connect.await(name, ConnectorStatus.STOPPED);
+      console.note("Stopped the connector. Previous offsets: " + connect.get(path + "/offsets"));
+      connect.send(reset ? "DELETE" : "PATCH", path + "/offsets", wanted);
+      console.note("Continue with: millrace connect resume " + ShellWords.word(name));
+    }
+    JsonNode offsets = connect.get(path + "/offsets");
+    print(
+        new ObjectMapper().convertValue(offsets, Map.class),
+        offsets
+            .path("offsets")
+            .valueStream()
+            .map(each -> each.path("partition") + "  " + each.path("offset"))
+            .toList());
+    if (changes && !execute) {
+      console.note(
+          "Nothing has changed. --execute stops the connector and "
+              + (reset ? "deletes" : "alters")
+              + " these offsets.");
+    }
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,37 @@
+package io.millrace.cli.connect;
+
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Poll;
+import java.io.IOException;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+
+/// `millrace connect stop`.
+@Command(
+    name = "stop",
+    description = "Stop the local worker. Its connectors resume at the next start.")
+final class ConnectStop extends WorkerCommand {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  ConnectStop(Console console) {
+    super(console);
+  }
+
+  @Override
+  protected int run() throws IOException, InterruptedException {
+    var worker = directory().running().orElse(null);
+    if (worker == null) {
+      console.line("No worker is ready in " + directory().path() + ".");
+      return ExitCode.OK;
+    }
+    ProcessHandle.of(worker.pid()).ifPresent(ProcessHandle::destroy);
+    if (!Poll.until(TIMEOUT, () -> directory().running().isEmpty())) {
+      throw CommandFailure.failed(
+          "the worker has not stopped", "force it with: kill -9 " + worker.pid());
+    }
+    console.line("Stopped the worker at " + worker.url() + ".");
+    return ExitCode.OK;
+  }
+}

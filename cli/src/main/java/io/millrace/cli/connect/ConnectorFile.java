@@ -1,0 +1,63 @@
+package io.millrace.cli.connect;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.input.NodeProperties;
+import io.millrace.cli.input.TextFile;
+import io.millrace.cli.input.TextInput;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Reads a connector's configuration: properties, a flat JSON object, or the REST API's `{"name",
+/// "config"}`.
+final class ConnectorFile {
+  private ConnectorFile() {}
+
+  static Map<String, String> read(Path file) {
+    if (file.toString().endsWith(".properties") || !text(file).stripLeading().startsWith("{")) {
+      return NodeProperties.read(file);
+    }
+    JsonNode json = json(file);
+    Map<String, String> config = new TreeMap<>();
+    for (var entry : (json.path("config").isObject() ? json.path("config") : json).properties()) {
+      if (entry.getValue().isContainerNode() || entry.getValue().isNull()) {
+        throw CommandFailure.usage(
+            file + ": " + entry.getKey() + " must be a string, number or boolean",
+            "write a list as one comma-separated string");
+      }
+      config.put(entry.getKey(), entry.getValue().asText());
+    }
+    if (json.hasNonNull("name")) {
+      config.put("name", json.path("name").asText());
+    }
+    return config;
+  }
+
+  static JsonNode json(Path file) {
+    try {
+      return new ObjectMapper()
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .readTree(text(file));
+    } catch (JsonProcessingException e) {
+      // The parser's message quotes the input, which may be a password.
+      throw CommandFailure.usage(
+          file
+              + " is not valid JSON"
+              + (e.getLocation() == null ? "" : " at line " + e.getLocation().getLineNr()),
+          "");
+    }
+  }
+
+  private static String text(Path file) {
+    try {
+      return TextFile.read(file);
+    } catch (IOException e) {
+      throw CommandFailure.usage("cannot read " + file + ": " + TextInput.reason(e), "");
+    }
+  }
+}

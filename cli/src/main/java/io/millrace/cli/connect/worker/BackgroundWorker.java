@@ -1,0 +1,69 @@
+package io.millrace.cli.connect.worker;
+
+import io.millrace.admin.text.ShellWords;
+import io.millrace.cli.cluster.NodeLauncher;
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.command.OwnerFile;
+import io.millrace.cli.command.Poll;
+import io.millrace.cli.command.Progress;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+
+/// Runs `millrace connect start` as a process that outlives this command.
+public final class BackgroundWorker {
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+
+  private BackgroundWorker() {}
+
+  /// Starts a worker with the default plug-ins on a free loopback port, and waits until it is
+  /// ready.
+  public static void start(
+      Console console, WorkerDirectory directory, Map<String, String> connection)
+      throws IOException, InterruptedException {
+    OwnerFile.createDirectories(directory.path());
+    Path clientFile = directory.path().resolve("background-client.properties");
+    var properties = new Properties();
+    properties.putAll(connection);
+    var text = new StringWriter();
+    properties.store(text, null);
+    OwnerFile.write(clientFile, text.toString());
+    try (var _ =
+        Progress.show(console, () -> "starting a Connect worker, see " + directory.log())) {
+      Process worker =
+          NodeLauncher.detached(
+                  NodeLauncher.millrace(
+                      List.of(
+                          "connect",
+                          "start",
+                          "--dir",
+                          directory.path().toString(),
+                          "--listener",
+                          "127.0.0.1:0",
+                          "-b",
+                          properties.getProperty("bootstrap.servers"),
+                          "--command-config",
+                          clientFile.toString())),
+                  directory.log())
+              .start();
+      Poll.until(START_TIMEOUT, () -> !worker.isAlive() || directory.running().isPresent());
+      if (directory.running().isEmpty()) {
+        worker.destroy();
+        throw CommandFailure.failed("the Connect worker did not start", "see " + directory.log());
+      }
+      console.note(
+          "Started a Connect worker in the background, pid "
+              + worker.pid()
+              + ". Stop it with: millrace connect stop --dir "
+              + ShellWords.word(directory.path().toString()));
+    } finally {
+      Files.deleteIfExists(clientFile);
+    }
+  }
+}

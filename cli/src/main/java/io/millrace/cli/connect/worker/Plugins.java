@@ -1,0 +1,60 @@
+package io.millrace.cli.connect.worker;
+
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Jars;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/// A worker's `plugin.path`.
+///
+/// @param haveManifests whether all plug-ins are known to have `ServiceLoader` manifests, which
+///   saves a scan of their classes
+public record Plugins(Path path, boolean haveManifests) {
+  private static final String DEBEZIUM_VERSION = "3.7.1.Final";
+  private static final Map<String, String> ALIASES =
+      Map.of(
+          "postgresql", "io.debezium:debezium-connector-postgres:" + DEBEZIUM_VERSION,
+          "mariadb", "io.debezium:debezium-connector-mariadb:" + DEBEZIUM_VERSION);
+
+  /// Downloads the plug-in if necessary.
+  ///
+  /// @param plugin an alias, Maven coordinates, a directory or a jar
+  public static Path locate(Console console, String plugin) throws IOException {
+    String source = ALIASES.getOrDefault(plugin, plugin);
+    if (Jars.isCoordinates(source)) {
+      return Jars.fetch(console, List.of(source)).directory();
+    }
+    if (source.isEmpty() || !Files.exists(Path.of(source))) {
+      throw CommandFailure.usage(
+          "plug-in not found: " + plugin,
+          "expected postgresql, mariadb, GROUP:ARTIFACT:VERSION, a directory or a jar");
+    }
+    return Path.of(source).toRealPath();
+  }
+
+  /// Links these plug-ins into the directory, in place of those of the previous start.
+  public static Plugins install(Console console, List<String> plugins, WorkerDirectory directory)
+      throws IOException {
+    Path path = Files.createDirectories(directory.path().resolve("plugins"));
+    boolean haveManifests = ALIASES.keySet().containsAll(plugins);
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
+      for (Path entry : entries) {
+        if (Files.isSymbolicLink(entry)) {
+          Files.delete(entry);
+        } else {
+          haveManifests = false;
+        }
+      }
+    }
+    for (int i = 0; i < plugins.size(); i++) {
+      Path target = locate(console, plugins.get(i));
+      Files.createSymbolicLink(path.resolve(i + "-" + target.getFileName()), target);
+    }
+    return new Plugins(path, haveManifests);
+  }
+}
