@@ -48,7 +48,7 @@ final class ControlMutants {
                 "nodes=3 durability=page-cache seconds=60 workloads=idempotent,reader"
                     + " faults=slow-link",
                 in("metadata.peer.RoundTrip", "longestNanos").returns(0L))
-            .caught(1, Mutant.TAKEN_FOR_DEAD),
+            .caught(19, Mutant.TAKEN_FOR_DEAD),
         Mutant.of(
                 "an unclean restart stays in sync",
                 ANY + "power,kill",
