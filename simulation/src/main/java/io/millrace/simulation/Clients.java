@@ -77,7 +77,9 @@ final class Clients {
     this.bootstrap = scenario.hasRights() ? cluster.signInListeners() : open;
     this.ledger = ledger;
     this.quotas = quotas;
-    topics.add(new TopicSetUp(world, open, TOPIC, PARTITIONS, scenario.replicas()));
+    // In a large cluster, every broker leads a partition.
+    int partitions = scenario.nodes() > scenario.voters() ? scenario.nodes() : PARTITIONS;
+    topics.add(new TopicSetUp(world, open, TOPIC, partitions, scenario.replicas()));
     for (Workload workload : scenario.workloads()) {
       add(workload, scenario);
     }

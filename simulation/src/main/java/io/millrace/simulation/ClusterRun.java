@@ -122,7 +122,7 @@ public final class ClusterRun {
         new QuorumOperator(
             audited,
             cluster.bootstrap(),
-            scenario.nodes(),
+            scenario.voters(),
             SimulatedCluster.CONTROLLER_PORT,
             id -> cluster.nodes().get(id - 1).directoryId());
     this.elections = new ElectionOperator(audited, cluster.bootstrap());

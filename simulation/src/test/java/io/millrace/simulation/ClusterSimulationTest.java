@@ -34,6 +34,11 @@ class ClusterSimulationTest {
     check(seed, "nodes=3 durability=" + durability);
   }
 
+  @Test
+  void aClusterWithMoreBrokersThanVotersKeepsItsGuarantees() throws Exception {
+    check(1, "nodes=12 seconds=15");
+  }
+
   /// Half a second each way, and a tenth of a core: that costs speed and nothing else.
   @Test
   void whoIsSlowIsNotTakenForDead() throws Exception {

@@ -76,7 +76,10 @@ final class SimCommand implements Callable<Integer> {
       description = "The first seed to explore (default: drawn from the clock).")
   @Nullable Long first;
 
-  @Option(names = "--nodes", paramLabel = "N", description = "1, 3 or 5 (explored: all).")
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "1, 3, or 5 to 200 (explored: 1, 3, 5).")
   @Nullable Integer nodes;
 
   @Option(

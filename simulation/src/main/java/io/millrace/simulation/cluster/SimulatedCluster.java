@@ -91,9 +91,12 @@ public final class SimulatedCluster {
           return running.dedicatedLoop("controller-events");
         },
         world::letGo);
-    FormatOptions format = format(scenario.nodes());
-    while (lastId < scenario.nodes()) {
+    FormatOptions format = format(scenario.voters());
+    while (lastId < scenario.voters()) {
       add(properties(++lastId), format);
+    }
+    while (lastId < scenario.nodes()) {
+      addBroker();
     }
     world.node(CLIENTS);
   }
@@ -206,7 +209,7 @@ public final class SimulatedCluster {
     properties.put("controller.listener.names", "CONTROLLER");
     properties.put(
         "controller.quorum.bootstrap.servers",
-        IntStream.rangeClosed(1, scenario.nodes())
+        IntStream.rangeClosed(1, scenario.voters())
             .mapToObj(node -> name(node) + ":" + CONTROLLER_PORT)
             .collect(Collectors.joining(",")));
     properties.putAll(directories);

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /// What a run is made of, besides its seed. Has a form in text, so that a failing run is one line.
 ///
-/// @param nodes 1, 3 or 5 combined brokers and controllers
+/// @param nodes 1, 3, or 5 and more brokers; the first five are controllers too
 /// @param seconds virtual seconds of chaos; healing comes on top
 /// @param faults kinds that may be drawn; those that the configuration never survives are left out
 /// @param workloads the clients
@@ -52,6 +52,9 @@ public record Scenario(
   /// faults than seconds.
   private static final int MOST_SECONDS = 86_400;
 
+  private static final int MAX_VOTERS = 5;
+  private static final int MAX_NODES = 200;
+
   public Scenario {
     faults = Collections.unmodifiableSet(copy(FaultKind.class, faults));
     workloads = Collections.unmodifiableSet(copy(Workload.class, workloads));
@@ -62,6 +65,11 @@ public record Scenario(
     EnumSet<E> copy = EnumSet.noneOf(type);
     copy.addAll(set);
     return copy;
+  }
+
+  /// The nodes with the lowest ids form the quorum.
+  public int voters() {
+    return Math.min(MAX_VOTERS, nodes);
   }
 
   /// Replicas of every topic.
@@ -123,6 +131,11 @@ public record Scenario(
         possible.remove(FaultKind.POWER);
         possible.remove(FaultKind.REMOUNT);
       }
+    }
+    if (nodes > voters()) {
+      // These faults assume that their node is a voter.
+      possible.remove(FaultKind.VOTER);
+      possible.remove(FaultKind.DISK_LOSS);
     }
     if (!isTiered()) {
       possible.remove(FaultKind.LOST_CATALOG);
@@ -213,9 +226,9 @@ public record Scenario(
     return switch (key) {
       case "nodes" ->
           switch (value) {
-            case "1", "3", "5" -> withNodes(Integer.parseInt(value));
+            case "1", "3" -> withNodes(Integer.parseInt(value));
             default ->
-                throw new IllegalArgumentException("nodes: '" + value + "' is none of 1, 3, 5");
+                withNodes(Words.number("nodes (unless 1 or 3)", value, MAX_VOTERS, MAX_NODES));
           };
       case "regions" ->
           switch (value) {
