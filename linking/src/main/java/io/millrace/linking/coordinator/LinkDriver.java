@@ -151,6 +151,7 @@ final class LinkDriver {
           return attempt("topics", () -> topics.addTopics(selected))
               .thenCompose(_ ->
                   CompletableFuture.allOf(
+                      attempt("share groups", () -> groups.syncShareGroups(link, source, false)),
                       attempt("partitions", () -> topics.addPartitions(selected)),
                       attempt(
                           "groups", () -> groups.sync(link, source, Objects.requireNonNull(gate))),

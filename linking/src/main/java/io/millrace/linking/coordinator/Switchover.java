@@ -133,6 +133,7 @@ final class Switchover {
           }
           return groups
               .syncLast(link, source)
+              .thenCombine(groups.syncShareGroups(link, source, true), (complete, _) -> complete)
               .thenCompose(complete ->
                   complete
                       ? moveTo(

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -41,15 +42,22 @@ public final class GroupSync {
   private record Copied(long offset, String metadata, long nanos) {}
 
   private final LinkHost host;
+  private final ShareGroupSync shares;
   private final Map<Key, Copied> copied = new HashMap<>();
   private final SortedSet<String> skipped = new TreeSet<>();
 
   public GroupSync(LinkHost host) {
     this.host = host;
+    this.shares = new ShareGroupSync(host);
+  }
+
+  /// @param drained whether the mirror has all records
+  public CompletableFuture<?> syncShareGroups(Link link, RemoteMetadata source, boolean drained) {
+    return shares.sync(new SourceGroups(host, link, source), drained);
   }
 
   public List<String> describeSkipped() {
-    return skipped.stream()
+    return Stream.concat(shares.skipped().stream(), skipped.stream())
         .map(group ->
             "Group "
                 + group

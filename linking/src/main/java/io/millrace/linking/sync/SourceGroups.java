@@ -8,12 +8,16 @@ import io.millrace.linking.state.Link;
 import io.millrace.metadata.peer.PeerRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -32,13 +36,7 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
 
   /// @param stable whether to fail while a transaction has pending offsets
   public CompletableFuture<List<GroupOffset>> fetch(boolean stable) {
-    Map<String, String> localNames = new HashMap<>();
-    link.topics(host.image())
-        .forEach((name, topic) -> {
-          if (source.topics().containsKey(topic.topicId())) {
-            localNames.put(source.name(topic.topicId()), name);
-          }
-        });
+    Map<String, String> localNames = localNames();
     List<GroupOffset> offsets = new ArrayList<>();
     return Requests.forAll(
             source.brokers().values(),
@@ -57,15 +55,85 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
         .thenApply(_ -> offsets);
   }
 
+  /// The start offsets of the selected share groups.
+  CompletableFuture<Map<String, Map<TopicPartition, Long>>> shareStartOffsets() {
+    Map<String, Map<TopicPartition, Long>> starts = new TreeMap<>();
+    return Requests.forAll(
+            source.brokers().values(),
+            broker ->
+                list(broker, true)
+                    .thenCompose(groups ->
+                        Requests.inChunks(
+                                groups,
+                                GROUPS_PER_REQUEST,
+                                chunk -> describeShares(broker, chunk, starts))
+                            .thenApply(_ -> broker)))
+        .thenApply(_ -> starts);
+  }
+
+  private CompletableFuture<?> describeShares(
+      Node broker, List<String> groups, Map<String, Map<TopicPartition, Long>> into) {
+    Map<String, String> localNames = localNames();
+    var request =
+        new DescribeShareGroupOffsetsRequestData()
+            .setGroups(
+                groups.stream()
+                    .map(id ->
+                        new DescribeShareGroupOffsetsRequestData
+                                .DescribeShareGroupOffsetsRequestGroup()
+                            .setGroupId(id)
+                            .setTopics(null))
+                    .toList());
+    return host.remote(link)
+        .send(broker, request)
+        .thenAccept(response -> {
+          for (var group : ((DescribeShareGroupOffsetsResponseData) response).groups()) {
+            String action = "read the offsets of share group " + group.groupId();
+            if (group.errorCode() != Errors.GROUP_AUTHORIZATION_FAILED.code()) {
+              Requests.check(group.errorCode(), action);
+            }
+            Map<TopicPartition, Long> starts =
+                into.computeIfAbsent(group.groupId(), _ -> new LinkedHashMap<>());
+            for (var topic : group.topics()) {
+              if (localNames.get(topic.topicName()) instanceof String name) {
+                for (var partition : topic.partitions()) {
+                  Requests.check(partition.errorCode(), action);
+                  starts.put(
+                      new TopicPartition(name, partition.partitionIndex()),
+                      partition.startOffset());
+                }
+              }
+            }
+            starts.values().removeIf(start -> start < 0);
+          }
+        });
+  }
+
+  /// By source name.
+  private Map<String, String> localNames() {
+    Map<String, String> localNames = new HashMap<>();
+    link.topics(host.image())
+        .forEach((name, topic) -> {
+          if (source.topics().containsKey(topic.topicId())) {
+            localNames.put(source.name(topic.topicId()), name);
+          }
+        });
+    return localNames;
+  }
+
   /// The selected groups that this broker coordinates.
   public CompletableFuture<List<String>> list(Node broker) {
+    return list(broker, false);
+  }
+
+  private CompletableFuture<List<String>> list(Node broker, boolean share) {
     return host.remote(link)
         .send(broker, new ListGroupsRequestData())
         .thenApply(message -> {
           var response = (ListGroupsResponseData) message;
           Requests.check(response.errorCode(), "list the source's groups");
           return response.groups().stream()
-              .filter(group -> !group.protocolType().equals("share"))
+              .filter(group -> group.protocolType().equals("share") == share)
               .map(ListGroupsResponseData.ListedGroup::groupId)
               .filter(link::selectsGroup)
               .sorted()

@@ -18,6 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -25,6 +26,8 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartiti
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -103,6 +106,46 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
                 ResponseHandler.parsed(ApiKeys.BROKER_REGISTRATION, responses::add, _ -> {})));
     clusters.await("a registration", () -> !responses.isEmpty());
     return Errors.forCode(((BrokerRegistrationResponseData) responses.getFirst()).errorCode());
+  }
+
+  void setShareStart(String group, TopicPartition id, long offset) {
+    site.send(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)));
+    var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
+    request
+        .topics()
+        .add(
+            new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
+                .setTopicName(id.topic())
+                .setPartitions(
+                    List.of(
+                        new AlterShareGroupOffsetsRequestData
+                                .AlterShareGroupOffsetsRequestPartition()
+                            .setPartitionIndex(id.partition())
+                            .setStartOffset(offset))));
+    clusters.await(
+        "a start offset",
+        () -> {
+          site.send(request);
+          return shareStart(group) == offset;
+        });
+  }
+
+  /// The share group's only start offset, or -1.
+  long shareStart(String group) {
+    var response =
+        (DescribeShareGroupOffsetsResponseData)
+            site.send(
+                new DescribeShareGroupOffsetsRequestData()
+                    .setGroups(
+                        List.of(
+                            new DescribeShareGroupOffsetsRequestData
+                                    .DescribeShareGroupOffsetsRequestGroup()
+                                .setGroupId(group)
+                                .setTopics(null))));
+    return response.groups().getFirst().topics().stream()
+        .mapToLong(topic -> topic.partitions().getFirst().startOffset())
+        .findFirst()
+        .orElse(-1);
   }
 
   void deleteTopic(String topic) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkState;
+import io.millrace.simulation.link.LinkedClusters;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -127,6 +128,31 @@ public final class SwitchScenes {
     pair.awaitEqual(ORDERS);
     assertThat(pair.west.values(ORDERS)).containsExactly("a", "east");
     assertThat(pair.west.values(SIDE)).containsExactly("west");
+  }
+
+  public static void aShareGroupKeepsItsStartOffset() {
+    var settings =
+        Map.of(
+            "share.coordinator.state.topic.replication.factor",
+            "1",
+            "share.coordinator.state.topic.min.isr",
+            "1",
+            "share.coordinator.state.topic.num.partitions",
+            "1");
+    var pair = new LinkPair(new LinkedClusters(2, 1, settings, "east", "west")).mirroring(Map.of());
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    east.setShareStart("jobs", ORDERS, 1);
+    pair.await(() -> west.shareStart("jobs") == 1);
+    pair.write(pair.east, "b");
+    east.setShareStart("jobs", ORDERS, 2);
+    east.setShareStart("ahead", ORDERS, 9);
+
+    pair.west.apply(LinkOperations.REVERSE, LINK);
+
+    pair.await(pair.west, LinkState.PRIMARY);
+    assertThat(west.shareStart("jobs")).isEqualTo(2);
+    assertThat(west.shareStart("ahead")).isEqualTo(2);
   }
 
   public static void aCancelledSwitchLeavesTheSourceWritable() {

@@ -1,0 +1,156 @@
+package io.millrace.linking.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+
+/// Copies the start offsets of share groups, up to the mirror's last stable offset. Records above a
+/// start offset are delivered again after a switch, even if they were acknowledged.
+final class ShareGroupSync {
+  private final LinkHost host;
+
+  /// By group. Only changes are sent, because each one resets the group's delivery state here.
+  private final Map<String, Map<TopicPartition, Long>> copied = new TreeMap<>();
+
+  private final SortedSet<String> skipped = new TreeSet<>();
+
+  ShareGroupSync(LinkHost host) {
+    this.host = host;
+  }
+
+  /// Those whose names are in use in this cluster.
+  SortedSet<String> skipped() {
+    return skipped;
+  }
+
+  /// @param drained whether the mirror has all records, and none will be truncated
+  CompletableFuture<?> sync(SourceGroups source, boolean drained) {
+    return source
+        .shareStartOffsets()
+        .thenCompose(groups -> {
+          copied.keySet().retainAll(groups.keySet());
+          skipped.retainAll(groups.keySet());
+          groups.forEach((group, starts) ->
+              starts.entrySet().removeAll(copied.getOrDefault(group, Map.of()).entrySet()));
+          List<TopicPartition> partitions =
+              groups.values().stream()
+                  .flatMap(starts -> starts.keySet().stream())
+                  .distinct()
+                  .toList();
+          return endOffsets(
+                  partitions,
+                  drained ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED)
+              .thenCompose(stable ->
+                  Requests.forAll(
+                      groups.entrySet(),
+                      group -> send(source.link(), group.getKey(), group.getValue(), stable)));
+        });
+  }
+
+  private CompletableFuture<Map<TopicPartition, Long>> endOffsets(
+      List<TopicPartition> partitions, IsolationLevel isolation) {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    var byLeader =
+        partitions.stream()
+            .collect(Collectors.groupingBy(this::leader, TreeMap::new, Collectors.toList()));
+    return Requests.forAll(
+            byLeader.entrySet(),
+            led ->
+                host.brokers()
+                    .send(
+                        led.getKey(),
+                        Requests.listOffsets(
+                            led.getValue(), ListOffsetsRequest.LATEST_TIMESTAMP, isolation))
+                    .thenApply(Requests::offsets)
+                    .thenAccept(offsets::putAll))
+        .thenApply(_ -> offsets);
+  }
+
+  private int leader(TopicPartition id) {
+    return host.image().topics().getTopic(id.topic()) instanceof TopicImage topic
+            && topic.partitions().get(id.partition()) instanceof PartitionRegistration partition
+        ? partition.leader
+        : -1;
+  }
+
+  private CompletableFuture<Void> send(
+      Link link, String group, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> stable) {
+    Map<TopicPartition, Long> changes = new LinkedHashMap<>(starts);
+    changes.replaceAll((id, start) -> Math.min(start, stable.getOrDefault(id, 0L)));
+
+    Map<TopicPartition, Long> known = copied.computeIfAbsent(group, _ -> new HashMap<>());
+    changes.entrySet().removeAll(known.entrySet());
+    if (changes.isEmpty()) {
+      return completedFuture(null);
+    }
+    String action = "copy the share group " + group;
+    return host.local(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)))
+        .thenCompose(response -> {
+          var coordinator = ((FindCoordinatorResponseData) response).coordinators().getFirst();
+          Requests.check(coordinator.errorCode(), action);
+          link.requireCurrent(host.image());
+          return host.brokers().send(coordinator.nodeId(), alter(group, changes));
+        })
+        .thenAccept(message -> {
+          var response = (AlterShareGroupOffsetsResponseData) message;
+          if (response.errorCode() == Errors.NON_EMPTY_GROUP.code()
+              || response.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()) {
+            skipped.add(group);
+            return;
+          }
+          Requests.check(response.errorCode(), action);
+          response
+              .responses()
+              .forEach(topic ->
+                  topic
+                      .partitions()
+                      .forEach(partition -> Requests.check(partition.errorCode(), action)));
+          skipped.remove(group);
+          known.putAll(changes);
+        });
+  }
+
+  private static AlterShareGroupOffsetsRequestData alter(
+      String group, Map<TopicPartition, Long> starts) {
+    var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
+    starts.forEach((id, start) -> {
+      if (request.topics().find(id.topic()) == null) {
+        request
+            .topics()
+            .add(
+                new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
+                    .setTopicName(id.topic()));
+      }
+      request
+          .topics()
+          .find(id.topic())
+          .partitions()
+          .add(
+              new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition()
+                  .setPartitionIndex(id.partition())
+                  .setStartOffset(start));
+    });
+    return request;
+  }
+}
