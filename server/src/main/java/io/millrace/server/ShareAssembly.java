@@ -150,6 +150,7 @@ final class ShareAssembly implements FeatureInstance {
   }
 
   private ShareFetchHandlers handlers() {
+    cluster.requireShareGroups();
     ShareFetchHandlers existing = handlers;
     return existing != null ? existing : createHandlers();
   }
@@ -182,7 +183,6 @@ final class ShareAssembly implements FeatureInstance {
         new ShareFetchHandlers(
             new ShareService(context),
             new ClusterTopics(broker.partitions(), cluster::image),
-            cluster,
             authorization,
             () -> configs.current().fetchMaxBytes());
     return handlers;

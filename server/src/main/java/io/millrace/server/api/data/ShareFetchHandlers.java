@@ -3,7 +3,6 @@ package io.millrace.server.api.data;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.security.Authorization;
-import io.millrace.server.api.ClusterView;
 import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.session.PartitionId;
 import io.millrace.sharing.session.ShareRequest;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 public record ShareFetchHandlers(
     ShareService service,
     ClusterTopics topics,
-    ClusterView cluster,
     Authorization authorization,
     IntSupplier maxFetchBytes) {
   private static final int MAX_MEMBER_ID_LENGTH = 36;
@@ -116,7 +114,7 @@ public record ShareFetchHandlers(
   }
 
   private void admit(Request request, @Nullable String group, @Nullable String member) {
-    cluster.requireShareGroups();
+
     if (group == null || group.isEmpty()) {
       throw new InvalidRequestException("The group id is missing.");
     }
