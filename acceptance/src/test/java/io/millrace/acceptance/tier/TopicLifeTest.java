@@ -9,6 +9,7 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.queue.JobQueue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -51,6 +52,9 @@ class TopicLifeTest {
                   Stream.of(
                       "tier.store=file:" + STORE,
                       "log.cleaner.backoff.ms=200",
+                      "group.share.min.heartbeat.interval.ms=100",
+                      "group.share.heartbeat.interval.ms=100",
+                      "share.coordinator.state.topic.num.partitions=1",
                       "log.scrub.interval.ms=1000"))
               .toArray(String[]::new));
 
@@ -68,6 +72,17 @@ class TopicLifeTest {
     topic.write();
     topic.awaitOffloaded();
     return topic;
+  }
+
+  @Test
+  void aShareGroupReadsCommittedRecordsFromTheStore() {
+    TieredTopic topic = offloaded(3);
+    JobQueue queue = JobQueue.on(clients, topic.name, "share.isolation.level=read_committed");
+    assertThat(queue.accept(topic.committed.size()))
+        .containsExactlyElementsOf(
+            clients.readAll(topic.name, "isolation.level", "read_committed").stream()
+                .map(it -> it.value() + "#1")
+                .toList());
   }
 
   @Test

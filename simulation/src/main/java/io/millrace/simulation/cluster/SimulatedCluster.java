@@ -226,6 +226,7 @@ public final class SimulatedCluster {
     properties.put("transaction.state.log.replication.factor", replicas);
     properties.put("transaction.state.log.min.isr", minInSync);
     properties.put("transaction.state.log.num.partitions", "3");
+    properties.put("share.coordinator.state.topic.num.partitions", "3");
     properties.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
     properties.put("log.cleaner.backoff.ms", id == scenario.slowCleaner() ? "25000" : "300");
     properties.put("log.cleaner.min.cleanable.ratio", "0.3");
