@@ -1,6 +1,7 @@
 package io.millrace.network.management;
 
 import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.RequestParser;
 import io.millrace.runtime.Invariant;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,17 @@ public final class OperationRegistry {
         operation,
         _ -> CompletableFuture.failedFuture(Errors.BROKER_NOT_AVAILABLE.exception()),
         (_, report) -> report);
+  }
+
+  /// Like [#remote], for a read that one broker answers for the whole cluster.
+  public <Q, R> void forwarded(Operation<Q, R> operation) {
+    read(
+        operation,
+        (_, request) ->
+            brokers
+                .send(brokers.firstBroker(), KafkaTransport.read(operation, request))
+                .thenApply(response ->
+                    KafkaTransport.response(operation, (DescribeConfigsResponseData) response)));
   }
 
   public <Q, P> void change(Operation<Q, P> operation, ChangeHandler<Q, P> handler) {

@@ -1,5 +1,6 @@
 package io.millrace.server.feature.linking;
 
+import io.millrace.admin.link.LinkOperations;
 import io.millrace.linking.Links;
 import io.millrace.linking.host.LinkSettings;
 import io.millrace.linking.host.LocalBroker;
@@ -42,6 +43,11 @@ public final class LinkingFeature implements Feature {
             "Set bootstrap.servers, security.protocol, sasl.* and ssl.* as for a Kafka client, under a name without dots");
       }
     }
+  }
+
+  @Override
+  public void registerRemoteOperations(OperationRegistry registry) {
+    registry.forwarded(LinkOperations.STATUS);
   }
 
   @Override

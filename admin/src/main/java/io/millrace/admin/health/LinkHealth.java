@@ -1,0 +1,91 @@
+package io.millrace.admin.health;
+
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.admin.text.Counts;
+import io.millrace.admin.text.Durations;
+import io.millrace.admin.text.ShellCommand;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds links that do not protect their topics, and switches that have not completed.
+public final class LinkHealth {
+  private static final long MAX_RPO_MS = 60_000;
+
+  private LinkHealth() {}
+
+  static FeatureCheck<?, ?> check() {
+    return new FeatureCheck<>(
+        "links",
+        LinkOperations.STATUS,
+        new LinkOperations.LinkQuery(null),
+        links -> links.stream().flatMap(link -> problems(link).stream()).toList());
+  }
+
+  /// The texts name no topic, because health is also shown to users who may not describe them all.
+  public static List<Problem> problems(LinkStatus link) {
+    List<Problem> problems = new ArrayList<>();
+    long failed = link.topics().stream().filter(topic -> topic.failure() != null).count();
+    if (failed > 0) {
+      problems.add(
+          problem(
+              link,
+              ProblemKind.LINK_FAILING,
+              "has stopped mirroring " + Counts.of(failed, "topic"),
+              "status"));
+    } else if (!link.problems().isEmpty()) {
+      problems.add(
+          problem(
+              link,
+              ProblemKind.LINK_FAILING,
+              "reports " + Counts.of(link.problems().size(), "error"),
+              "status"));
+    }
+    Problem ofState =
+        switch (link.state()) {
+          case MIRRORING -> lagging(link);
+          case PAUSED -> problem(link, ProblemKind.LINK_PAUSED, "is paused", "resume");
+          case PROMOTING, REVERSING, CANCELLING, FAILING_OVER, FENCED, DEMOTED ->
+              problem(
+                  link,
+                  ProblemKind.LINK_SWITCHING,
+                  "is " + link.state() + ": its topics reject writes in this cluster",
+                  "status");
+          case FAILED_OVER ->
+              problem(
+                  link,
+                  ProblemKind.LINK_UNHEALED,
+                  "has failed over, and the former primary may still accept writes",
+                  "report");
+          case PRIMARY, STOPPED -> null;
+        };
+    if (ofState != null) {
+      problems.add(ofState);
+    }
+    return problems;
+  }
+
+  private static @Nullable Problem lagging(LinkStatus link) {
+    Long rpoMs = link.rpoMs();
+    if (link.topics().isEmpty()) {
+      return problem(link, ProblemKind.LINK_LAGGING, "mirrors no topic", "status");
+    }
+    if (rpoMs == null) {
+      return problem(link, ProblemKind.LINK_LAGGING, "has an unknown RPO", "status");
+    }
+    return rpoMs > MAX_RPO_MS
+        ? problem(
+            link,
+            ProblemKind.LINK_LAGGING,
+            "is " + Durations.rounded(rpoMs) + " behind its source",
+            "status")
+        : null;
+  }
+
+  private static Problem problem(LinkStatus link, ProblemKind kind, String text, String command) {
+    String name = link.link().name();
+    return Problem.of(
+        kind, "link " + name + " " + text, new ShellCommand("link " + command, name).toString());
+  }
+}
