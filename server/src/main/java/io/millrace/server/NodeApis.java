@@ -45,6 +45,7 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.feature.FeatureInstance;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.jspecify.annotations.Nullable;
@@ -167,7 +168,7 @@ final class NodeApis {
     AtomicReference<ApiTable> table = new AtomicReference<>();
     ApiTable.Builder apis = ApiTable.builder();
     admin.addToBroker(apis, table::get, forwarder, creation);
-    data(apis, partitions, coordinators);
+    data(apis, partitions, coordinators, creation);
     TransactionApis.addToBroker(
         apis,
         new Transactions(
@@ -222,11 +223,19 @@ final class NodeApis {
         : List.of();
   }
 
-  private void data(ApiTable.Builder apis, Partitions partitions, Coordinators coordinators) {
+  private void data(
+      ApiTable.Builder apis,
+      Partitions partitions,
+      Coordinators coordinators,
+      TopicCreation creation) {
     ClusterTopics topics = new ClusterTopics(partitions, cluster::image, replicaChoice());
     ProduceVerification verification =
         new ProduceVerification(
-            coordinators.verifier(), () -> configs.current().verifiesTransactions());
+            coordinators.verifier(),
+            () -> configs.current().verifiesTransactions(),
+            connection ->
+                creation.createIfMissing(
+                    connection, Topic.TRANSACTION_STATE_TOPIC_NAME, world.clock().wallMs()));
     apis.serveWire(
             ApiKeys.PRODUCE, new ProduceHandler(topics, authorization, verification, slowLane))
         .serveWire(

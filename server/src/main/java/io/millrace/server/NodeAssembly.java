@@ -33,6 +33,7 @@ import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleSettings;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.RebootstrapSettings;
 import io.millrace.server.feature.FeatureInstance;
 import io.millrace.server.http.NodeState;
 import io.millrace.server.http.SyncState;
@@ -127,6 +128,7 @@ public final class NodeAssembly {
     this.dutyLoop = world.dedicatedLoop("duties");
     this.limits = new ConnectionLimitsFollower(world, config, path);
     configs.addListener(limits);
+    RebootstrapSettings.follow(configs, path::setRebootstrapRule);
     this.userRequests = new UserRequests(world, () -> brokerApis);
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.server.api;
 
 import io.millrace.network.limits.KeyCollisions;
+import io.millrace.network.request.ClientConnection;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.network.request.Request;
 import io.millrace.server.config.ConfigView;
@@ -84,6 +85,22 @@ public final class TopicCreation {
             cause.listener(),
             cause.receivedMs());
     create(own, List.of(name));
+  }
+
+  /// [#createInternal] for wire handlers, which have no [Request]. On the connection's loop.
+  public void createIfMissing(ClientConnection connection, String name, long nowMs) {
+    if (cluster.image().topics().getTopic(name) == null) {
+      ApiKeys api = ApiKeys.CREATE_TOPICS;
+      var header = new RequestHeader(api, api.latestVersion(), "", 0);
+      createInternal(
+          Request.of(
+              connection.identity().caller(api, "", null),
+              header,
+              connection,
+              Request.ListenerRole.BROKER,
+              nowMs),
+          name);
+    }
   }
 
   private void send(Request cause, CreatableTopicCollection wanted) {

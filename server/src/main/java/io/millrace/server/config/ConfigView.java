@@ -127,6 +127,7 @@ public final class ConfigView implements ImageListener {
             : base.with(resolved, base.brokerProperties());
     Problems problems = new Problems();
     CrossChecks.run(result.values(), node.roles(), problems, new ArrayList<>());
+    RebootstrapSettings.check(resolved, node.listeners(), problems);
     if (!problems.none()) {
       throw new ConfigException(problems.list().getFirst().describe());
     }

@@ -46,6 +46,7 @@ public final class ModuleKeys {
     ConfigDef all = Features.settings();
     MetricsSecurity.define(all);
     RegionSettings.define(all);
+    RebootstrapSettings.define(all);
     text(all, LOG_FORMAT, "text", ValidString.in("text", "ecs", "kafka"));
     text(all, LOG_FILE, "", null);
     all.define(

@@ -64,6 +64,7 @@ final class NodeConfigParser {
     @Nullable Listeners listeners = new ListenerParser(values, roles, problems).parse();
     if (listeners != null) {
       MetricsSecurity.check(properties, listeners, problems);
+      RebootstrapSettings.check(properties, listeners, problems);
     }
     @Nullable SocketLimits sockets = socketLimits(values);
     if (!unknown.isEmpty()) {

@@ -4,6 +4,7 @@ import io.millrace.network.limits.RequestMeter;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.network.request.FailedSignIn;
+import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.network.request.wire.ClientIds;
@@ -17,8 +18,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -35,6 +38,8 @@ final class Dispatcher {
 
   /// Bytes that a loop decodes in a fraction of a millisecond.
   private static final int DECODED_ON_LOOP = 16 * 1024;
+
+  private static final int FIRST_METADATA_WITH_ERROR = 13;
 
   private final WireConnection connection;
   private final RequestPath path;
@@ -112,6 +117,14 @@ final class Dispatcher {
 
   private void handle(
       ApiTable.Row row, short version, ByteBuffer bytes, int start, int size, boolean first) {
+    RebootstrapRule rule = path.rebootstrapRule();
+    if (rule != null && listener.role() == Request.ListenerRole.BROKER) {
+      readHeader(row, connection.context().reader().reset(bytes, start, size), version);
+      if (rule.appliesTo(wireHeader.caller())) {
+        requireRebootstrap(row, version);
+        return;
+      }
+    }
     WireHandler wire = row.wire();
     if (wire != null) {
       if (size > RequestMeter.FREE_WIRE_BYTES) {
@@ -130,6 +143,18 @@ final class Dispatcher {
         refuse(row, version, bytes, start, size, refusal);
       }
     }
+  }
+
+  /// Only Metadata can carry the error (KIP-1102). Clients that do not act on it bootstrap again
+  /// once all their connections are closed (KIP-899).
+  private void requireRebootstrap(ApiTable.Row row, short version) {
+    if (row.api() == ApiKeys.METADATA && version >= FIRST_METADATA_WITH_ERROR) {
+      respondUndecoded(
+          row,
+          version,
+          new MetadataResponseData().setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
+    }
+    connection.close();
   }
 
   private @Nullable String refusal(
@@ -156,6 +181,11 @@ final class Dispatcher {
         .context()
         .warn(LOG, "refusing {} v{} from {}: {}", row.api(), version, connection.id(), refusal);
     readHeader(row, connection.context().reader().reset(bytes, start, size), version);
+    respondUndecoded(row, version, error.data());
+  }
+
+  /// Responds to the request whose header was read last.
+  private void respondUndecoded(ApiTable.Row row, short version, ApiMessage response) {
     MessageAnswer answer =
         new MessageAnswer(
             connection,
@@ -166,7 +196,7 @@ final class Dispatcher {
             null);
     answer.decode();
     connection.responses().add(answer);
-    answer.respond(error.data());
+    answer.respond(response);
   }
 
   private void handleWire(

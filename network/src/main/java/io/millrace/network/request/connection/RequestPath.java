@@ -2,6 +2,7 @@ package io.millrace.network.request.connection;
 
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.FailedSignIn;
+import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.network.request.memory.MemoryShare;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// What all connections of a node share: the loops' contexts, limits and counters. Makes the
 /// [ConnectionHandler]s that listeners hand to the network.
@@ -36,6 +38,7 @@ public final class RequestPath {
   private final RequestCounters counters = new RequestCounters();
   private final Repeats<RefusedSignIn> refusals;
   private final AtomicLong connectionIds = new AtomicLong();
+  private volatile @Nullable RebootstrapRule rebootstrap;
   private volatile boolean serving;
   private volatile boolean servingControllers;
 
@@ -126,6 +129,15 @@ public final class RequestPath {
     for (LoopContext context : contexts) {
       context.mailbox().post(() -> context.disconnectClients(stillNeeded));
     }
+  }
+
+  /// Takes effect with each connection's next request. Any thread.
+  public void setRebootstrapRule(RebootstrapRule rule) {
+    rebootstrap = rule.isEmpty() ? null : rule;
+  }
+
+  @Nullable RebootstrapRule rebootstrapRule() {
+    return rebootstrap;
   }
 
   boolean isServing(Request.ListenerRole role) {

@@ -4,6 +4,7 @@ import io.millrace.metadata.config.QueueSettings;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleKeys;
+import io.millrace.server.config.RebootstrapSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +112,8 @@ final class ConfigEntries {
     return entry(name, text, type, synonyms)
         .setReadOnly(
             !DynamicBrokerConfig.ALL_DYNAMIC_CONFIGS.contains(name)
-                && !RegionSettings.KEYS.containsKey(name))
+                && !RegionSettings.KEYS.containsKey(name)
+                && !RebootstrapSettings.KEYS.contains(name))
         .setDocumentation(doc(config.values().documentationOf(name)));
   }
 
@@ -206,9 +208,9 @@ final class ConfigEntries {
     if (type != null) {
       return type;
     }
-    // Millrace's own settings stay hidden, except for switches, which cannot hold a secret.
+    // Millrace's own settings stay hidden, except for those that cannot hold a secret.
     if (ModuleKeys.DEFINITIONS.configKeys().get(name) instanceof ConfigDef.ConfigKey own
-        && own.type == ConfigDef.Type.BOOLEAN) {
+        && (own.type == ConfigDef.Type.BOOLEAN || RebootstrapSettings.KEYS.contains(name))) {
       return own.type;
     }
     ConfigDef.@Nullable ConfigKey quota = DynamicConfig.Broker.configKeys().get(name);

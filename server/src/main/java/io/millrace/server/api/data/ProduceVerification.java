@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +30,17 @@ public final class ProduceVerification {
 
   private final TransactionVerifier coordinators;
   private final BooleanSupplier verifies;
+  private final Consumer<WireConnection> onNoCoordinator;
 
   /// @param verifies `transaction.partition.verification.enable`: whether partitions that a client
   ///   says to have added are asked for
-  public ProduceVerification(TransactionVerifier coordinators, BooleanSupplier verifies) {
+  /// @param onNoCoordinator creates the transaction log if it is missing. A producer that arrives
+  ///   from a linked cluster writes without FindCoordinator, and would otherwise retry forever.
+  public ProduceVerification(
+      TransactionVerifier coordinators,
+      BooleanSupplier verifies,
+      Consumer<WireConnection> onNoCoordinator) {
+    this.onNoCoordinator = onNoCoordinator;
     this.coordinators = coordinators;
     this.verifies = verifies;
   }
@@ -83,6 +91,9 @@ public final class ProduceVerification {
                 .context()
                 .mailbox()
                 .post(() -> {
+                  if (errors.containsValue(Errors.COORDINATOR_NOT_AVAILABLE)) {
+                    onNoCoordinator.accept(connection);
+                  }
                   finish(found, errors, refusals);
                   progress.verified(refusals);
                   connection.pauses().release(Pause.COORDINATOR);

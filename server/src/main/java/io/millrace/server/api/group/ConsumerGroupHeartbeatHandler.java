@@ -47,7 +47,14 @@ public final class ConsumerGroupHeartbeatHandler
       }
     }
     Groups.answer(
-        groups.coordinator().consumerGroupHeartbeat(request.context(), body),
+        groups
+            .coordinator()
+            .consumerGroupHeartbeat(request.context(), body)
+            .thenCompose(response ->
+                groups
+                    .heartbeatError(
+                        request, body.groupId(), body.memberEpoch(), response.errorCode())
+                    .thenApply(response::setErrorCode)),
         out,
         response -> response);
   }

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.coordinator.group.Group.GroupType;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
@@ -70,6 +72,24 @@ record Groups(
 
   boolean allows(Request request, AclOperation operation, String group, Refusal refusal) {
     return authorization.allows(request.caller(), operation, ResourceType.GROUP, group, refusal);
+  }
+
+  /// The error for a heartbeat of the consumer or streams protocol.
+  ///
+  /// A member that arrives from a linked cluster finds only its group's offsets here, which form an
+  /// empty classic group. GROUP_ID_NOT_FOUND would be fatal to it, while UNKNOWN_MEMBER_ID makes it
+  /// rejoin at these offsets.
+  CompletableFuture<Short> heartbeatError(
+      Request request, String group, int memberEpoch, short error) {
+    if (error != Errors.GROUP_ID_NOT_FOUND.code() || memberEpoch <= 0) {
+      return CompletableFuture.completedFuture(error);
+    }
+    return coordinator
+        .describeGroups(request.context(), List.of(group))
+        .thenApply(described ->
+            described.getFirst().groupState().equals(GroupState.EMPTY.toString())
+                ? Errors.UNKNOWN_MEMBER_ID.code()
+                : error);
   }
 
   /// Answers once the coordinator has: with what `toResponse` makes of its result, or as the API

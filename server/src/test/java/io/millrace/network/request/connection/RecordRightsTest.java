@@ -120,7 +120,8 @@ class RecordRightsTest {
     FetchSessions sessions =
         new FetchSessions(node.clock(), 10, 10, 1, node.entropy().stream("fetch-sessions"));
     ProduceVerification verification =
-        new ProduceVerification((_, _, _, _, _, then) -> then.accept(Map.of()), () -> true);
+        new ProduceVerification(
+            (_, _, _, _, _, then) -> then.accept(Map.of()), () -> true, _ -> {});
     return ApiTable.builder()
         .serveWire(
             ApiKeys.PRODUCE,
