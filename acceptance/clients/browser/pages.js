@@ -13,6 +13,7 @@ export const PAGES = [
   '/groups',
   '/groups?g=delay-alerts',
   '/brokers',
+  '/links',
   '/brokers?settings=default&filter=retention',
   '/access',
   '/changes',

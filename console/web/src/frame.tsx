@@ -19,6 +19,7 @@ const PAGES = [
   ['topics', 'Topics'],
   ['groups', 'Groups'],
   ['brokers', 'Brokers'],
+  ['links', 'Links'],
   ['access', 'Access'],
   ['changes', 'Changes'],
 ] as const;

@@ -89,6 +89,27 @@ groups:
         annotations:
           summary: 'Node {{ $labels.instance }} found stored records that are corrupt, and not repaired yet.'
 
+      - alert: KafkaLinkLagging
+        expr: max by (strimzi_io_cluster, link) (millrace_link_rpo_ms) > 60000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A failover of link {{ $labels.link }} would lose up to {{ $value | humanize }} ms of records.'
+
+      - alert: KafkaLinkFailing
+        expr: max by (strimzi_io_cluster, link) (millrace_link_problems) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Link {{ $labels.link }} reports errors.'
+
+      - alert: KafkaLinkSwitchIncomplete
+        expr: max by (strimzi_io_cluster, link, state) (millrace_link_state{state!~"MIRRORING|PAUSED|PRIMARY|STOPPED"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Link {{ $labels.link }} has been {{ $labels.state }} for 10 minutes.'
+
       - alert: KafkaRemoteStorageFails
         expr: millrace_tier_failing_partitions > 0
         for: 15m

@@ -7,6 +7,7 @@ import { Brokers } from './brokers';
 import { Changes } from './changes';
 import { Group } from './group';
 import { Groups } from './groups';
+import { Links } from './links';
 import { Overview } from './overview';
 import { Topics } from './topics';
 import { Topic } from '../topic/topic';
@@ -25,6 +26,8 @@ export function Page() {
       return query.has('g') ? <Group id={query.get('g')!} key={query.get('g')} /> : <Groups />;
     case 'brokers':
       return query.has('settings') ? <BrokerSettings id={query.get('settings')!} key={query.get('settings')} /> : <Brokers />;
+    case 'links':
+      return <Links />;
     case 'access':
       return <Access />;
     case 'changes':

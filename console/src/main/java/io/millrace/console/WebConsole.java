@@ -12,6 +12,7 @@ import io.millrace.console.change.ChangeLog;
 import io.millrace.console.change.Planners;
 import io.millrace.console.change.Plans;
 import io.millrace.console.cluster.ClusterCalls;
+import io.millrace.console.cluster.LinksCall;
 import io.millrace.console.cluster.SessionCall;
 import io.millrace.console.figures.Cluster;
 import io.millrace.console.group.GroupCalls;
@@ -217,6 +218,7 @@ public final class WebConsole implements AutoCloseable {
     GroupCalls groups = new GroupCalls(watch);
     groups.addTo(routes);
     routes
+        .get("links", new LinksCall(node))
         .get("access", new AccessCall(node))
         .get("topic/keys", new HotKeysCall(clients, records.masks()));
     Plans.addTo(routes);

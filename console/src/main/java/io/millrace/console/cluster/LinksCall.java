@@ -1,0 +1,113 @@
+package io.millrace.console.cluster;
+
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.health.LinkHealth;
+import io.millrace.admin.health.Problem;
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.admin.text.ShellCommand;
+import io.millrace.console.access.NodeRights;
+import io.millrace.console.call.Call;
+import io.millrace.console.call.CallHandler;
+import io.millrace.console.call.Visitor;
+import io.millrace.console.report.Reports;
+import io.millrace.security.Caller;
+import io.millrace.server.NodeView;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/// `GET links`: the cluster links, as the management API shows them to the visitor.
+public record LinksCall(NodeView node) implements CallHandler {
+  /// Failed topics come first, then those with the highest RPO.
+  private static final int MAX_TOPICS = 100;
+
+  /// Smaller differences do not reorder the rows at each refresh.
+  private static final int RPO_STEP_MS = 10_000;
+
+  record LinkRow(
+      String name,
+      String remote,
+      LinkState state,
+      long since,
+      @Nullable Long lag,
+      @Nullable Long rpoMs,
+      String atomicity,
+      @Nullable String waitingFor,
+      List<String> findings,
+      List<String> problems,
+      List<String> skipped,
+      List<String> commands,
+      int topicCount,
+      List<MirrorRow> topics) {}
+
+  record MirrorRow(
+      String name,
+      int partitions,
+      @Nullable String failure,
+      @Nullable Long lag,
+      @Nullable Long rpoMs) {}
+
+  @Override
+  public void handle(Call call) throws CallFailure, IOException, InterruptedException {
+    Visitor visitor = call.visitor();
+    visitor.require(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    if (!node.config().roles().broker()) {
+      throw CallFailure.badRequest("Open a broker's console to see the links");
+    }
+    Caller caller =
+        NodeRights.caller(visitor.principal(), visitor.address(), ApiKeys.DESCRIBE_CONFIGS);
+    List<LinkStatus> links =
+        Reports.await(
+            node.operations()
+                .read(caller, LinkOperations.STATUS, new LinkOperations.LinkQuery(null)));
+    call.answer(Map.of("rows", links.stream().map(LinksCall::row).toList()));
+  }
+
+  private static LinkRow row(LinkStatus link) {
+    String name = link.link().name();
+    return new LinkRow(
+        name,
+        link.link().remote(),
+        link.state(),
+        link.stateSinceMs(),
+        link.lag(),
+        link.rpoMs(),
+        link.atomicity(),
+        link.waitingFor(),
+        LinkHealth.problems(link).stream().map(Problem::text).toList(),
+        link.problems(),
+        link.skipped(),
+        commands(link.state()).stream()
+            .map(it -> new ShellCommand("link " + it, name).toString())
+            .toList(),
+        link.topics().size(),
+        link.topics().stream()
+            .map(it ->
+                new MirrorRow(it.topic(), it.partitionCount(), it.failure(), it.lag(), it.rpoMs()))
+            .sorted(
+                Comparator.comparing((MirrorRow it) -> it.failure() == null)
+                    .thenComparingLong(it ->
+                        -Objects.requireNonNullElse(it.rpoMs(), Long.MAX_VALUE) / RPO_STEP_MS))
+            .limit(MAX_TOPICS)
+            .toList());
+  }
+
+  private static List<String> commands(LinkState state) {
+    return switch (state) {
+      case MIRRORING -> List.of("pause", "reverse", "promote", "failover");
+      case PAUSED, PROMOTING, REVERSING -> List.of("resume", "failover");
+      case FAILED_OVER, PRIMARY, DEMOTED -> List.of("report");
+      case STOPPED -> List.of("report", "delete");
+      case CANCELLING, FAILING_OVER, FENCED -> List.of("status");
+    };
+  }
+}
