@@ -13,7 +13,9 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.completion.CompletionCommand;
 import io.millrace.cli.connect.ConnectCommands;
 import io.millrace.cli.demo.DemoCommand;
+import io.millrace.cli.demo.regions.RegionsDemo;
 import io.millrace.cli.doctor.DoctorCommand;
+import io.millrace.cli.link.LinkCommands;
 import io.millrace.cli.log.LogCommands;
 import io.millrace.cli.node.AotTrainCommand;
 import io.millrace.cli.node.AotTrainCommands;
@@ -63,6 +65,7 @@ final class CommandLines {
           "broker",
           "quorum",
           "txn",
+          "link",
           "tier",
           "connect",
           "cdc",
@@ -146,12 +149,14 @@ final class CommandLines {
       case "broker" -> OperateCommands.broker(console);
       case "quorum" -> OperateCommands.quorum(console);
       case "tier" -> TierCommands.commandLine(console);
+      case "link" -> LinkCommands.commandLine(console);
       case "txn" -> TxnCommands.commandLine(console);
       case "connect" -> ConnectCommands.commandLine(console);
       case "cdc" -> CdcCommands.commandLine(console);
       case "profile" -> ProfileCommands.commandLine(console);
       case "completion" -> new CompletionCommand(console, () -> commandLine(console, ""));
-      case "demo" -> new DemoCommand(console);
+      case "demo" ->
+          new CommandLine(new DemoCommand(console)).addSubcommand(new RegionsDemo(console));
       case "log" -> LogCommands.commandLine(console);
       case "doctor" -> new DoctorCommand(console);
       case "aot-train" -> new AotTrainCommand(console, Main.class);

@@ -46,6 +46,7 @@ class CommandTimeoutTest {
           partition move d:0 --from 1 --to 2; partition balance --sample 0; partition cancel
           broker list; broker cordon 3; broker uncordon 3; broker drain 3; broker remove 3
           quorum describe; quorum add 9 --endpoint 127.0.0.1:9; quorum remove 9
+          link create l --execute; link status; link failover l --execute; link report l
           txn list; txn describe t; txn abort --hanging; tier status
           """
               .strip()

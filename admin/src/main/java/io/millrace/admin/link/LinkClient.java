@@ -20,12 +20,12 @@ public record LinkClient(ManagementClient management) {
   private static final long MIN_POLL_MS = 10;
   private static final long MAX_POLL_MS = 500;
 
-  public <Q> LinkPlan plan(Operation<Q, LinkPlan> change, Q request) {
+  public <Q, P> P plan(Operation<Q, P> change, Q request) {
     return Futures.get(management.read(change, request));
   }
 
   /// Returns when the change is stored. The brokers complete it without the caller.
-  public <Q> void apply(Operation<Q, LinkPlan> change, Q request) {
+  public <Q> void apply(Operation<Q, ?> change, Q request) {
     Futures.get(management.apply(change, UUID.randomUUID().toString(), request));
   }
 

@@ -16,13 +16,15 @@ public final class NodeLauncher {
   private NodeLauncher() {}
 
   /// Starts `millrace start` for a node of the cluster; does not wait.
-  static OsProcess start(ClusterState cluster, ClusterNode node) {
+  static OsProcess start(ClusterState cluster, ClusterNode node, List<String> extraJvmOptions) {
     List<String> arguments =
         new ArrayList<>(List.of("start", "-c", cluster.propertiesFile(node).toString()));
     arguments.addAll(node.formatOptions());
     Regions regions = cluster.regions();
-    List<String> jvmOptions =
-        regions.exist() ? List.of(regions.routesFrom(node.id()).toJvmOption()) : List.of();
+    List<String> jvmOptions = new ArrayList<>(extraJvmOptions);
+    if (regions.exist()) {
+      jvmOptions.add(regions.routesFrom(node.id()).toJvmOption());
+    }
     return start(cluster, "node " + node.id(), jvmOptions, arguments, cluster.outputFile(node));
   }
 

@@ -26,6 +26,7 @@ final class Startup {
 
   private final Console console;
   private final long timeoutMs;
+  private final List<String> jvmOptions;
 
   /// What the progress line says; any thread.
   private volatile String waitsFor = "the processes";
@@ -36,6 +37,11 @@ final class Startup {
   private long answeredNs;
 
   Startup(Console console, int timeoutSeconds) {
+    this(console, timeoutSeconds, List.of());
+  }
+
+  Startup(Console console, int timeoutSeconds, List<String> jvmOptions) {
+    this.jvmOptions = jvmOptions;
     this.console = console;
     this.timeoutMs = TimeUnit.SECONDS.toMillis(timeoutSeconds);
   }
@@ -63,7 +69,7 @@ final class Startup {
     String who = nodes.size() == 1 ? "node " + nodes.getFirst().id() : nodes.size() + " nodes";
     try (var _ = Progress.show(console, () -> who + ": waiting for " + waitsFor)) {
       for (ClusterNode node : nodes) {
-        ClusterNode running = node.withProcess(NodeLauncher.start(cluster, node));
+        ClusterNode running = node.withProcess(NodeLauncher.start(cluster, node, jvmOptions));
         started.add(running);
         current = ClusterState.update(cluster.directory(), state -> state.withNode(running));
       }

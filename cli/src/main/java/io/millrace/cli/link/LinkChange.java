@@ -1,0 +1,147 @@
+package io.millrace.cli.link;
+
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LinkClient;
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkPlan;
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.admin.text.Counts;
+import io.millrace.admin.text.ShellCommand;
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Deadline;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Json;
+import io.millrace.cli.command.TerminalText;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Prints the plan of a change. With `--execute`, applies it and waits until it is complete.
+abstract class LinkChange<Q> extends LinkCommand {
+  private static final int NAMED_TOPICS = 20;
+
+  private final Operation<Q, LinkPlan> operation;
+
+  @Parameters(paramLabel = "LINK", description = "The name of the link.")
+  String name = "";
+
+  @Option(names = "--execute", description = "Apply the plan. Without it, nothing changes.")
+  boolean execute;
+
+  /// Whether a status has shown the change. Brokers may have older metadata than the coordinator.
+  private boolean started;
+
+  LinkChange(Console console, Operation<Q, LinkPlan> operation) {
+    super(console);
+    this.operation = operation;
+  }
+
+  abstract Q request();
+
+  @Override
+  final int run(LinkClient links) {
+    LinkPlan plan = links.plan(operation, request());
+    if (!json.wanted()) {
+      print(plan);
+    }
+    LinkStatus status = execute ? apply(links, plan) : null;
+    if (json.wanted()) {
+      Map<String, Object> result = Json.object("plan", ApiJson.toMap(plan), "executed", execute);
+      if (status != null) {
+        result.put("status", ApiJson.toMap(status));
+      }
+      console.json(result);
+    } else if (execute) {
+      print("link " + name + " is " + (status == null ? "deleted" : status.state()));
+    } else if (plan.from() != plan.to()) {
+      console.note("Nothing was changed. Add --execute to apply this plan.");
+    }
+    return ExitCode.OK;
+  }
+
+  private void print(LinkPlan plan) {
+    print(
+        "link %s, remote %s (cluster %s): %s"
+            .formatted(
+                name,
+                plan.link().remote(),
+                plan.remoteClusterId(),
+                plan.from() == plan.to()
+                    ? "already " + plan.to()
+                    : Objects.toString(plan.from(), "new")
+                        + " -> "
+                        + Objects.toString(plan.to(), "deleted")));
+    List<String> topics = plan.topics();
+    print(
+        "  "
+            + Counts.of(topics.size(), "topic")
+            + (topics.isEmpty() ? "" : ": ")
+            + String.join(", ", topics.stream().limit(NAMED_TOPICS).toList())
+            + (topics.size() > NAMED_TOPICS ? ", ... (--json lists all)" : ""));
+    plan.steps().forEach(step -> print("  - " + step));
+    plan.warnings().forEach(warning -> print("  warning: " + warning));
+    console.flush();
+  }
+
+  /// @return null if the link was deleted
+  private @Nullable LinkStatus apply(LinkClient links, LinkPlan plan) {
+    progress = "applying the plan";
+    links.apply(operation, request());
+    LinkState target = plan.to();
+    if (target == null) {
+      return null;
+    }
+    progress = "waiting for the status";
+    Deadline.current()
+        .explain(() ->
+            new CommandFailure(
+                ExitCode.UNREACHABLE,
+                "link " + name + " has not completed the change: " + progress,
+                "the brokers continue it; repeat this command to wait again"
+                    + (target.isSwitching()
+                        ? ", or cancel: " + new ShellCommand("link resume", name).flag("--execute")
+                        : "")));
+    return links.await(
+        name,
+        ChronoUnit.FOREVER.getDuration(),
+        status -> {
+          progress =
+              TerminalText.oneLine(
+                  status.state()
+                      + (status.waitingFor() == null
+                          ? ""
+                          : ", waiting for " + status.waitingFor()));
+          started |=
+              plan.from() == target
+                  || status.state() != plan.from()
+                  || status.epoch() > plan.epoch();
+          return started && isComplete(plan, target, status);
+        });
+  }
+
+  private boolean isComplete(LinkPlan plan, LinkState target, LinkStatus status) {
+    LinkState state = status.state();
+    return switch (target) {
+      case MIRRORING, PAUSED, FENCED, DEMOTED -> true;
+      case CANCELLING -> state != target;
+      case PROMOTING, REVERSING, FAILING_OVER, FAILED_OVER, PRIMARY, STOPPED -> {
+        if (status.epoch() > plan.epoch()
+            && (state == LinkState.MIRRORING || state == LinkState.DEMOTED)) {
+          throw CommandFailure.failed(
+              "link " + name + " is " + state + ": the switch was cancelled or superseded",
+              new ShellCommand("link status", name).toString());
+        }
+        yield state.acceptsWrites()
+            && status.writable()
+            && (!operation.equals(LinkOperations.REVERSE) || state == LinkState.PRIMARY);
+      }
+    };
+  }
+}

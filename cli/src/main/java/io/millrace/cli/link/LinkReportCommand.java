@@ -1,0 +1,63 @@
+package io.millrace.cli.link;
+
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.link.LinkClient;
+import io.millrace.admin.link.LinkReport;
+import io.millrace.admin.text.Counts;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.command.ExitCode;
+import java.time.Instant;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// `millrace link report`.
+@Command(
+    name = "report",
+    description = {
+      "List the records that failovers have moved to side topics.",
+      "Exits with 1 while the report is incomplete, as it is until the former primary returns."
+    })
+final class LinkReportCommand extends LinkCommand {
+  @Parameters(paramLabel = "LINK", description = "The name of the link.")
+  String name = "";
+
+  LinkReportCommand(Console console) {
+    super(console);
+  }
+
+  @Override
+  int run(LinkClient links) {
+    LinkReport report = links.report(name);
+    if (json.wanted()) {
+      console.json(ApiJson.toMap(report));
+    } else {
+      long records = report.tails().stream().mapToLong(LinkReport.SavedTail::records).sum();
+      print(
+          "link "
+              + name
+              + ": "
+              + Counts.of(records, "record")
+              + " in side topics; the report is "
+              + (report.complete() ? "complete" : "INCOMPLETE"));
+      report.pending().forEach(reason -> print("  pending: " + reason));
+      report.tails().forEach(this::print);
+    }
+    return report.complete() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private void print(LinkReport.SavedTail tail) {
+    print(
+        "  %s-%d  truncated from offset %d to %d  %s  %s  producers %s"
+            .formatted(
+                tail.topic(),
+                tail.partition(),
+                tail.toOffset(),
+                tail.fromOffset(),
+                Counts.of(tail.records(), "record"),
+                Counts.of(tail.committedTransactions(), "committed transaction"),
+                tail.producerIds()));
+    print(
+        "    saved in %s of cluster %s at %s"
+            .formatted(tail.sideTopic(), tail.clusterId(), Instant.ofEpochMilli(tail.savedAtMs())));
+  }
+}
