@@ -14,6 +14,11 @@ import io.millrace.benchmark.failover.QueueFailoverRow;
 import io.millrace.benchmark.failover.TakeoverRow;
 import io.millrace.benchmark.hostile.GreedyProducer;
 import io.millrace.benchmark.hostile.HostileNeighbours;
+import io.millrace.benchmark.link.LinkCpuRow;
+import io.millrace.benchmark.link.LinkFailoverRow;
+import io.millrace.benchmark.link.LinkMemoryRow;
+import io.millrace.benchmark.link.LinkRpoRow;
+import io.millrace.benchmark.link.LinkThroughputRow;
 import io.millrace.benchmark.queue.QueueRow;
 import io.millrace.benchmark.replicated.LoadedFailoverRow;
 import io.millrace.benchmark.replicated.RegionsRow;
@@ -194,6 +199,12 @@ public final class Rows {
         new TransactionsRow(TransactionsRow.Kind.PIPELINE),
         new SteadyRow(),
         new RegionsRow(),
+        new LinkCpuRow(),
+        new LinkRpoRow(false),
+        new LinkRpoRow(true),
+        new LinkThroughputRow(),
+        new LinkFailoverRow(),
+        new LinkMemoryRow(),
         new EncryptedRow(
             new ProduceRow(
                 "produce",

@@ -112,6 +112,34 @@ public final class BrokerUnderTest implements AutoCloseable {
     return started;
   }
 
+  /// Starts MirrorMaker 2 with the JVM flags of this Kafka broker.
+  public BrokerUnderTest startMirrorMaker(Path properties) throws IOException {
+    KafkaLibrary library = KafkaLibrary.mirrorMaker();
+    List<String> command =
+        new ArrayList<>(launch.command().subList(0, launch.command().indexOf("-cp")));
+    command.addAll(
+        List.of(
+            "-cp",
+            library.classPath(),
+            "org.apache.kafka.connect.mirror.MirrorMaker",
+            properties.toString()));
+    var tool =
+        new BrokerUnderTest(
+            "MirrorMaker",
+            library.version(),
+            new Launch(
+                command,
+                launch.workingDirectory(),
+                launch.environment(),
+                Path.of(properties + ".log"),
+                launch.address(),
+                launch.logDirectory(),
+                0),
+            recipe);
+    tool.begin();
+    return tool;
+  }
+
   /// Freezes it with SIGSTOP.
   public void freeze() throws IOException {
     signal("STOP");

@@ -24,6 +24,8 @@ public final class DelayedLinks implements AutoCloseable {
 
   private final List<DelayProxy> proxies = new ArrayList<>();
 
+  private final List<String> addresses = new ArrayList<>();
+
   /// Reconfigures a cluster that has not started yet.
   public DelayedLinks(BrokerCluster cluster, Duration roundTrip) throws IOException {
     for (int id = 1; id <= cluster.size(); id++) {
@@ -36,7 +38,13 @@ public final class DelayedLinks implements AutoCloseable {
           file, LISTENERS.formatted(listeners, ports[0], ports[1]), StandardOpenOption.APPEND);
       proxies.add(new DelayProxy(ports[1], ports[0], roundTrip.dividedBy(2)));
       proxies.getLast().listen();
+      addresses.add("127.0.0.1:" + ports[1]);
     }
+  }
+
+  /// For a remote cluster, whose connections all pass through the proxies.
+  public String bootstrap() {
+    return String.join(",", addresses);
   }
 
   @Override

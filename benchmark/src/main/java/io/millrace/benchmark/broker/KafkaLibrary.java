@@ -16,6 +16,8 @@ public record KafkaLibrary(Path directory, String version) {
   /// Where fetched jars stay.
   public static final Path CACHE = Path.of(System.getProperty("user.home"), ".cache", "millrace");
 
+  private static final String LOGGING = "org.apache.logging.log4j:log4j-slf4j-impl:2.25.4";
+  private static final String MIRROR_MAKER_VERSION = "4.3.1";
   private static final String CORE_JAR = "kafka_2.13-";
 
   /// Jars that somebody has already, such as the `libs` directory of a distribution.
@@ -48,7 +50,7 @@ public record KafkaLibrary(Path directory, String version) {
               List.of(
                   "org.apache.kafka:kafka_2.13:" + version,
                   "org.apache.kafka:kafka-tools:" + version,
-                  "org.apache.logging.log4j:log4j-slf4j-impl:2.25.4"),
+                  LOGGING),
               directory);
     } catch (IOException e) {
       throw new IOException(
@@ -60,6 +62,18 @@ public record KafkaLibrary(Path directory, String version) {
           e);
     }
     return in(directory);
+  }
+
+  /// The jars of MirrorMaker 2, fetched once.
+  static KafkaLibrary mirrorMaker() throws IOException {
+    Path directory = CACHE.resolve("mirror-maker-" + MIRROR_MAKER_VERSION);
+    if (!Files.exists(directory)) {
+      MavenResolver.ofUser()
+          .copy(
+              List.of("org.apache.kafka:connect-mirror:" + MIRROR_MAKER_VERSION, LOGGING),
+              directory);
+    }
+    return new KafkaLibrary(directory, MIRROR_MAKER_VERSION);
   }
 
   /// The jar with Kafka's `LocalTieredStorage`, fetched once.

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /// Ports of the loopback interface that nobody listens on now.
-final class Ports {
+public final class Ports {
 
   /// Nobody may listen on them yet, so the system may offer them again.
   private static final Set<Integer> given = new HashSet<>();
@@ -17,7 +17,7 @@ final class Ports {
   private Ports() {}
 
   /// `count` free ports, none of which this process has been given before.
-  static synchronized int[] free(int count) throws IOException {
+  public static synchronized int[] free(int count) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     List<ServerSocket> held = new ArrayList<>();
     try {

@@ -13,10 +13,13 @@ public final class ClusterMeter {
   private final OtherWork otherWork;
   private final long nanosBefore;
 
-  private ClusterMeter(List<Long> brokers, List<Long> known) {
+  private ClusterMeter(List<Long> brokers, List<Long> known, boolean withHeap) {
     this.brokers = List.copyOf(brokers);
     this.known = List.copyOf(known);
-    this.allocatedBefore = this.brokers.stream().map(HeapAllocation::of).toList();
+    this.allocatedBefore =
+        this.brokers.stream()
+            .map(pid -> withHeap ? HeapAllocation.of(pid) : HeapAllocation.UNKNOWN)
+            .toList();
     this.before = this.brokers.stream().map(ProcessSnapshot::of).toList();
     this.clientBefore = ProcessSnapshot.cpuTicks(self());
     this.otherWork = OtherWork.since(this.known);
@@ -28,7 +31,12 @@ public final class ClusterMeter {
   /// @param brokers process ids
   /// @param known process ids of all brokers of this comparison, whose CPU is no foreign work
   public static ClusterMeter start(List<Long> brokers, List<Long> known) {
-    return new ClusterMeter(brokers, known);
+    return new ClusterMeter(brokers, known, true);
+  }
+
+  /// Does not attach to the JVMs, which costs them memory and fails on a frozen one.
+  public static ClusterMeter withoutAllocation(List<Long> processes) {
+    return new ClusterMeter(processes, processes, false);
   }
 
   /// What was spent since the start: CPU, switches and allocation of all brokers together, memory

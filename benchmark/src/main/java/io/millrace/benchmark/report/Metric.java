@@ -5,6 +5,7 @@ public enum Metric {
   MEGABYTES_PER_SECOND("throughput", "MB/s", 0),
   FETCHED_MEGABYTES_PER_SECOND("fetched beside it", "MB/s", 0),
   STORE_MEGABYTES_PER_SECOND("a plain reader of the store", "MB/s", 0),
+  STREAM_MEGABYTES_PER_SECOND("a plain TCP stream", "MB/s", 0),
   RECORDS_PER_SECOND("records", "1/s", 0),
   REQUESTS_PER_SECOND("requests", "1/s", 0),
   STOP_SECONDS("stop", "s", 1),
@@ -25,6 +26,7 @@ public enum Metric {
   CALM_P99_MS("latency p99 without them", "ms", 3),
   P999_MS("latency p99.9", "ms", 3),
   P99_DRIFT("latency p99, last sixth", "/ first sixth", 2),
+  RPO_P50_MS("rpo_ms p50", "ms", 0),
   GAP_P50_MS("gap p50", "ms", 0),
   GAP_P99_MS("gap p99", "ms", 0, 99),
   GAP_MAX_MS("gap max", "ms", 0, 100),
@@ -34,6 +36,7 @@ public enum Metric {
   ALLOCATED_PER_REQUEST("heap allocated", "B/request", 0),
   ADDED_MB("memory for them (RSS)", "MB", 0),
   RSS_MB("memory (RSS)", "MB", 0),
+  ORDINARY_RSS_MB("with ordinary partitions (RSS)", "MB", 0),
   PEAK_RSS_MB("peak memory (RSS)", "MB", 0),
   CLIENT_CPU_PERCENT("client CPU", "% of a core", 0);
 
