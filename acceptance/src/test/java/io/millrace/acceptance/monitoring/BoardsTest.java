@@ -4,8 +4,10 @@ import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.LinkedNode;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +32,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -40,9 +44,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @OnlyMillrace
 class BoardsTest {
 
+  @AutoClose private static final LinkedNode SOURCE = new LinkedNode();
+
   @RegisterExtension
   static final LocalCluster CLUSTER =
-      new LocalCluster(Suite.scratchDirectory("boards").resolve("nodes"));
+      new LocalCluster(
+          Suite.scratchDirectory("boards").resolve("nodes"),
+          "link.remote.source.bootstrap.servers=" + SOURCE.node.bootstrap());
 
   private static final long HOUR_MS = 3_600_000;
   private static final Pattern SAMPLE = Pattern.compile("(?m)^(\\w+)(?:\\{(.*)})? \\S+$");
@@ -54,6 +62,9 @@ class BoardsTest {
 
   @BeforeAll
   static void start() throws IOException {
+    SOURCE.start();
+    SOURCE.clients().topic("mirrored", 3);
+    CLUSTER.millrace("link", "create", "source", "--execute");
     clients = new Clients(CLUSTER.bootstrap());
     load = new SteadyLoad(clients, Suite.unique("orders"));
     prometheus =
@@ -84,6 +95,15 @@ class BoardsTest {
     assertThat(panels).hasSizeGreaterThan(40);
 
     Await.until("every panel has data", () -> empty(panels), List::isEmpty);
+  }
+
+  @Test
+  void everyPanelOfTheLinkDashboardHasData() throws IOException {
+    Path file = Suite.basedir().resolve("../cli/src/distribution/config/grafana/links.json");
+    assertThat(new ObjectMapper().readTree(file.toFile()).findValuesAsText("expr"))
+        .isNotEmpty()
+        .allSatisfy(
+            query -> Await.until(query, () -> prometheus().query(query), BoardsTest::hasNumber));
   }
 
   private static List<Panel> empty(List<Panel> panels) throws IOException {
