@@ -1,17 +1,19 @@
 package io.millrace.cli.link;
 
-import io.millrace.cli.command.ExitCode;
-import picocli.CommandLine.Option;
-import io.millrace.cli.command.Json;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Command;
-import io.millrace.cli.command.Console;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkClient;
 import io.millrace.admin.link.LinkOperations;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// `millrace link drop-lease`.
-@Command(name = "drop-lease", description = "Accept writes without a lease, after the two other clusters are lost.")
+@Command(
+    name = "drop-lease",
+    description = "Accept writes without a lease, after the two other clusters are lost.")
 final class LinkDropLease extends LinkCommand {
   @Parameters(paramLabel = "LINK", description = "The name of the link.")
   String name = "";
@@ -35,7 +37,12 @@ final class LinkDropLease extends LinkCommand {
     } else if (plan.topics().isEmpty()) {
       print("No topic of this cluster needs a lease of link " + name + ".");
     } else {
-      print("link " + name + (execute ? ": dropped" : ": --execute drops") + " the lease of " + String.join(", ", plan.topics()));
+      print(
+          "link "
+              + name
+              + (execute ? ": dropped" : ": --execute drops")
+              + " the lease of "
+              + String.join(", ", plan.topics()));
       print("  warning: if the other clusters are still running, two clusters can accept writes.");
     }
     return ExitCode.OK;
