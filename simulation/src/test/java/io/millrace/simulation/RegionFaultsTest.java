@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.simulation.scene.IsolationScenes;
 import io.millrace.simulation.scene.RegionScenes;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +39,11 @@ class RegionFaultsTest {
       })
   void clientsReachEveryBrokerDuringAFailure(String scene) {
     RUNS.call(IsolationScenes.class, scene, new Class<?>[0]);
+  }
+
+  @Test
+  void healthLocatesADedicatedController() {
+    RUNS.call(RegionScenes.class, "healthLocatesADedicatedController", new Class<?>[0]);
   }
 
   @ParameterizedTest

@@ -3,12 +3,23 @@ package io.millrace.simulation.scene;
 import static io.millrace.simulation.SteadyCluster.SECOND;
 import static io.millrace.simulation.scene.Stage.check;
 
+import io.millrace.admin.api.KafkaTransport;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.health.HealthReport;
+import io.millrace.admin.health.RegionLoss;
+import io.millrace.admin.health.VoterRacks;
 import io.millrace.runtime.virtual.Link;
 import io.millrace.simulation.SteadyCluster;
+import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.producer.SteadyClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Three nodes under load, in three regions 120 ms apart. Each leads one partition. These scenes
 /// need the simulator's class loader.
@@ -103,6 +114,50 @@ public final class RegionScenes {
     RegionScenes scene = new RegionScenes(1);
     scene.cutWithoutFencing();
     check(scene.stage.cluster.fewestInSync() == 3, "an ISR has shrunk");
+  }
+
+  public static void healthLocatesADedicatedController() {
+    var stage = new SteadyCluster(4, "nodes=3 regions=3", Map.of());
+    stage.cluster.nodes().getFirst().configure(Map.of("broker.rack", "eu/a"));
+    stage
+        .cluster
+        .nodes()
+        .getLast()
+        .configure(
+            Map.of(
+                "process.roles",
+                "controller",
+                "broker.rack",
+                "ap/a",
+                "listeners",
+                "CONTROLLER://n3:9093",
+                "listener.security.protocol.map",
+                "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"));
+    stage.cluster.startAll();
+    stage.await("the cluster forms", stage.cluster::allReady);
+    stage.world.runFor(2 * SECOND);
+
+    VoterRacks voters = read(stage, VoterRacks.OPERATION);
+    check(voters.racks().equals(Map.of(3, "ap/a")), voters.toString());
+    HealthReport health = read(stage, HealthReport.OPERATION);
+    check(health.regionLoss().contains(new RegionLoss("ap", "yes")), health.toString());
+  }
+
+  private static <R> R read(SteadyCluster stage, Operation<NoParameters, R> operation) {
+    var machine = stage.world.node("operator");
+    var client =
+        new ClusterClient(
+            machine,
+            machine.loops().getFirst(),
+            "operator",
+            stage.cluster.bootstrap().subList(0, 1));
+    var response = new CompletableFuture<ApiMessage>();
+    var request = KafkaTransport.read(operation, new NoParameters());
+    client
+        .loop()
+        .execute(() -> client.toAny(ApiKeys.DESCRIBE_CONFIGS, request, response::complete));
+    return KafkaTransport.response(
+        operation, (DescribeConfigsResponseData) stage.world.await(response, 10 * SECOND));
   }
 
   /// Cuts the link between the two nodes that are not the active controller, and waits 5 s.
