@@ -22,7 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -91,6 +93,9 @@ public final class ControllerHost implements AutoCloseable {
   private final DelegationTokenCache tokens;
   private final List<AutoCloseable> policies = new ArrayList<>();
   private volatile boolean closed;
+
+  /// Logged once each, because a refused broker retries ten times a second.
+  private final Set<Integer> refusedBrokers = ConcurrentHashMap.newKeySet();
 
   private ControllerHost(
       int nodeId,
@@ -309,7 +314,9 @@ public final class ControllerHost implements AutoCloseable {
           "Broker "
               + request.brokerId()
               + " cannot join: it does not support cluster links and would accept writes to mirror topics. Upgrade it.";
-      LOG.warn(reason);
+      if (refusedBrokers.add(request.brokerId())) {
+        LOG.warn(reason);
+      }
       return CompletableFuture.failedFuture(new UnsupportedVersionException(reason));
     }
     BrokerSessions.endFormerProcess(controller, request, time, sessionTimeoutNanos);
