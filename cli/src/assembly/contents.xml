@@ -33,6 +33,12 @@
       <directory>${project.basedir}/../docs</directory>
       <outputDirectory>docs</outputDirectory>
     </fileSet>
+    <!-- `millrace demo commerce` compiles and runs these sources. -->
+    <fileSet>
+      <directory>${project.basedir}/../examples</directory>
+      <outputDirectory>examples</outputDirectory>
+      <excludes><exclude>*/target/**</exclude></excludes>
+    </fileSet>
     <!-- Native libraries outside their jars, where they need no search and no extraction. -->
     <fileSet>
       <directory>${project.build.directory}/native</directory>

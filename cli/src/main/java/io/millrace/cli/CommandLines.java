@@ -13,6 +13,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.completion.CompletionCommand;
 import io.millrace.cli.connect.ConnectCommands;
 import io.millrace.cli.demo.DemoCommand;
+import io.millrace.cli.demo.commerce.CommerceDemo;
 import io.millrace.cli.demo.regions.RegionsDemo;
 import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.link.LinkCommands;
@@ -156,7 +157,9 @@ final class CommandLines {
       case "profile" -> ProfileCommands.commandLine(console);
       case "completion" -> new CompletionCommand(console, () -> commandLine(console, ""));
       case "demo" ->
-          new CommandLine(new DemoCommand(console)).addSubcommand(new RegionsDemo(console));
+          new CommandLine(new DemoCommand(console))
+              .addSubcommand(new RegionsDemo(console))
+              .addSubcommand(new CommerceDemo(console));
       case "log" -> LogCommands.commandLine(console);
       case "doctor" -> new DoctorCommand(console);
       case "aot-train" -> new AotTrainCommand(console, Main.class);

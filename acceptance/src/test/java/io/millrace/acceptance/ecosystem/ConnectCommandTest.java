@@ -8,7 +8,6 @@ import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
-import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// `millrace connect` with Kafka's file connectors, which it fetches by their coordinates.
-@Smoke
 @OnlyMillrace
 class ConnectCommandTest {
   @RegisterExtension
@@ -43,6 +41,7 @@ class ConnectCommandTest {
                 BROKER.bootstrap(),
                 "--dir=" + HOME,
                 "--listener=127.0.0.1:0",
+                "--set=plugin.discovery=service_load",
                 "--plugin=org.apache.kafka:connect-file:4.3.1")
             .start();
     String log =

@@ -31,7 +31,7 @@ public final class OpenSearchServer implements AutoCloseable {
         Program.ofJava(
                 List.of("-Xmx384m", "--add-modules", "jdk.incubator.vector"),
                 jars.resolve("*").toString(),
-                Suite.basedir().resolve("clients/opensearch/OpenSearchNode.java").toString(),
+                Suite.basedir().resolve("../examples/opensearch/OpenSearchNode.java").toString(),
                 Suite.scratchDirectory("opensearch").toString(),
                 Integer.toString(port))
             .start();

@@ -35,6 +35,11 @@ public final class LocalCluster {
     return new LocalCluster(console, directory);
   }
 
+  /// The cluster that was started in this directory.
+  public static LocalCluster in(Console console, Path directory) {
+    return new LocalCluster(console, directory);
+  }
+
   public String bootstrap() {
     return ClusterState.load(directory).bootstrap();
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param pid the process id
 /// @param started when it started, in the operating system's own form; compared, never read
-record OsProcess(long pid, String started) {
+public record OsProcess(long pid, String started) {
 
   /// What a process does right now.
   enum State {
@@ -25,7 +25,7 @@ record OsProcess(long pid, String started) {
   }
 
   /// The process with this pid, as it is now; gone if there is none.
-  static OsProcess of(long pid) {
+  public static OsProcess of(long pid) {
     String started = startTime(pid);
     return new OsProcess(pid, started == null ? "" : started);
   }
@@ -45,12 +45,12 @@ record OsProcess(long pid, String started) {
     };
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     return state() != State.GONE;
   }
 
   /// Sends a signal by its name without SIG, such as `STOP`.
-  void signal(String name) {
+  public void signal(String name) {
     try {
       // The shell's own kill: the program of that name is not installed everywhere.
       var process =
@@ -69,7 +69,7 @@ record OsProcess(long pid, String started) {
   /// Waits until the process is gone.
   ///
   /// @return false if it still runs after `timeoutMs`
-  boolean awaitEnd(long timeoutMs) throws InterruptedException {
+  public boolean awaitEnd(long timeoutMs) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
     while (isAlive()) {
       if (System.nanoTime() - deadline > 0) {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /// How many orders were acknowledged when, how long the slowest of them took, and what was done to
 /// the nodes meanwhile. Any thread; times in nanoseconds of one clock.
-final class Timeline {
+public final class Timeline {
   private static final long STEP_NS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final double STEP_SECONDS = 0.25;
 
@@ -21,11 +21,11 @@ final class Timeline {
   private long[] slowestNs = new long[256];
   private int steps;
 
-  Timeline(long startNs) {
+  public Timeline(long startNs) {
     this.startNs = startNs;
   }
 
-  synchronized void onAck(long sentNs, long nowNs) {
+  public synchronized void onAck(long sentNs, long nowNs) {
     int step = (int) Math.min(MOST_STEPS, Math.max(0, nowNs - startNs) / STEP_NS);
     if (step == MOST_STEPS) {
       return;
@@ -41,23 +41,23 @@ final class Timeline {
   }
 
   /// Something was done to a node.
-  synchronized void mark(String text, long nowNs) {
+  public synchronized void mark(String text, long nowNs) {
     marks.add(new TimePlot.Mark((nowNs - startNs) / 1e9, text));
   }
 
-  synchronized List<TimePlot.Mark> marks() {
+  public synchronized List<TimePlot.Mark> marks() {
     return List.copyOf(marks);
   }
 
   /// Orders acknowledged a second. The last step is not over, and left out.
-  synchronized TimePlot throughput() {
+  public synchronized TimePlot throughput() {
     double[] values = new double[Math.max(0, steps - 1)];
     Arrays.setAll(values, step -> acknowledged[step] / STEP_SECONDS);
     return new TimePlot("Orders a second", false, STEP_SECONDS, values, marks());
   }
 
   /// Milliseconds from sending to the acknowledgement; nothing where none came.
-  synchronized TimePlot latency() {
+  public synchronized TimePlot latency() {
     double[] values = new double[Math.max(0, steps - 1)];
     Arrays.setAll(values, step -> acknowledged[step] == 0 ? Double.NaN : slowestNs[step] / 1e6);
     return new TimePlot("Milliseconds", true, STEP_SECONDS, values, marks());
