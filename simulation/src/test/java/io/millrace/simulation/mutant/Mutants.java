@@ -26,6 +26,7 @@ final class Mutants {
     return Stream.of(
             ReplicationMutants.all(),
             RegionMutants.all(),
+            LinkMutants.all(),
             LogMutants.all(),
             JournalMutants.all(),
             ControlMutants.all(),
@@ -43,6 +44,7 @@ final class Mutants {
   static List<Mutant> few() {
     return all().stream()
         .filter(mutant -> FEW.contains(mutant.name()) || mutant.scenario().startsWith(Garden.SCENE))
+        .filter(mutant -> !mutant.name().startsWith(LinkMutants.PREFIX))
         .toList();
   }
 }

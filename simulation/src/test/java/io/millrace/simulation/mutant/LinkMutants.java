@@ -1,0 +1,108 @@
+package io.millrace.simulation.mutant;
+
+import static io.millrace.simulation.mutant.Edit.in;
+import static io.millrace.simulation.mutant.Edit.inKafka;
+
+import java.util.List;
+import java.util.Set;
+
+/// Bugs of cluster links, most of which other mirroring systems have had.
+final class LinkMutants {
+
+  static final String PREFIX = "links: ";
+
+  private static final String HALF_MIRRORED =
+      "ClosedCutScenes.aHalfMirroredTransactionIsNeitherReadNorCompactedNorKept";
+  private static final String OFFSETS = "MirrorScenes.topicsPartitionsSettingsAndOffsetsFollow";
+  private static final String LIMITS = "replication.partition.LinkLimits";
+
+  private LinkMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        scene(
+            "a colliding producer id is taken for a retry",
+            "SwitchScenes.aRetryIsDroppedButAnotherProducerWithTheSameIdIsStored",
+            in("replication.partition.PromotedProducers", "beforeAppend")
+                .takes("hasProducerId", false)),
+        scene(
+            "the mirror's leader epoch is below the source's",
+            "MirrorScenes.aMirrorHasTheSameBatchesAfterElectionsOnBothSides",
+            inKafka("controller.LinkRecords", "change").passes(0, "assign"),
+            in("linking.mirror.MirrorShard", "raiseEpoch").isEmpty()),
+        scene(
+            "a switch ignores that the source topic was re-created",
+            "MirrorScenes.aRecreatedSourceTopicStopsItsMirrorAndDestroysNothing",
+            in("linking.operation.LinkChanges", "planSwitch").takes("isEmpty", true)),
+        scene(
+            "a retention gap at the source is not recognized",
+            "MirrorScenes.onlyTheSourceMovesTheLogStart",
+            in("linking.mirror.Truncation", "toSourceStart").takes("longValue", 0L)),
+        scene(
+            "the mirror deletes what the source still has",
+            OFFSETS,
+            in("linking.mirror.MirrorShard", "assign").misreads("sourceStart", 1L)),
+        scene(
+            "healing keeps a log that was compacted in favor of its tail",
+            "LinkStorageScenes.healingRestoresAValueThatTheTailHadReplaced",
+            in("replication.partition.FollowerReplica", "decideCut").takes("compact", false)),
+        scene(
+            "a truncated tail returns from tiered storage",
+            "LinkStorageScenes.remoteSegmentsAreMirroredAndATieredTailIsSaved",
+            in("replication.partition.PartitionTier", "skipCheck").isEmpty()),
+        scene(
+            "records that the source lost are truncated without a report",
+            "ClosedCutScenes.recordsThatTheSourceLostAreSavedAndTheCutStartsAgain",
+            in("linking.tail.TailSaver", "copy").takes("records", 0L)),
+        scene(
+            "group offsets pass the log end",
+            OFFSETS,
+            in("linking.sync.GroupSync", "within").takes("endOffset", Long.MAX_VALUE),
+            in("linking.atomicity.OffsetGate", "within")
+                .takes("PartitionCut.offset", Long.MAX_VALUE)),
+        scene(
+            "group offsets overwrite a live group",
+            OFFSETS,
+            in("linking.sync.OffsetImporter", "consumesHere").returns(false)),
+        scene(
+            "a cluster mirrors a copy of its own topic",
+            "MirrorScenes.operatorMistakesAreRefusedWithTheirReason",
+            in("linking.sync.TopicSelection", "obstacle").isEmpty()),
+        scene(
+            "a half-mirrored transaction keeps its marker",
+            HALF_MIRRORED,
+            in("linking.atomicity.MirrorLeaders", "findTarget")
+                .takes("PartitionCut.offset", Long.MAX_VALUE)),
+        scene(
+            "readers and compaction pass the cut", HALF_MIRRORED, in(LIMITS, "holdLog").isEmpty()),
+        scene(
+            "a failover does not wait for the lease",
+            "LeaseScenes.aFailoverEndsTheLeaseOfAPrimaryThatStillReachesTheWitness",
+            in("linking.lease.LeaseCoordinator", "hasExpired").returns(true)),
+        seeded(
+                "a failover aborts per partition",
+                2,
+                in("linking.atomicity.CutFailover", "advance").takes("noneMatch", true))
+            .caught(1, Set.of("TransactionsStayWhole", "GroupsSkipNothing")),
+        seeded(
+                "a failover keeps outdated group offsets",
+                2,
+                in("linking.cut.ClosedCut", "applyGroupOffsets").isEmpty())
+            .caught(1, Set.of("GroupsSkipNothing")),
+        seeded(
+                "a former primary drops its tail",
+                2,
+                in("linking.tail.TailSaver", "copy").takes("records", 0L))
+            .caught(1, Set.of("KeptOrReported")),
+        seeded("a primary ignores its lease", 3, in(LIMITS, "lacksLease").returns(false))
+            .caught(1, Set.of("OneClusterWrites")));
+  }
+
+  private static Mutant scene(String name, String scene, Edit... edits) {
+    return SceneMutants.of(PREFIX + name, scene, edits);
+  }
+
+  private static Mutant seeded(String name, int clusters, Edit edit) {
+    return Mutant.of(PREFIX + name, "nodes=1 seconds=15 faults=none clusters=" + clusters, edit);
+  }
+}
