@@ -27,6 +27,16 @@ public final class Await {
   /// answer.
   public static <T> T until(
       String what, Duration patience, Callable<T> probe, Predicate<? super T> condition) {
+    return until(what, patience, BETWEEN_PROBES, probe, condition);
+  }
+
+  /// The same with a longer pause, for expensive probes.
+  public static <T> T until(
+      String what,
+      Duration patience,
+      Duration pause,
+      Callable<T> probe,
+      Predicate<? super T> condition) {
     long deadline = System.nanoTime() + patience.toNanos();
     while (true) {
       Exception failure = null;
@@ -47,7 +57,7 @@ public final class Await {
         throw new AssertionError(
             "not within " + patience.toSeconds() + " s: " + what + "; last seen: " + seen, failure);
       }
-      LockSupport.parkNanos(BETWEEN_PROBES.toNanos());
+      LockSupport.parkNanos(pause.toNanos());
     }
   }
 

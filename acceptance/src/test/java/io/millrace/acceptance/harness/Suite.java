@@ -113,9 +113,14 @@ public final class Suite {
   /// The same with Kafka's own jars of the release before, which the build copied, in the place of
   /// the pinned ones.
   public static String classPathOfTheReleaseBefore() {
-    Path jars = target().resolve("clients/kafka-4.3");
+    return classPathOfKafka("4.3");
+  }
+
+  /// The same for any release that the build copies.
+  public static String classPathOfKafka(String release) {
+    Path jars = target().resolve("clients/kafka-" + release);
     if (!Files.isDirectory(jars)) {
-      throw new AssertionError("no jars of Apache Kafka 4.3 in " + jars + ": let Maven copy them");
+      throw new AssertionError("no jars of Apache Kafka in " + jars + ": let Maven copy them");
     }
     StringBuilder all = new StringBuilder(jars.resolve("*").toString());
     for (String entry : classPath().split(File.pathSeparator, -1)) {

@@ -1,0 +1,163 @@
+package io.millrace.acceptance.rolling;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Clients;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/// Continuous load on a [RollingCluster]. An idempotent producer writes numbers, and a consumer
+/// group copies them to another topic in transactions. Every fifth transaction is aborted.
+public final class Pipeline implements AutoCloseable {
+
+  public static final String INPUT = "input";
+  private static final String OUTPUT = "output";
+  private static final int PARTITIONS = 3;
+  private static final int BATCH = 30;
+  private static final int TIMEOUT_MS = (int) RollingCluster.PATIENCE.toMillis();
+
+  private final RollingCluster cluster;
+  private final Producer<String, String> source;
+  private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
+  private final AtomicInteger acknowledged = new AtomicInteger();
+  private final AtomicInteger copied = new AtomicInteger();
+  private final Future<?> producing;
+  private final Future<?> copying;
+  private volatile boolean finishing;
+  private volatile boolean closed;
+
+  /// Returns when the first records have been copied.
+  public Pipeline(RollingCluster cluster) {
+    this.cluster = cluster;
+    cluster.awaitInSync();
+    var topics =
+        Stream.of(INPUT, OUTPUT).map(name -> new NewTopic(name, PARTITIONS, (short) 3)).toList();
+    Clients.get(cluster.clients().admin().createTopics(topics).all());
+    source = cluster.clients().producer("linger.ms", 5);
+    producing = threads.scheduleWithFixedDelay(this::produce, 0, 500, TimeUnit.MILLISECONDS);
+    copying = threads.submit(this::copy);
+    awaitProgress();
+  }
+
+  /// Replaces the nodes in turn, and requires progress after each.
+  public void roll(List<Integer> nodes, Software software) {
+    for (int id : nodes) {
+      cluster.stop(id);
+      cluster.start(id, software);
+      awaitProgress();
+      System.out.println("replaced node " + id + " after " + copied + " records");
+    }
+  }
+
+  private synchronized void produce() {
+    if (!finishing) {
+      IntStream.range(acknowledged.get(), acknowledged.get() + BATCH)
+          .mapToObj(n ->
+              source.send(new ProducerRecord<>(INPUT, n % PARTITIONS, null, Integer.toString(n))))
+          .toList()
+          .forEach(Clients::get);
+      acknowledged.addAndGet(BATCH);
+    }
+  }
+
+  private void copy() {
+    try (var consumer =
+            cluster.clients().consumer("group.id", "copy", "isolation.level", "read_committed");
+        var producer =
+            cluster
+                .clients()
+                .producer(
+                    "transactional.id",
+                    "copy",
+                    "linger.ms",
+                    5,
+                    "transaction.timeout.ms",
+                    TIMEOUT_MS,
+                    "max.block.ms",
+                    TIMEOUT_MS)) {
+      producer.initTransactions();
+      consumer.subscribe(List.of(INPUT));
+      int transactions = 0;
+      while (!closed) {
+        var records = consumer.poll(Duration.ofMillis(500));
+        if (records.isEmpty()) {
+          continue;
+        }
+        producer.beginTransaction();
+        records.forEach(
+            it -> producer.send(new ProducerRecord<>(OUTPUT, it.partition(), null, it.value())));
+        producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
+        producer.flush();
+        if (++transactions % 5 == 0) {
+          producer.abortTransaction();
+          consumer
+              .committed(consumer.assignment())
+              .forEach((partition, offset) ->
+                  consumer.seek(partition, offset == null ? 0 : offset.offset()));
+        } else {
+          producer.commitTransaction();
+          copied.addAndGet(records.count());
+        }
+      }
+    }
+  }
+
+  private void awaitProgress() {
+    awaitCopied(acknowledged.get() + 2 * BATCH);
+  }
+
+  private void awaitCopied(int count) {
+    Await.until(
+        count + " records are copied",
+        RollingCluster.PATIENCE,
+        copied::get,
+        now -> now >= count || producing.isDone() || copying.isDone());
+    Stream.of(producing, copying).filter(Future::isDone).forEach(Clients::get);
+  }
+
+  /// Ends the load, and checks that both topics have every acknowledged record once and in order.
+  public void verify() {
+    synchronized (this) {
+      finishing = true;
+    }
+    awaitCopied(acknowledged.get());
+    closed = true;
+    Clients.get(copying);
+    List<String> expected =
+        IntStream.range(0, acknowledged.get())
+            .boxed()
+            .sorted(Comparator.comparing(n -> n % PARTITIONS))
+            .map(String::valueOf)
+            .toList();
+    for (String topic : List.of(INPUT, OUTPUT)) {
+      // The last transaction's markers may still be in flight.
+      Await.untilAsserted(
+          topic + " is complete",
+          () ->
+              assertThat(cluster.clients().readAll(topic, "isolation.level", "read_committed"))
+                  .extracting(ConsumerRecord::value)
+                  .isEqualTo(expected));
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    threads.shutdownNow();
+    source.close(Duration.ZERO);
+    threads.close();
+  }
+}
