@@ -1,15 +1,17 @@
-"""follow.py BOOTSTRAP TOPIC [CONSUMER_SETTING=VALUE...]
+"""follow.py BOOTSTRAP TOPIC
 
 One librdkafka producer and one consumer, which run until the process is killed. Writes a number,
 waits until it has read it back, commits, prints it, and continues with the next.
+Pauses while the working directory has a file named "pause".
 """
 import itertools
+import os
 import sys
 import time
 
 from confluent_kafka import Consumer, Producer
 
-bootstrap, topic, *settings = sys.argv[1:]
+bootstrap, topic = sys.argv[1:]
 common = {"bootstrap.servers": bootstrap, "reconnect.backoff.max.ms": 1000}
 producer = Producer({**common, "enable.idempotence": True})
 consumer = Consumer({
@@ -17,7 +19,6 @@ consumer = Consumer({
     "group.id": topic,
     "auto.offset.reset": "earliest",
     "enable.auto.commit": False,
-    **dict(setting.split("=") for setting in settings),
 })
 consumer.subscribe([topic])
 
@@ -38,3 +39,6 @@ for number in map(str, itertools.count()):
             consumer.commit(message)
             print(value, flush=True)
     time.sleep(0.1)
+    while os.path.exists("pause"):
+        print("paused", file=sys.stderr, flush=True)
+        time.sleep(0.2)

@@ -11,6 +11,7 @@ import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
@@ -62,7 +63,7 @@ class ClientsFollowTest {
         var consumer = new GroupMember(clients, "orders", "consumer");
         var _ = startCounter(name, "classic", state);
         var _ = startCounter(name, "streams", state);
-        var librdkafka = startLibrdkafka(name);
+        var librdkafka = startLibrdkafka(name, state);
         var producer = clients.producer();
         var transactional = clients.producer("transactional.id", "payer")) {
       List<String> before = send(producer, "before");
@@ -73,7 +74,13 @@ class ClientsFollowTest {
       awaitCounts(east, RECORDS);
       awaitProgress(librdkafka);
 
+      if (kind == Switch.DISASTER) {
+        // The client waits for each of its records, so the failover must not lose one.
+        Files.createFile(state.resolve("pause"));
+        Await.until("librdkafka pauses", librdkafka::err, it -> it.contains("paused"));
+      }
       switchOver(kind);
+      Files.deleteIfExists(state.resolve("pause"));
       name.moveTo(west);
 
       List<String> after = send(producer, "after");
@@ -95,7 +102,7 @@ class ClientsFollowTest {
       assertThat(read).containsOnlyOnce("0");
       assertThat(Topics.values(west.clients(), "numbers"))
           .doesNotHaveDuplicates()
-          .containsAll(kind == Switch.PLANNED ? read : List.of(read.getLast()));
+          .containsAll(read);
     }
   }
 
@@ -117,6 +124,7 @@ class ClientsFollowTest {
         it -> !it.isEmpty());
     for (String topic :
         List.of(
+            "numbers",
             "payments",
             "count-classic",
             "count-streams",
@@ -176,13 +184,14 @@ class ClientsFollowTest {
   }
 
   /// `acceptance.python` selects another interpreter, and with it another librdkafka.
-  private static Program.Running startLibrdkafka(BootstrapName name) {
+  private static Program.Running startLibrdkafka(BootstrapName name, Path directory) {
     return Program.ofSystem(
             System.getProperty("acceptance.python", "/usr/bin/python3"),
             "python3-confluent-kafka",
             Suite.basedir().resolve("clients/python/follow.py").toString(),
             name.address(),
             "numbers")
+        .in(directory)
         .start();
   }
 
