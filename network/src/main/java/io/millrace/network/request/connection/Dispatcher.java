@@ -41,6 +41,9 @@ final class Dispatcher {
 
   private static final int FIRST_METADATA_WITH_ERROR = 13;
 
+  /// Limits the rate at which clients reconnect while their bootstrap name still leads here.
+  private static final long REBOOTSTRAP_DELAY_NANOS = 500_000_000;
+
   private final WireConnection connection;
   private final RequestPath path;
   private final ListenerSettings listener;
@@ -148,13 +151,22 @@ final class Dispatcher {
   /// Only Metadata can carry the error (KIP-1102). Clients that do not act on it bootstrap again
   /// once all their connections are closed (KIP-899).
   private void requireRebootstrap(ApiTable.Row row, short version) {
-    if (row.api() == ApiKeys.METADATA && version >= FIRST_METADATA_WITH_ERROR) {
-      respondUndecoded(
-          row,
-          version,
-          new MetadataResponseData().setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
+    if (row.api() != ApiKeys.METADATA || version < FIRST_METADATA_WITH_ERROR) {
+      connection.close();
+      return;
     }
-    connection.close();
+    MessageAnswer answer = enqueueUndecoded(row, version);
+    connection
+        .loop()
+        .schedule(
+            REBOOTSTRAP_DELAY_NANOS,
+            () -> {
+              if (!connection.isClosed()) {
+                answer.respond(
+                    new MetadataResponseData().setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
+                connection.close();
+              }
+            });
   }
 
   private @Nullable String refusal(
@@ -181,11 +193,11 @@ final class Dispatcher {
         .context()
         .warn(LOG, "refusing {} v{} from {}: {}", row.api(), version, connection.id(), refusal);
     readHeader(row, connection.context().reader().reset(bytes, start, size), version);
-    respondUndecoded(row, version, error.data());
+    enqueueUndecoded(row, version).respond(error.data());
   }
 
-  /// Responds to the request whose header was read last.
-  private void respondUndecoded(ApiTable.Row row, short version, ApiMessage response) {
+  /// Queues the response to the request whose header was read last.
+  private MessageAnswer enqueueUndecoded(ApiTable.Row row, short version) {
     MessageAnswer answer =
         new MessageAnswer(
             connection,
@@ -196,7 +208,7 @@ final class Dispatcher {
             null);
     answer.decode();
     connection.responses().add(answer);
-    answer.respond(response);
+    return answer;
   }
 
   private void handleWire(
