@@ -6,8 +6,8 @@ import org.opensearch.node.InternalSettingsPreparer;
 import org.opensearch.node.Node;
 import org.opensearch.plugins.PluginInfo;
 
-/// A single OpenSearch node on the loopback address, from the jars that Maven has: the registry has no
-/// distribution. Its security plugin is not there, so it asks nobody for a password.
+/// A single OpenSearch node on the loopback address, from the jars that Maven has: the registry has
+/// no distribution. Its security plugin is not there, so it asks nobody for a password.
 ///
 /// Arguments: an empty directory and a port.
 final class OpenSearchNode extends Node {

@@ -118,16 +118,35 @@ class DeliveryWindowTest {
     assertThat(window.ranges().start()).isEqualTo(10);
   }
 
-/// The node's fuzzer rarely gets as far as a valid session with locks.
-@Test void randomAcknowledgementsAreAppliedWholeOrChangeNothing() { SplittableRandom random = new SplittableRandom(1);
-for (int i = 0; i < 20_000; i++) { now += SECOND / 10; acquire("m" + random.nextInt(2), window.ranges().end() + random.nextInt(9));
-List.copyOf(window.ranges().archiving()).forEach(range -> window.archive(range, true)); window.takeChanges();
-List<Acknowledgement> batches = Stream.generate(() -> randomBatch(random)).limit(random.nextInt(1, 3)).toList();
-if (Acknowledgement.areWellFormed(batches, true) && window.acknowledge("m0", batches, now) != Errors.NONE) { assertThat(window.hasChanges()).isFalse(); } }
-var totals = window.totals(); assertThat(totals.accepted()).isPositive();
-assertThat(totals.accepted() + totals.deadLettered()).isLessThanOrEqualTo(totals.delivered() - totals.redelivered()); }
+  /// The node's fuzzer rarely gets as far as a valid session with locks.
+  @Test
+  void randomAcknowledgementsAreAppliedWholeOrChangeNothing() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 0; i < 20_000; i++) {
+      now += SECOND / 10;
+      acquire("m" + random.nextInt(2), window.ranges().end() + random.nextInt(9));
+      List.copyOf(window.ranges().archiving()).forEach(range -> window.archive(range, true));
+      window.takeChanges();
+      List<Acknowledgement> batches =
+          Stream.generate(() -> randomBatch(random)).limit(random.nextInt(1, 3)).toList();
+      if (Acknowledgement.areWellFormed(batches, true)
+          && window.acknowledge("m0", batches, now) != Errors.NONE) {
+        assertThat(window.hasChanges()).isFalse();
+      }
+    }
+    var totals = window.totals();
+    assertThat(totals.accepted()).isPositive();
+    assertThat(totals.accepted() + totals.deadLettered())
+        .isLessThanOrEqualTo(totals.delivered() - totals.redelivered());
+  }
 
-private Acknowledgement randomBatch(SplittableRandom random) { long first = random.nextInt(20) == 0 ? Long.MIN_VALUE : window.ranges().start() + random.nextInt(-2, 102);
-long last = random.nextInt(20) == 0 ? Long.MAX_VALUE : first + random.nextInt(-1, 4);
-return new Acknowledgement(first, last, random.ints(random.nextInt(4), -1, 6).mapToObj(type -> (byte) type).toList()); }
+  private Acknowledgement randomBatch(SplittableRandom random) {
+    long first =
+        random.nextInt(20) == 0
+            ? Long.MIN_VALUE
+            : window.ranges().start() + random.nextInt(-2, 102);
+    long last = random.nextInt(20) == 0 ? Long.MAX_VALUE : first + random.nextInt(-1, 4);
+    return new Acknowledgement(
+        first, last, random.ints(random.nextInt(4), -1, 6).mapToObj(type -> (byte) type).toList());
+  }
 }
