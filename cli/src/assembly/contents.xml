@@ -55,6 +55,16 @@
       <outputDirectory>lib/tools</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>provided</scope>
+      <!-- The scope includes dependencies that are in lib already. These are the large ones. -->
+      <excludes>
+        <exclude>com.fasterxml.jackson.core:*</exclude>
+        <exclude>com.github.luben:*</exclude>
+        <exclude>io.netty:*</exclude>
+        <exclude>org.apache.kafka:kafka-clients</exclude>
+        <exclude>org.apache.logging.log4j:*</exclude>
+        <exclude>org.xerial.snappy:*</exclude>
+        <exclude>software.amazon.awssdk:*</exclude>
+      </excludes>
     </dependencySet>
   </dependencySets>
 </component>

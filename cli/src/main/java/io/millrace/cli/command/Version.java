@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Properties;
+import java.util.stream.Stream;
 
 /// What `--version` prints.
 public final class Version {
@@ -18,6 +19,14 @@ public final class Version {
   /// The version of Kafka's libraries.
   public static String kafka() {
     return property("kafka");
+  }
+
+  /// From git in a checkout, else from `git archive`.
+  private static String commit() {
+    return Stream.of(property("commit"), property("archived.commit"))
+        .filter(commit -> commit.matches("[0-9a-f]{7,}(-dirty)?"))
+        .findFirst()
+        .orElse("unknown");
   }
 
   private static String property(String key) {
@@ -36,7 +45,7 @@ public final class Version {
   /// Millrace's version, the Kafka protocol's, the Java runtime's.
   public static List<String> lines() {
     return List.of(
-        "millrace " + millrace(),
+        "millrace " + millrace() + " (commit " + commit() + ")",
         "Kafka protocol " + property("kafka"),
         "Java " + System.getProperty("java.vm.version") + ", " + System.getProperty("java.vendor"));
   }

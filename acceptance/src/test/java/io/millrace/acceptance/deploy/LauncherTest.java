@@ -1,0 +1,109 @@
+package io.millrace.acceptance.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.FreePorts;
+import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Smoke;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The JVM options and environment variables that reach a node.
+@OnlyMillrace
+class LauncherTest {
+  @TempDir Path directory;
+
+  @Smoke
+  @ParameterizedTest
+  @CsvSource({
+    "MILLRACE_OPTS, -Xmx6g, G1, MaxHeapSize=6442450944",
+    "MILLRACE_OPTS, -Xmx6g -Xmx32m, Serial, MaxHeapSize=33554432",
+    "MILLRACE_OPTS, -Xmx256m -XX:-UseSerialGC, G1, MaxHeapSize=268435456",
+    "MILLRACE_OPTS, @jvm.options, Parallel, MaxHeapSize=1073741824",
+    "JAVA_TOOL_OPTIONS, -XX:+UseG1GC -Xmx256m, G1, MaxHeapSize=268435456",
+    "JAVA_TOOL_OPTIONS, -XX:MaxRAM=8g -XX:MaxRAMPercentage=75, G1, MaxHeapSize=6442450944",
+    "JDK_JAVA_OPTIONS, -XX:+UseZGC -XX:MaxDirectMemorySize=1m, Z, MaxDirectMemorySize=1048576",
+    "_JAVA_OPTIONS, -XX:MaxHeapSize=1073741824, G1, MaxHeapSize=1073741824",
+    "KAFKA_HEAP_OPTS, -Xms512M -Xmx512M, Serial, InitialHeapSize=536870912",
+    "KAFKA_OPTS, -Xmx1G -XX:+UseSerialGC, Serial, MaxHeapSize=1073741824"
+  })
+  void theCollectorFollowsTheHeapAndTheUser(
+      String variable, String options, String collector, String size) throws IOException {
+    Files.writeString(
+        directory.resolve("jvm.options"), "# -Xmx1m\r\n-Xmx1g\r\n-XX:+UseParallelGC\r\n");
+    Program start =
+        Millrace.command("start", "--from-env")
+            .in(directory)
+            .with("MILLRACE_AOT", "off")
+            .with("KAFKA_GC_LOG_OPTS", "-XX:+PrintCommandLineFlags --dry-run")
+            .with(variable, options);
+
+    assertThat(start.run().expectSuccess().out())
+        .contains("-XX:+Use" + collector + "GC", "-XX:" + size + " ", "-XX:-AOTAdapterCaching");
+  }
+
+  @Smoke
+  @Test
+  void variablesApplyOnlyWithFromEnv() throws Exception {
+    int port = FreePorts.chooseOne();
+    Program.Ended ignored = start(port, "--check").run().expectSuccess();
+    assertThat(ignored.err()).contains("--from-env", "CLUSTER_ID, KAFKA_LISTENERS");
+
+    try (Program.Running node = start(port, "--from-env").start();
+        Admin admin = Millrace.admin("127.0.0.1:" + port)) {
+      Await.until(
+          "the cluster id", () -> admin.describeCluster().clusterId().get(), "dev-1"::equals);
+      node.terminate().awaitEnd(Await.PATIENCE).expectSuccess();
+    }
+  }
+
+  private Program start(int port, String flag) {
+    return Millrace.command("start", flag, "--set", "log.dirs=" + directory)
+        .with("CLUSTER_ID", "dev-1")
+        .with("KAFKA_LISTENERS", "PLAINTEXT://127.0.0.1:" + port + ",CONTROLLER://127.0.0.1:0");
+  }
+
+  /// Needs an x86-64 machine.
+  @Test
+  @Tag("long")
+  void theAotCacheWorksOnAnOlderProcessor() throws IOException {
+    Millrace.command("aot-cache").with("MILLRACE_AOT", "on").run().expectSuccess();
+    Program.ofSystem("qemu-x86_64-static", "qemu-user-static", "--version").run().expectSuccess();
+    Path jdk = Path.of(System.getProperty("java.home"));
+    Path emulated = Files.createDirectories(directory.resolve("jdk/bin")).getParent();
+    Files.copy(jdk.resolve("release"), emulated.resolve("release"));
+    String script =
+        "#!/bin/sh\nexec qemu-x86_64-static -cpu Nehalem '%s/bin/java' -XX:AOTMode=on \"$@\"\n";
+    Files.writeString(emulated.resolve("bin/java"), script.formatted(jdk))
+        .toFile()
+        .setExecutable(true);
+
+    Program start =
+        Millrace.command(
+            "start",
+            "--set",
+            "log.dirs=" + directory.resolve("data"),
+            "--set",
+            "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
+    try (Program.Running node =
+        start.with("JAVA_HOME", emulated.toString()).with("MILLRACE_AOT", "on").start()) {
+      Await.until(
+          "the node",
+          Duration.ofMinutes(3),
+          node::err,
+          log -> log.contains("ready on") || !node.isAlive());
+      node.terminate().awaitEnd(Await.PATIENCE).expectSuccess();
+    }
+  }
+}

@@ -1,0 +1,18 @@
+<!-- The archive with a Java runtime. -->
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
+          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+          xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
+  <id>bundle</id>
+  <formats><format>tar.gz</format></formats>
+  <includeBaseDirectory>true</includeBaseDirectory>
+  <baseDirectory>millrace-${project.version}</baseDirectory>
+  <fileSets>
+    <fileSet>
+      <directory>${project.build.directory}/runtime</directory>
+      <outputDirectory>runtime</outputDirectory>
+    </fileSet>
+  </fileSets>
+  <componentDescriptors>
+    <componentDescriptor>src/assembly/contents.xml</componentDescriptor>
+  </componentDescriptors>
+</assembly>
