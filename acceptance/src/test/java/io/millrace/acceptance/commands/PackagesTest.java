@@ -52,7 +52,10 @@ class PackagesTest {
                 .run()
                 .expectSuccess()
                 .out())
-        .contains("0.1.0");
+        .contains("0.1.0")
+        .containsPattern(
+            Files.exists(BUILT.resolve("../../.git")) ? "commit [0-9a-f]{8}" : "commit ");
+    assertRunsOnItsOwnRuntime(directory.resolve("opt/millrace"));
     assertThat(Files.readSymbolicLink(directory.resolve("usr/bin/millrace")))
         .isEqualTo(Path.of("/opt/millrace/bin/millrace"));
     String unit = Files.readString(directory.resolve("lib/systemd/system/millrace.service"));
@@ -70,11 +73,39 @@ class PackagesTest {
   }
 
   @Test
+  void theArchiveWithARuntimeNeedsNoOtherJava() {
+    String unpack = "tar -xzf \"$0\"/millrace_*_linux_*.tar.gz --strip-components 1";
+    Program.ofSystem("sh", "dash", "-c", unpack, BUILT.toString())
+        .in(directory)
+        .run()
+        .expectSuccess();
+
+    assertRunsOnItsOwnRuntime(directory);
+  }
+
+  private void assertRunsOnItsOwnRuntime(Path home) {
+    assertThat(home.resolve("runtime/lib/jspawnhelper")).isExecutable();
+    Program start =
+        Program.of(
+            home.resolve("bin/millrace"),
+            "start",
+            "--set",
+            "log.dirs=" + directory.resolve("data"),
+            "--set",
+            "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
+    try (Program.Running node = start.with("JAVA_HOME", "").with("MILLRACE_AOT", "off").start()) {
+      Await.until("the node", node::err, log -> log.contains("ready on"));
+      assertThat(node.handle().info().command().orElseThrow()).endsWith("/runtime/bin/java");
+      node.terminate().awaitEnd(Await.PATIENCE).expectSuccess();
+    }
+  }
+
+  @Test
   void theContainersNodeServesOnThePublishedPort() throws IOException {
     String steps = Files.readString(DISTRIBUTION.resolve("container/Containerfile"));
     assertThat(DISTRIBUTION.resolve("container/server.properties")).exists();
     assertThat(steps).contains("COPY container/server.properties /etc/millrace/server.properties");
-    assertThat(steps).contains("ENTRYPOINT [\"/opt/millrace/bin/millrace\"]");
+    assertThat(steps).contains("ENTRYPOINT [\"/opt/millrace/container/entrypoint\"]");
 
     List<Integer> ports = FreePorts.choose(3);
     String client = "127.0.0.1:" + ports.get(0);
