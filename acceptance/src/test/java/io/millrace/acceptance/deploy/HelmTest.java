@@ -1,0 +1,218 @@
+package io.millrace.acceptance.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Exclusive;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The chart in a real control plane, with its pods as local processes.
+@OnlyMillrace
+@Exclusive
+class HelmTest {
+  private static final String CHART = Image.DISTRIBUTION.resolve("helm/millrace").toString();
+
+  private static Image image;
+  private static Network network;
+  private static ControlPlane api;
+
+  private final Kubelet kubelet = new Kubelet(api, image, network);
+  private String release = "kafka";
+  private String client = "-b localhost";
+
+  @BeforeAll
+  static void startControlPlane() throws IOException {
+    image = new Image();
+    network = new Network();
+    network.resolve("kubernetes.default.svc.cluster.local", Network.GATEWAY);
+    api = new ControlPlane(network);
+    api.start();
+    for (int i = 0; i < 4; i++) {
+      String node = "metadata: {name: node-%d, labels: {topology.kubernetes.io/zone: zone-%d}}";
+      api.send("POST", "/api/v1/nodes", node.formatted(i, i % 3));
+    }
+  }
+
+  @AfterEach
+  void removeRelease() {
+    kubelet.close();
+    api.helm("uninstall", release, "--ignore-not-found").expectSuccess();
+    Await.untilTrue(
+        "no pod is left",
+        () ->
+            api.send("DELETE", ControlPlane.NAMESPACE + "/pods", "gracePeriodSeconds: 0")
+                .get("items")
+                .isEmpty());
+  }
+
+  @AfterAll
+  static void stopControlPlane() {
+    api.close();
+    network.close();
+    image.close();
+  }
+
+  @Test
+  @Tag("long")
+  void aClusterKeepsItsRecordsThroughARollAndAScaleOut() {
+    installWithRecords(
+        "racks.enabled=true,external.enabled=true,external.allowUnauthenticated=true");
+    assertThat(broker(1).shell("kcat -L -b localhost:9094")).contains(Network.GATEWAY + ":30094");
+
+    List<String> stopped = new ArrayList<>();
+    kubelet.beforeStop =
+        pod -> {
+          assertThat(kubelet.container(pod).shell("kcat -L -b localhost -t orders"))
+              .containsPattern("(?s)(isrs: \\d,\\d,\\d.*){3}");
+          stopped.add(pod);
+        };
+    apply("config.num\\.partitions=2");
+    apply("brokers.replicas=4");
+
+    assertThat(stopped).containsExactly("kafka-broker-2", "kafka-broker-1", "kafka-broker-0");
+    assertThat(admin("broker list")).contains("zone-0", "zone-1", "zone-2", "kafka-broker-3");
+    assertRecords();
+    assertThat(upgrade("brokers.replicas=3").err()).contains("broker drain");
+    assertThat(upgrade("controllers.replicas=1").err()).contains("cannot be lowered");
+    assertThat(upgrade("controllers.separate=true").err()).contains("installed layout");
+  }
+
+  @Test
+  void aColdStartAfterALostVolumeCreatesNoSecondCluster() throws IOException {
+    release = "lost";
+    installWithRecords("brokers.replicas=3");
+    for (String pod : kubelet.pods()) {
+      kubelet.kill(pod);
+    }
+    kubelet.loseVolume("lost-broker-0");
+    kubelet.pending.addAll(List.of("lost-broker-1", "lost-broker-2"));
+    kubelet.until("the empty node waits", () -> broker(0).log().contains("volume is empty"));
+    kubelet.pending.clear();
+    kubelet.awaitRollout("lost-broker");
+
+    assertThat(broker(0).log()).doesNotContain("creating cluster");
+    admin("health --strict --wait");
+    assertRecords();
+  }
+
+  @Test
+  @Tag("long")
+  void aPodWaitsForAMissingBrokerUnlessTheReleaseIsUninstalled() throws IOException {
+    release = "wait";
+    installWithRecords("brokers.replicas=3");
+    kubelet.pending.add("wait-broker-0");
+    kubelet.kill("wait-broker-0");
+    Container waiting = broker(2);
+    api.send("DELETE", ControlPlane.NAMESPACE + "/pods/wait-broker-2", "{}");
+    kubelet.until(
+        "the hook refuses",
+        () -> waiting.shell("cat /tmp/pre-stop.log || true").contains("orders"));
+    waiting.shell("echo more | kcat -P -b localhost -t orders -X acks=all");
+
+    api.helm("uninstall", release).expectSuccess();
+    network.resolve("wait-nodes.streams.svc.cluster.local", null);
+    kubelet.until("all pods stop", () -> kubelet.pods().isEmpty());
+  }
+
+  @Test
+  @Tag("long")
+  void separateControllersWithTlsScramTieringAndTheConsole() throws IOException {
+    release = "secure";
+    client =
+        "-b localhost:9091 -X security.protocol=sasl_ssl -X ssl.ca.location=/mnt/tls/ca.crt"
+            + " -X sasl.mechanism=PLAIN -X sasl.username=millrace"
+            + " -X sasl.password=$(sha256sum </mnt/users/millrace | cut -c -64)";
+    String domain = ".secure-nodes.streams.svc.cluster.local";
+    Path files = image.newVolume();
+    Certificates.create(files, "DNS:*" + domain + ",DNS:localhost");
+    String certificate = Files.readString(files.resolve("node.crt"));
+    String key = Files.readString(files.resolve("node.key"));
+    api.createSecret("tls", Map.of("tls.crt", certificate, "tls.key", key, "ca.crt", certificate));
+    api.createSecret("users", Map.of("millrace", "a\"b\\c $d", "admin", "one,two]\n"));
+    installWithRecords(
+        "controllers.separate=true,tls.secretName=tls,auth.secretName=users,console.enabled=true,"
+            + "external.enabled=true,external.type=LoadBalancer,external.host=secure-broker-{id}"
+            + domain
+            + ",tiering.store=file:/mnt/cold,extraVolumes[0].name=cold,extraVolumes[0].emptyDir.medium=,"
+            + "extraVolumeMounts[0].name=cold,extraVolumeMounts[0].mountPath=/mnt/cold");
+
+    String scram =
+        "millrace topic list -b localhost:9094 --command-config /mnt/chart/client.properties"
+            + " -X sasl.mechanism=SCRAM-SHA-512 -X 'sasl.jaas.config=org.apache.kafka.common.security"
+            + ".scram.ScramLoginModule required username=admin password=\"%s\";' 2>&1 || true";
+    assertThat(broker(0).shell(scram.formatted("one,two]"))).contains("orders");
+    assertThat(broker(0).shell(scram.formatted("wrong"))).containsIgnoringCase("authentication");
+    assertThat(
+            broker(0)
+                .shell("curl -fsS --compressed --cacert /mnt/tls/ca.crt https://localhost:9292/"))
+        .contains("<html");
+    admin("topic create cold -c remote.storage.enable=true");
+
+    apply("config.num\\.partitions=2");
+    kubelet.awaitRollout("secure-controller");
+    assertRecords();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "broker.replicas=3, 'broker'",
+    "controllers.replicas=2, replicas",
+    "brokers.replicas=1, exceeds",
+    "console.enabled=true, requires tls",
+    "external.enabled=true, requires auth",
+    "config.log\\.dirs=/tmp, manages log.dirs"
+  })
+  void unsafeValuesAreRejected(String values, String reason) {
+    Program.Ended ended = upgrade(values);
+    assertThat(ended.exitCode()).isOne();
+    assertThat(ended.err()).contains(reason);
+  }
+
+  private Program.Ended upgrade(String values) {
+    return api.helm(
+        "upgrade",
+        "--install",
+        "--reuse-values",
+        release,
+        CHART,
+        "--set",
+        "image.repository=millrace," + values);
+  }
+
+  private void apply(String values) {
+    upgrade(values).expectSuccess();
+    kubelet.awaitRollout(release + "-broker");
+  }
+
+  private void installWithRecords(String values) {
+    apply("config.num\\.partitions=3," + values);
+    broker(0).shell("seq 1000 | kcat -P -m 30 -t orders " + client);
+  }
+
+  private void assertRecords() {
+    assertThat(broker(0).shell("kcat -C -e -m 30 -t orders " + client).lines().distinct())
+        .hasSize(1000);
+  }
+
+  private Container broker(int id) {
+    return kubelet.container(release + "-broker-" + id);
+  }
+
+  private String admin(String command) {
+    return broker(0).shell("/mnt/chart/admin " + command);
+  }
+}

@@ -1,0 +1,135 @@
+package io.millrace.acceptance.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Runs the command, variables, volumes, probes and stop hook of a pod's specification.
+final class Pod implements AutoCloseable {
+  private final ControlPlane api;
+  private final JsonNode manifest;
+  private final JsonNode spec;
+  private final Network.Host host;
+  private final Container container;
+  private Program.Running preStop;
+  private boolean started;
+
+  /// @param claim the directory of its persistent volume
+  Pod(ControlPlane api, Image image, Network network, JsonNode manifest, Path claim)
+      throws IOException {
+    this.api = api;
+    this.manifest = manifest;
+    spec = manifest.at("/spec/containers/0");
+    String service = manifest.at("/spec/subdomain").asText();
+    assertThat(object("services", service).at("/spec/publishNotReadyAddresses").asBoolean())
+        .isTrue();
+    String domain = service + ".streams.svc.cluster.local";
+    host = network.add(manifest.at("/spec/hostname").asText() + "." + domain);
+    network.resolve(domain, host.address());
+    container = new Container(image, network, host);
+    setVariables();
+    Map<JsonNode, Path> volumes = new HashMap<>();
+    for (JsonNode volume : manifest.at("/spec/volumes")) {
+      volumes.put(
+          volume.get("name"),
+          volume.has("persistentVolumeClaim") ? claim : fill(image.newVolume(), volume));
+    }
+    for (JsonNode mount : spec.get("volumeMounts")) {
+      container.mount(volumes.get(mount.get("name")), mount.get("mountPath").asText());
+    }
+    container.start(Container.words(spec.get("command")));
+  }
+
+  private void setVariables() {
+    container
+        .with("KUBERNETES_SERVICE_HOST", Network.GATEWAY)
+        .with("KUBERNETES_SERVICE_PORT", "6443");
+    for (JsonNode variable : spec.get("env")) {
+      String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
+      container.with(
+          variable.get("name").asText(),
+          switch (field) {
+            case "" -> variable.path("value").asText();
+            case "status.hostIP" -> Network.GATEWAY;
+            default -> manifest.at("/" + field.replace('.', '/')).asText();
+          });
+    }
+  }
+
+  private Path fill(Path directory, JsonNode volume) throws IOException {
+    if (volume.has("configMap")) {
+      JsonNode files = object("configmaps", volume.at("/configMap/name").asText()).get("data");
+      for (var file : files.properties()) {
+        Files.writeString(directory.resolve(file.getKey()), file.getValue().asText())
+            .toFile()
+            .setExecutable((volume.at("/configMap/defaultMode").asInt() & 1) != 0);
+      }
+    } else if (volume.has("secret")) {
+      JsonNode files = object("secrets", volume.at("/secret/secretName").asText()).get("data");
+      for (var file : files.properties()) {
+        Files.write(directory.resolve(file.getKey()), file.getValue().binaryValue());
+      }
+    } else if (volume.has("projected")) {
+      String account = "/serviceaccounts/" + manifest.at("/spec/serviceAccountName").asText();
+      JsonNode token = api.send("POST", ControlPlane.NAMESPACE + account + "/token", "spec: {}");
+      Files.writeString(directory.resolve("token"), token.at("/status/token").asText());
+      Files.copy(api.authority(), directory.resolve("ca.crt"));
+    }
+    return directory;
+  }
+
+  private JsonNode object(String kind, String name) throws IOException {
+    return api.get(ControlPlane.NAMESPACE + "/" + kind + "/" + name);
+  }
+
+  Container container() {
+    return container;
+  }
+
+  /// Fails if the container has exited, or if a kubelet would restart it.
+  boolean isReady() {
+    assertThat(container.isAlive()).as(container::log).isTrue();
+    if (!started && probe("startupProbe")) {
+      started = true;
+      assertThat(probe("livenessProbe")).isTrue();
+    }
+    return started && probe("readinessProbe");
+  }
+
+  private boolean probe(String name) {
+    JsonNode get = spec.get(name).get("httpGet");
+    String url = "http://" + host.address() + ":" + get.get("port") + get.get("path").asText();
+    return host.inside(Program.ofSystem("curl", "curl", "-fs", "--noproxy", "*", url))
+            .run()
+            .exitCode()
+        == 0;
+  }
+
+  /// Starts the hook at the first call.
+  boolean hasFinishedPreStop() {
+    if (preStop == null) {
+      preStop = container.exec(Container.words(spec.at("/lifecycle/preStop/exec/command"))).start();
+    }
+    if (preStop.isAlive()) {
+      return false;
+    }
+    preStop.awaitEnd(Await.PATIENCE).expectSuccess();
+    return true;
+  }
+
+  @Override
+  public void close() {
+    if (preStop != null) {
+      preStop.close();
+    }
+    container.close();
+    host.holder().close();
+  }
+}

@@ -1,0 +1,22 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-nodes
+  labels: {{- include "millrace.selector" . | nindent 4 }}
+data:
+  server.properties: |
+    {{- include "millrace.settings" . | trim | nindent 4 }}
+  client.properties: |
+    security.protocol={{ include "millrace.protocol" . }}
+    {{- if .Values.tls.secretName }}
+    ssl.truststore.type=PEM
+    ssl.truststore.location=/mnt/tls/ca.crt
+    {{- end }}
+  # Not part of the pods' checksum, so that a scale-out restarts nothing.
+  pods: |
+    {{- range $component := splitList " " (include "millrace.components" .) }}
+    {{- range until (int (get $.Values (printf "%ss" $component)).replicas) }}
+    {{ $.Release.Name }}-{{ $component }}-{{ . }}
+    {{- end }}
+    {{- end }}
+  {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}
