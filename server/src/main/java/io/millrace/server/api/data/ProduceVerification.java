@@ -94,21 +94,22 @@ public final class ProduceVerification {
                   if (errors.containsValue(Errors.COORDINATOR_NOT_AVAILABLE)) {
                     onNoCoordinator.accept(connection);
                   }
-                  finish(found, errors, refusals);
+                  finish(found, errors, topics.regionLinks().mayBeIsolated(), refusals);
                   progress.verified(refusals);
                   connection.pauses().release(Pause.COORDINATOR);
                 }));
     return true;
   }
 
+  /// @param stale the errors may come from a former coordinator, so none may be fatal to the client
   private static void finish(
-      Found found, Map<TopicPartition, Errors> errors, ProduceRefusals refusals) {
+      Found found, Map<TopicPartition, Errors> errors, boolean stale, ProduceRefusals refusals) {
     found.tokens.forEach((partition, token) -> {
       Errors error = errors.getOrDefault(partition.topicPartition(), Errors.NONE);
       if (error == Errors.NONE) {
         partition.confirm(found.producerId, token);
       } else {
-        refusals.add(partition, error);
+        refusals.add(partition, stale ? Errors.NOT_COORDINATOR : error);
       }
     });
   }
