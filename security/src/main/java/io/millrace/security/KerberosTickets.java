@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import javax.security.auth.Subject;
 import javax.security.auth.kerberos.KerberosPrincipal;
+import javax.security.auth.kerberos.KeyTab;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import javax.security.auth.login.LoginContext;
@@ -68,12 +69,28 @@ final class KerberosTickets {
     try {
       LoginContext login = new LoginContext("node", new Subject(), null, configuration);
       login.login();
+      requireKeys(login.getSubject());
       return login.getSubject();
     } catch (LoginException e) {
       throw new ConfigException(
           JaasEntries.source(SaslConfigs.GSSAPI_MECHANISM, settings)
               + " leads to no key of this node: "
               + e.getMessage());
+    }
+  }
+
+  /// An acceptor's login does not open its keytab, so only the first client would find the error.
+  private static void requireKeys(Subject node) throws LoginException {
+    for (KeyTab keytab : node.getPrivateCredentials(KeyTab.class)) {
+      KerberosPrincipal principal = keytab.getPrincipal();
+      if (principal != null && keytab.getKeys(principal).length == 0) {
+        throw new LoginException(
+            "the keytab "
+                + keytab
+                + (keytab.exists()
+                    ? " has no usable key for that principal"
+                    : " is missing or unreadable"));
+      }
     }
   }
 
