@@ -6,8 +6,10 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.input.NodeProperties;
 import io.millrace.console.WebConsole;
 import io.millrace.runtime.real.LocalFiles;
+import io.millrace.server.FormatOptions;
 import io.millrace.server.ListenerSecurity;
 import io.millrace.server.NodeStartException;
+import io.millrace.server.config.AuditSettings;
 import io.millrace.server.config.InvalidConfiguration;
 import io.millrace.server.config.ModuleKeys;
 import io.millrace.server.config.NodeConfig;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
@@ -30,7 +33,7 @@ final class ConfigurationCheck {
   ///
   /// @return an exit status: 0 where a start would go on from here
   /// @throws CommandFailure naming everything that is wrong with the configuration
-  static int run(Console console, Map<String, String> properties) {
+  static int run(Console console, Map<String, String> properties, FormatOptions format) {
     NodeConfig config;
     try {
       config = NodeConfig.parse(properties, Map.of(), StoredNodeIds::in);
@@ -40,15 +43,18 @@ final class ConfigurationCheck {
     NodeProcess.exports(config);
     checkStore(config);
     checkSecurity(config);
-    checkLogFile(config);
-    console.line("The configuration is valid: node " + config.nodeId() + ", " + config.roles());
-    console.line("  listeners " + config.properties().getOrDefault("listeners", "by default"));
-    boolean usable = true;
+    checkLogFile(config, ModuleKeys.LOG_FILE);
+    checkLogFile(config, AuditSettings.FILE);
     Set<Path> directories = new LinkedHashSet<>(config.logDirs());
     directories.add(config.metadataLogDir());
+    boolean usable = directories.stream().allMatch(directory -> obstacle(directory) == null);
+    if (usable) {
+      checkIdentity(config, format);
+    }
+    console.line("The configuration is valid: node " + config.nodeId() + ", " + config.roles());
+    console.line("  listeners " + config.properties().getOrDefault("listeners", "by default"));
     for (Path directory : directories) {
       String obstacle = obstacle(directory);
-      usable &= obstacle == null;
       console.line("  " + directory + "  " + (obstacle == null ? state(directory) : obstacle));
     }
     config.warnings().forEach(warning -> console.line("  warning: " + warning));
@@ -65,8 +71,15 @@ final class ConfigurationCheck {
     }
   }
 
-  private static void checkLogFile(NodeConfig config) {
-    String name = config.properties().getOrDefault(ModuleKeys.LOG_FILE, "").strip();
+  private static void checkIdentity(NodeConfig config, FormatOptions format) {
+    List<String> problems = format.identityProblems(config, LocalFiles.disk());
+    if (!problems.isEmpty()) {
+      throw CommandFailure.failed("the node cannot start: " + String.join("\n", problems), "");
+    }
+  }
+
+  private static void checkLogFile(NodeConfig config, String key) {
+    String name = config.properties().getOrDefault(key, "").strip();
     Path file = Path.of(name);
     boolean writable =
         Files.exists(file)
@@ -75,7 +88,7 @@ final class ConfigurationCheck {
     if (!name.isEmpty() && !writable) {
       throw CommandFailure.failed(
           "the log cannot be written to " + file,
-          "set " + ModuleKeys.LOG_FILE + " to a file that this user may write");
+          "set " + key + " to a file that this user may write");
     }
   }
 

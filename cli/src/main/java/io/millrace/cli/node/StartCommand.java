@@ -97,7 +97,7 @@ public final class StartCommand implements Callable<Integer>, PlainStart.Options
     advice.addAll(SecretAdvice.on(fileWithSecrets, properties, assignments));
     if (check) {
       advice.forEach(log::warn);
-      return ConfigurationCheck.run(console, properties);
+      return ConfigurationCheck.run(console, properties, format.options());
     }
     return NodeProcess.run(
         console,

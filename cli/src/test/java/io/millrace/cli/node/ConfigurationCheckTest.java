@@ -6,6 +6,7 @@ import io.millrace.cli.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,6 +47,7 @@ class ConfigurationCheckTest {
     "SSL, ssl.enabled.protocols=TLSv9, TLSv9",
     "SSL, ssl.engine.factory.class=java.lang.String, SslEngineFactory",
     "SASL_PLAINTEXT, sasl.enabled.mechanisms=PLAIN, sasl.jaas.config",
+    "PLAINTEXT, audit.log.file=., audit.log.file",
     "PLAINTEXT, log.file=., the log cannot be written"
   })
   void filesAndClassesAreOpened(String protocol, String line, String reason) throws IOException {
@@ -92,6 +94,39 @@ class ConfigurationCheckTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "--cluster-id=one, 0, belongs to cluster one",
+    "--cluster-id=two, 1, not to two",
+    "--set=node.id=8, 1, belongs to node 7",
+    "'--add-scram=SCRAM-SHA-512=[name=a,password-file=absent]', 2, cannot read absent"
+  })
+  void storedIdsAndPasswordFilesAreChecked(String option, int status, String message)
+      throws IOException {
+    Files.writeString(directory.resolve("meta.properties"), "version=1\nnode.id=7\ncluster.id=one");
+    CommandRun run = check("log.dirs=" + directory, option);
+
+    assertThat(run.status()).isEqualTo(status);
+    assertThat(run.out() + run.err()).contains(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"absent.keytab, is missing", "empty.keytab, has no usable key"})
+  void aKeytabNeedsTheKeyOfItsPrincipal(String name, String reason) throws IOException {
+    Files.write(directory.resolve("empty.keytab"), new byte[] {5, 2});
+    CommandRun run =
+        checkListener(
+            "SASL_PLAINTEXT",
+            """
+            listener.name.users.gssapi.sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule \
+            required useKeyTab=true storeKey=true keyTab="%s" principal="kafka/localhost@TEST";
+            """
+                .formatted(directory.resolve(name)));
+
+    assertThat(run.status()).isNotZero();
+    assertThat(run.err()).contains(name, "kafka/localhost@TEST", reason);
+  }
+
   private CommandRun checkListener(String protocol, String line) throws IOException {
     return check(
         """
@@ -104,7 +139,7 @@ class ConfigurationCheckTest {
             .formatted(protocol, directory.resolve("data"), line));
   }
 
-  private CommandRun check(String lines) throws IOException {
+  private CommandRun check(String lines, String... options) throws IOException {
     Path file = directory.resolve("server.properties");
     Files.writeString(
         file,
@@ -115,6 +150,8 @@ class ConfigurationCheckTest {
         controller.listener.names=CONTROLLER
         """
             + lines);
-    return CommandRun.of("start", "-c", file.toString(), "--check");
+    List<String> arguments = new ArrayList<>(List.of("start", "-c", file.toString(), "--check"));
+    arguments.addAll(List.of(options));
+    return CommandRun.of(arguments.toArray(String[]::new));
   }
 }

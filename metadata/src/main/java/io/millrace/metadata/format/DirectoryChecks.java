@@ -75,6 +75,13 @@ public final class DirectoryChecks {
     return checks.problems;
   }
 
+  /// Violations of rules 1 and 2. Reads no log, so a node may be running on the directories.
+  public static List<String> identityProblems(Disk disk, FormatRequest request) {
+    DirectoryChecks checks = new DirectoryChecks(disk, request);
+    checks.owners();
+    return checks.problems;
+  }
+
   List<DirectoryScan> scans() {
     return scans;
   }

@@ -216,7 +216,7 @@ record FormatPlan(
       if (!request.staticVoters().isEmpty()) {
         if (wanted != null) {
           problems.add(
-              "--standalone, --initial-controllers and --no-initial-controllers do not go with"
+              "--initial-controllers and --no-initial-controllers do not go with"
                   + " controller.quorum.voters, which already names the voters. Remove one of the"
                   + " two.");
           return null;
@@ -234,8 +234,8 @@ record FormatPlan(
       if (wanted == null && others) {
         problems.add(
             "controller.quorum.bootstrap.servers names a quorum, but not whether it exists. Add"
-                + " --no-initial-controllers to join it, --initial-controllers LIST if it is new,"
-                + " or --standalone if this node is its first controller.");
+                + " --no-initial-controllers to join it, or --initial-controllers LIST if it is new."
+                + " LIST may name only this node.");
         return null;
       }
       return wanted == null ? new InitialControllers.Standalone() : wanted;
