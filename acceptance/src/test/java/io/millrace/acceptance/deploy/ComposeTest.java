@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -131,6 +132,29 @@ class ComposeTest {
 
     assertServes(node, "-b localhost:9092");
     assertThat(node.shell("kcat -L -b localhost:9092")).contains("broker 7 ", "with 5 partitions");
+  }
+
+  @Test
+  void mountedLibrariesAJaasFileAndExtraArgumentsReachTheJvm() throws IOException {
+    Path config = image.newVolume();
+    Files.copy(secrets.resolve("kafka_server.conf"), config.resolve("kafka_jaas.conf"));
+    Path libraries = image.newVolume();
+    new JarOutputStream(Files.newOutputStream(libraries.resolve("plugin.jar"))).close();
+    Container node =
+        container("kafka")
+            .mount(config, "/bitnami/kafka/config")
+            .mount(libraries, "/opt/kafka/libs")
+            .with("EXTRA_ARGS", "-name kafkaServer -loggc -XshowSettings:properties")
+            .with("KAFKA_ADVERTISED_LISTENERS", "PLAINTEXT://localhost:9091,USERS://localhost:9092")
+            .with(
+                "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "PLAINTEXT:PLAINTEXT,USERS:SASL_PLAINTEXT")
+            .with("KAFKA_SASL_ENABLED_MECHANISMS", "PLAIN");
+
+    assertThat(start(node).awaitReady().log()).contains("/opt/kafka/libs/plugin.jar");
+    assertServes(
+        node,
+        "-b localhost:9092 -X security.protocol=sasl_plaintext -X sasl.mechanism=PLAIN"
+            + " -X sasl.username=admin -X sasl.password=secret");
   }
 
   @Test
