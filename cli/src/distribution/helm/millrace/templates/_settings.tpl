@@ -30,7 +30,7 @@
   {{- $managed = merge $managed (dict
     "sasl.mechanism.inter.broker.protocol" "PLAIN" "listener.name.internal.sasl.enabled.mechanisms" "PLAIN"
     "sasl.mechanism.controller.protocol" "PLAIN" "listener.name.controller.sasl.enabled.mechanisms" "PLAIN"
-    "super.users" (prepend .Values.auth.superUsers "User:millrace" | join ";User:")) }}
+    "super.users" (prepend .Values.auth.superUsers "User:millrace" | join ";User:" | replace "User:User:" "User:")) }}
   {{- $defaults = merge $defaults (dict
     "sasl.enabled.mechanisms" "SCRAM-SHA-512,SCRAM-SHA-256"
     "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer") }}
@@ -49,6 +49,9 @@
 {{- range $key, $value := .Values.config }}
   {{- if or (hasKey $managed $key) (has $key $reserved) }}
     {{- fail (printf "config: the chart manages %s" $key) }}
+  {{- end }}
+  {{- if and (kindIs "float64" $value) (ge $value 9007199254740992.0) }}
+    {{- fail (printf "config: quote the value of %s, because Helm rounds numbers of this size" $key) }}
   {{- end }}
   {{- $_ := set $defaults $key $value }}
 {{- end }}

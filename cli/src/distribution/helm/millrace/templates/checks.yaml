@@ -15,6 +15,17 @@
   {{- if and .external.enabled (eq .external.type "LoadBalancer") (not (contains "{id}" .external.host)) }}
     {{- fail "load balancers require an external.host with {id}, such as kafka-{id}.example.com" }}
   {{- end }}
+  {{- $store := .tiering.store | default (get .config "tier.store") | toString }}
+  {{- if hasPrefix "file:" $store }}
+    {{- $path := trimPrefix "file:" $store | clean | printf "%s/" }}
+    {{- $mounted := false }}
+    {{- range .extraVolumeMounts }}
+      {{- $mounted = or $mounted (hasPrefix (clean .mountPath | printf "%s/") $path) }}
+    {{- end }}
+    {{- if not $mounted }}
+      {{- fail "a file: store must be on a volume that all brokers share: add it to extraVolumes and extraVolumeMounts" }}
+    {{- end }}
+  {{- end }}
 {{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-broker" .Release.Name) }}
   {{- $layout := get .metadata.annotations "millrace.io/layout" }}

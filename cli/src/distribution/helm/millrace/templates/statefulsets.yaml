@@ -47,7 +47,7 @@ spec:
         {{- end }}
       containers:
         - name: millrace
-          image: "{{ required "set image.repository" .Values.image.repository }}:{{ .Values.image.tag }}"
+          image: "{{ required "set image.repository" .Values.image.repository }}:{{ toJson .Values.image.tag | trimAll `"` }}"
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [bash, /mnt/chart/start]
           env:

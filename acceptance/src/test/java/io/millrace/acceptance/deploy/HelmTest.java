@@ -174,12 +174,29 @@ class HelmTest {
     "brokers.replicas=1, exceeds",
     "console.enabled=true, requires tls",
     "external.enabled=true, requires auth",
+    "tiering.store=file:/tmp/cold, all brokers share",
+    "config.tier\\.store=file:/var/lib/kafka/data/cold, all brokers share",
     "config.log\\.dirs=/tmp, manages log.dirs"
   })
   void unsafeValuesAreRejected(String values, String reason) {
     Program.Ended ended = upgrade(values);
     assertThat(ended.exitCode()).isOne();
     assertThat(ended.err()).contains(reason);
+  }
+
+  @Test
+  void valuesOfAFileAreNotDistorted() throws IOException {
+    assertThat(
+            render("{image: {tag: 20261230}, auth: {secretName: s, superUsers: [a, 'User:b']}}")
+                .out())
+        .contains("millrace:20261230", "super.users=User:millrace;User:a;User:b\n");
+    assertThat(render("config: {log.retention.ms: 9223372036854775807}").err())
+        .contains("quote the value of log.retention.ms");
+  }
+
+  private static Program.Ended render(String values) throws IOException {
+    Path file = Files.writeString(image.newVolume().resolve("values.yaml"), values);
+    return api.helm("template", CHART, "--set", "image.repository=millrace", "-f", file.toString());
   }
 
   private Program.Ended upgrade(String values) {
