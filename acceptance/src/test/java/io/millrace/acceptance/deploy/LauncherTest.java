@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.jar.JarOutputStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,36 @@ class LauncherTest {
           "the cluster id", () -> admin.describeCluster().clusterId().get(), "dev-1"::equals);
       node.terminate().awaitEnd(Await.PATIENCE).expectSuccess();
     }
+  }
+
+  @Test
+  void aRelativePluginDirectoryIsResolved() throws IOException {
+    Path plugins = Files.createDirectory(directory.resolve("plugins")).toRealPath();
+    new JarOutputStream(Files.newOutputStream(plugins.resolve("a.jar"))).close();
+    Program version =
+        Millrace.command("--version")
+            .in(directory)
+            .with("MILLRACE_PLUGIN_DIR", "plugins")
+            .with("MILLRACE_OPTS", "-XshowSettings:properties --dry-run");
+
+    assertThat(version.run().expectSuccess().err()).contains(plugins + "/a.jar");
+  }
+
+  @Test
+  void anAotCacheDoesNotDisableTheUsersGcLog() throws IOException {
+    // The launcher compares only times, and the JVM ignores an invalid cache.
+    String cache = "millrace-" + Runtime.version().feature() + ".aot";
+    Files.createFile(directory.resolve(cache));
+    Files.setLastModifiedTime(
+        Files.createFile(directory.resolve(cache + ".jar-time")),
+        Files.getLastModifiedTime(Image.DISTRIBUTION.resolve("lib/millrace.jar")));
+    Program version =
+        Millrace.command("--version")
+            .with("MILLRACE_AOT", "on")
+            .with("MILLRACE_CACHE_DIR", directory.toString())
+            .with("JAVA_TOOL_OPTIONS", "-Xlog:gc -XX:+PrintCommandLineFlags");
+
+    assertThat(version.run().expectSuccess().out()).contains("-XX:AOTCache=", "Using Serial");
   }
 
   private Program start(int port, String flag) {
