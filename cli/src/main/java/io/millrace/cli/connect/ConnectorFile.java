@@ -23,6 +23,11 @@ final class ConnectorFile {
       return NodeProperties.read(file);
     }
     JsonNode json = json(file);
+    if (!json.path("initial_state").asText("RUNNING").equalsIgnoreCase("RUNNING")) {
+      throw CommandFailure.usage(
+          file + " has an initial_state, but this command starts the connector",
+          "remove it, or POST the file to the worker's /connectors");
+    }
     Map<String, String> config = new TreeMap<>();
     for (var entry : (json.path("config").isObject() ? json.path("config") : json).properties()) {
       if (entry.getValue().isContainerNode() || entry.getValue().isNull()) {

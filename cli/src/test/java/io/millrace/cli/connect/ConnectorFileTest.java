@@ -32,6 +32,15 @@ class ConnectorFileTest {
   }
 
   @Test
+  void rejectsAConnectorThatMustNotStart() throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("connector.json"),
+            "{\"initial_state\": \"STOPPED\", \"config\": {}}");
+    assertThatThrownBy(() -> ConnectorFile.read(file)).hasMessageContaining("initial_state");
+  }
+
+  @Test
   void aSyntaxErrorNamesTheLineButNotItsContent() throws IOException {
     Path file = Files.writeString(directory.resolve("connector.json"), "{\n\"password\": hunter2}");
     assertThatThrownBy(() -> ConnectorFile.read(file))
