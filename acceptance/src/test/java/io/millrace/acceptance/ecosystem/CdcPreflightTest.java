@@ -114,6 +114,21 @@ class CdcPreflightTest {
   }
 
   @Test
+  void reportsDataThatLogicalDecodingOmits() throws IOException {
+    postgres.sql(
+        """
+        CREATE TABLE docs (id int PRIMARY KEY, body text, next int GENERATED ALWAYS AS (id + 1) STORED);
+        CREATE TABLE drafts () INHERITS (docs);
+        INSERT INTO docs VALUES (1, repeat('x', 1000000));
+        GRANT SELECT ON docs TO PUBLIC;
+        ALTER PUBLICATION millrace_postgres ADD TABLE ONLY docs WHERE (id > 5);
+        """);
+    repair(postgres, "--tables=docs", "inheritance", "generated_column", "toast", "publication");
+    postgres.sql("DROP TABLE drafts; ALTER TABLE docs DROP next");
+    assertThat(preflight(postgres, "--tables=docs").expectSuccess().out()).isEmpty();
+  }
+
+  @Test
   void warnsOfAMariaDbTableWithoutAKey() throws IOException {
     mariaDb.sql("CREATE TABLE shop.heap (n int); GRANT SELECT ON shop.heap TO `Cdc User`");
     assertThat(preflight(mariaDb, "--tables=heap").expectSuccess().out()).contains("primary_key");

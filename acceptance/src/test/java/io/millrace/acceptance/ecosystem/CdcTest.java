@@ -130,6 +130,11 @@ class CdcTest {
     assertThat(status.path("retained_wal_bytes").asLong()).isPositive();
     assertNoPasswordLeaks();
 
+    assertThat(status.path("problem").isNull()).isTrue();
+    postgres.sql("DROP TABLE \"Order Items\"; CREATE TABLE \"Order Items\" (id int PRIMARY KEY)");
+    assertThat(status("pg").path("problem").asText())
+        .contains("no longer publishes public.Order Items:");
+
     assertThat(run("cdc", "remove", "pg").err()).contains("--drop-slot or --keep-slot");
     run("cdc", "remove", "pg", "--drop-slot").expectSuccess();
     assertThat(
@@ -180,6 +185,21 @@ class CdcTest {
         IntStream.rangeClosed(1, 101)
             .mapToObj(id -> (id <= 100 ? "r" : "c") + " {id:" + id + "}")
             .toArray(String[]::new));
+  }
+
+  @Test
+  void anInvalidTopicNameOrALargeEventDoesNotBlockTheOutbox() throws Exception {
+    postgres.sql(
+        """
+        SET ROLE cdc;
+        CREATE TABLE outbox (id int PRIMARY KEY, aggregatetype text, aggregateid text, payload jsonb);
+        INSERT INTO outbox VALUES
+          (1, 'Shop::Order', 'a', '{"op": "first"}'),
+          (2, 'order', 'a', jsonb_build_object('op', 'second', 'padding', repeat('x', 1100000)));
+        """);
+    withCluster("cdc", "add", postgresUrl(), "--name=events", "--outbox");
+    awaitChanges("events.unroutable", "first null");
+    awaitChanges("events.order", "second null");
   }
 
   @Test

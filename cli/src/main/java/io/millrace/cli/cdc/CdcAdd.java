@@ -131,6 +131,9 @@ final class CdcAdd extends RestCommand {
       config.putAll(database.connectorProperties(capture));
       config.put(DatabaseOptions.PASSWORD, url.password());
       NodeProperties.override(config, assignments);
+      if (!capture.outbox() && !DebeziumConfig.captureTruncate(config)) {
+        console.note("Compacted topics cannot store TRUNCATE events. Use DELETE on these tables.");
+      }
       return report(capture, create(database, capture, config));
     }
   }
@@ -182,7 +185,13 @@ final class CdcAdd extends RestCommand {
       }
       throw e;
     }
-    return connect.await(capture.name(), ConnectorStatus.RUNNING);
+    ConnectorStatus status = connect.await(capture.name(), ConnectorStatus.RUNNING);
+    if (status.failed()) {
+      // The offsets of an earlier capture with this name may refer to a log that is gone.
+      Optional.ofNullable(database.lag(config, connect.firstOffset(capture.name())).problem())
+          .ifPresent(problem -> console.note("problem: " + problem));
+    }
+    return status;
   }
 
   /// A worker that writes to the selected cluster.

@@ -76,8 +76,7 @@ final class CdcStatus extends RestCommand {
   private boolean report(ConnectClient connect, ConnectorStatus status, Map<String, String> config)
       throws IOException, InterruptedException {
     DatabaseUrl url = source.ofConnector(console, config, directory().secrets(status.name()));
-    JsonNode offset =
-        connect.get(ConnectClient.path(status.name()) + "/offsets").at("/offsets/0/offset");
+    JsonNode offset = connect.firstOffset(status.name());
     boolean inSnapshot = offset.has("snapshot") && !offset.path("snapshot_completed").asBoolean();
     String phase = offset.isEmpty() ? "starting" : inSnapshot ? "snapshot" : "streaming";
     Map<String, Object> result = status.toJson();
@@ -119,7 +118,7 @@ final class CdcStatus extends RestCommand {
   }
 
   private static @Nullable Long estimatedRows(Database database, Map<String, String> config) {
-    List<String> included = List.of(config.getOrDefault(DebeziumConfig.TABLES, "").split(","));
+    List<String> included = List.of(config.getOrDefault(Table.INCLUDE_LIST, "").split(","));
     var rows =
         database.tables().stream()
             .filter(table -> included.contains(table.pattern()))

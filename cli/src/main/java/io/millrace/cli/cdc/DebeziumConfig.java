@@ -11,8 +11,6 @@ import java.util.stream.Collectors;
 
 /// The Debezium properties that all types of databases share.
 final class DebeziumConfig {
-  static final String TABLES = "table.include.list";
-
   private static final String HISTORY = "schema.history.internal.";
   private static final Pattern SECRET_KEY =
       Pattern.compile("[\\w.-]*(password|secret|jaas\\.config|keystore\\.key|user\\.info)");
@@ -24,10 +22,14 @@ final class DebeziumConfig {
     Map<String, String> config = new TreeMap<>();
     config.put("topic.prefix", capture.name());
     config.put(
-        TABLES, capture.tables().stream().map(Table::pattern).collect(Collectors.joining(",")));
+        Table.INCLUDE_LIST,
+        capture.tables().stream().map(Table::pattern).collect(Collectors.joining(",")));
     config.put("exactly.once.support", "required");
     config.put("topic.creation.default.partitions", String.valueOf(partitions));
     config.put("topic.creation.default.replication.factor", "-1");
+    config.put(
+        "topic.creation.default.max.message.bytes",
+        String.valueOf(WorkerProperties.MAX_RECORD_BYTES));
     // The default is Base64 of the unscaled value, which is unreadable without a schema.
     config.put("decimal.handling.mode", "string");
     // A change waits up to two of these intervals. The default is 500.
@@ -37,12 +39,15 @@ final class DebeziumConfig {
     config.put("topic.heartbeat.name", heartbeatTopic(capture.name()));
     config.put("retriable.restart.connector.wait.ms", "2000");
     if (capture.outbox()) {
-      config.put("transforms", "outbox");
+      config.put("transforms", "outbox,unroutable");
       config.put("transforms.outbox.type", "io.debezium.transforms.outbox.EventRouter");
       config.put("transforms.outbox.route.topic.replacement", capture.name() + ".${routedByValue}");
-    } else {
-      // By default, Debezium omits TRUNCATE.
-      config.put("skipped.operations", "none");
+      config.put("transforms.outbox.table.fields.additional.placement", "aggregatetype:header");
+      // An event cannot be removed from the log, so an invalid topic name would block all later
+      // ones.
+      config.put("transforms.unroutable.type", "org.apache.kafka.connect.transforms.RegexRouter");
+      config.put("transforms.unroutable.regex", "(?s)(?![\\w.-]{1,249}\\z).*");
+      config.put("transforms.unroutable.replacement", capture.name() + ".unroutable");
     }
     for (String part : List.of("key", "value")) {
       config.put(
@@ -54,6 +59,20 @@ final class DebeziumConfig {
       config.put(part + ".converter.replace.null.with.default", "false");
     }
     return config;
+  }
+
+  /// Debezium omits TRUNCATE by default. Its event has no key, so a compacted topic would reject it
+  /// and fail the task.
+  ///
+  /// @return false if the topics are compacted
+  static boolean captureTruncate(Map<String, String> config) {
+    boolean compacted =
+        config.entrySet().stream()
+            .anyMatch(entry ->
+                entry.getKey().matches("topic\\.creation\\..+\\.cleanup\\.policy")
+                    && entry.getValue().contains("compact"));
+    config.putIfAbsent("skipped.operations", compacted ? "t" : "none");
+    return !compacted;
   }
 
   static String heartbeatTopic(String capture) {

@@ -7,6 +7,8 @@ import io.millrace.cli.cdc.database.DatabaseUrl;
 import io.millrace.cli.cdc.database.Table;
 import io.millrace.cli.command.CommandFailure;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +57,14 @@ class CdcInputTest {
   })
   void rejectsAnUnclearSelection(String argument, String message) {
     assertThatThrownBy(() -> selector.select(List.of(argument))).hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"delete, none", "compact, t", "'delete,compact', t"})
+  void skipsTruncateOnlyForCompactedTopics(String policy, String skipped) {
+    var config = new TreeMap<>(Map.of("topic.creation.default.cleanup.policy", policy));
+    DebeziumConfig.captureTruncate(config);
+    assertThat(config).containsEntry("skipped.operations", skipped);
   }
 
   @Test

@@ -141,7 +141,7 @@ record MariaDb(Sql sql, String database) implements Database {
         sql.rows("SHOW BINARY LOGS").stream().dropWhile(log -> !log.text(0).equals(file)).toList();
     if (unread.isEmpty()) {
       return Lag.unknown(
-          "the binary log " + file + " was purged: remove the capture and add it again");
+          "the binary log " + file + " was purged: run cdc remove --drop-offsets, then cdc add");
     }
     long behind = unread.stream().mapToLong(log -> log.number(1)).sum() - position(file, offset);
     if (behind <= 0 || variable("gtid_binlog_pos").equals(offset.path("gtids").asText(null))) {

@@ -4,9 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// PostgreSQL, captured through a publication and a logical replication slot.
 public final class Postgres implements Database {
+  private static final String RECREATE = ": run cdc remove --drop-slot, then cdc add";
+
   private final Sql sql;
 
   Postgres(Sql sql) {
@@ -76,11 +80,14 @@ public final class Postgres implements Database {
             """,
             slot(config));
     if (slots.isEmpty()) {
-      return Lag.unknown(offset.isEmpty() ? null : "the slot " + slot(config) + " does not exist");
+      return Lag.unknown(
+          offset.isEmpty()
+              ? null
+              : "the slot " + slot(config) + " of the stored offsets does not exist" + RECREATE);
     }
     Sql.Row slot = slots.getFirst();
     if (slot.text(1).equals("lost")) {
-      return Lag.unknown("the slot has lost required WAL: remove the capture and add it again");
+      return Lag.unknown("the slot has lost required WAL" + RECREATE);
     }
     return new Lag(
         offset.has("ts_usec")
@@ -89,8 +96,33 @@ public final class Postgres implements Database {
         slot.text(2).isEmpty() ? null : Math.max(0, slot.number(2)),
         slot.text(3).isEmpty() ? null : Math.max(0, slot.number(3)),
         slot.flag(0) || offset.isEmpty() || offset.has("snapshot")
-            ? null
+            ? checkPublished(config)
             : "no connector is reading the slot");
+  }
+
+  /// A publication refers to a table by its oid, and Debezium by its name. After a migration has
+  /// renamed or replaced the table, the connector keeps running without its changes.
+  private @Nullable String checkPublished(Map<String, String> config) {
+    String publication = config.get("publication.name");
+    if (publication == null) {
+      return null;
+    }
+    List<String> published =
+        sql
+            .rows(
+                "SELECT schemaname || '.' || tablename FROM pg_publication_tables WHERE pubname = ?",
+                publication)
+            .stream()
+            .map(row -> row.text(0))
+            .toList();
+    List<String> missing =
+        Stream.of(config.getOrDefault(Table.INCLUDE_LIST, "").split(","))
+            .flatMap(pattern -> Table.literal(pattern).stream())
+            .filter(table -> !published.contains(table))
+            .toList();
+    return missing.isEmpty()
+        ? null
+        : publication + " no longer publishes " + String.join(", ", missing) + RECREATE;
   }
 
   /// @return false while the slot is in use

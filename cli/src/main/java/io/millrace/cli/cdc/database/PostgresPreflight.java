@@ -49,7 +49,9 @@ final class PostgresPreflight {
     for (Table table : capture.tables()) {
       table.checkName(QUOTE).ifPresent(findings::add);
       checkAccess(table);
-      checkIdentity(table);
+      String oid = sql.row("SELECT c.oid" + BY_NAME, table.schema(), table.name()).text(0);
+      checkIdentity(oid);
+      findings.addAll(new PostgresOmissions(sql, capture, table, oid).find());
     }
     checkPublication();
     return findings.stream().distinct().toList();
@@ -149,8 +151,7 @@ final class PostgresPreflight {
 
   /// PostgreSQL rejects UPDATE and DELETE on a published table, or partition, without a replica
   /// identity.
-  private void checkIdentity(Table table) {
-    String oid = sql.row("SELECT c.oid" + BY_NAME, table.schema(), table.name()).text(0);
+  private void checkIdentity(String oid) {
     for (Sql.Row row :
         sql.rows(
             """

@@ -11,6 +11,12 @@ import java.util.stream.Stream;
 /// @param schema in MariaDB, the database
 /// @param estimatedRows from the database's statistics; negative if there are none
 public record Table(String schema, String name, long estimatedRows) {
+  /// The Debezium property that lists the [#pattern]s of the captured tables.
+  public static final String INCLUDE_LIST = "table.include.list";
+
+  private static final String MATCH_CASE = "(?-i)";
+  private static final Pattern ESCAPE = Pattern.compile("\\\\x\\{(\\p{XDigit}{1,5})}");
+
   static Table of(Sql.Row row) {
     return new Table(row.text(0), row.text(1), row.number(2));
   }
@@ -43,7 +49,7 @@ public record Table(String schema, String name, long estimatedRows) {
 
   /// Debezium ignores case by default, splits its lists at commas, and trims the entries.
   static String pattern(String literal) {
-    return "(?-i)"
+    return MATCH_CASE
         + Pattern.compile("\\W")
             .matcher(literal)
             .replaceAll(match ->
@@ -51,6 +57,16 @@ public record Table(String schema, String name, long estimatedRows) {
                     match.group().equals(".")
                         ? "\\."
                         : "\\x{%x}".formatted(match.group().codePointAt(0))));
+  }
+
+  /// The inverse of [#pattern]. Empty for a regular expression that a user has written.
+  static Optional<String> literal(String pattern) {
+    String literal =
+        ESCAPE
+            .matcher(pattern.replace(MATCH_CASE, "").replace("\\.", "."))
+            .replaceAll(match ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(match.group(1), 16))));
+    return pattern(literal).equals(pattern) ? Optional.of(literal) : Optional.empty();
   }
 
   /// The topic that Debezium writes to.

@@ -101,6 +101,11 @@ public final class ConnectClient {
     return JSON.convertValue(get(path(connector) + "/config"), new TypeReference<>() {});
   }
 
+  /// The offset of a connector with one source partition; a missing node before its first commit.
+  public JsonNode firstOffset(String connector) throws InterruptedException {
+    return get(path(connector) + "/offsets").at("/offsets/0/offset");
+  }
+
   public void create(String connector, Map<String, String> config) throws InterruptedException {
     send("POST", "/connectors", Map.of("name", connector, "config", config));
   }

@@ -14,6 +14,9 @@ public final class WorkerProperties {
   public static final String DEFAULT_GROUP = "millrace-connect";
   public static final String JSON_CONVERTER = "org.apache.kafka.connect.json.JsonConverter";
 
+  /// A larger record fails a source task. Kafka's default of 1 MiB is too low for database rows.
+  public static final int MAX_RECORD_BYTES = 16 << 20;
+
   private static final int MAX_REPLICAS = 3;
   private static final Pattern CONNECTION =
       Pattern.compile(
@@ -63,6 +66,7 @@ public final class WorkerProperties {
     }
     worker.put("offset.storage.partitions", "5");
     worker.put("exactly.once.source.support", "enabled");
+    worker.put("producer.max.request.size", String.valueOf(MAX_RECORD_BYTES));
     worker.put("consumer.isolation.level", "read_committed");
     for (String part : List.of("key", "value")) {
       if (!overrides.containsKey(part + ".converter")) {

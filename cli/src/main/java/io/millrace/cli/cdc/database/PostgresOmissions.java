@@ -1,0 +1,91 @@
+package io.millrace.cli.cdc.database;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Finds rows and columns that a snapshot has, but logical decoding omits without an error.
+///
+/// @param oid of `table`
+record PostgresOmissions(Sql sql, Capture capture, Table table, String oid) {
+  List<Finding> find() {
+    return Stream.of(childTables(), generatedColumns(), toastedValues(), publicationFilters())
+        .flatMap(findings -> findings)
+        .toList();
+  }
+
+  private Stream<Finding> childTables() {
+    List<String> captured = capture.tables().stream().map(Table::toString).toList();
+    return names(
+            """
+            SELECT nspname || '.' || relname
+            FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE inhparent = ?::oid AND NOT relispartition
+            """,
+            oid)
+        .filter(child -> !captured.contains(child))
+        .map(child ->
+            Finding.error(
+                "inheritance",
+                child + " inherits from " + table + ", but its changes would not be captured",
+                "-- Add the child table to --tables."));
+  }
+
+  private Stream<Finding> generatedColumns() {
+    return names(
+            "SELECT attname FROM pg_attribute WHERE attrelid = ?::oid AND attgenerated <> '' AND NOT attisdropped",
+            oid)
+        .map(column ->
+            Finding.warning(
+                "generated_column",
+                "only the snapshot of " + table + " has the generated column " + column,
+                "-- Compute it in the consumer, or fill an ordinary column with a trigger."));
+  }
+
+  /// Nearly every table can have such values, so only those that have had one are reported.
+  private Stream<Finding> toastedValues() {
+    if (capture.outbox()) {
+      return Stream.empty();
+    }
+    return names(
+            """
+            WITH tree AS (
+              SELECT * FROM pg_class WHERE oid = ?::oid OR oid IN (SELECT relid FROM pg_partition_tree(?::oid)))
+            SELECT format('%I.%I', nspname, relname) FROM tree JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE relreplident <> 'f'
+              AND EXISTS (SELECT FROM tree WHERE pg_relation_size(nullif(reltoastrelid, 0)) > 0)
+            """,
+            oid, oid)
+        .map(name ->
+            Finding.warning(
+                "toast",
+                "updates of "
+                    + name
+                    + " will have __debezium_unavailable_value in place of unchanged large values",
+                "ALTER TABLE " + name + " REPLICA IDENTITY FULL;"));
+  }
+
+  /// The two columns are read through JSON because they exist only since PostgreSQL 15.
+  private Stream<Finding> publicationFilters() {
+    return names(
+            """
+            SELECT pubname FROM pg_publication p JOIN pg_publication_rel r ON p.oid = prpubid
+            WHERE prrelid = ?::oid AND pubname = ?
+              AND coalesce(to_jsonb(r) ->> 'prqual', to_jsonb(r) ->> 'prattrs') IS NOT NULL
+            """,
+            oid,
+            Capture.slot(capture.name()))
+        .map(publication ->
+            Finding.warning(
+                "publication",
+                publication
+                    + " filters rows or columns of "
+                    + table
+                    + ", but the snapshot does not",
+                "BEGIN; ALTER PUBLICATION %1$s DROP TABLE ONLY %2$s; ALTER PUBLICATION %1$s ADD TABLE ONLY %2$s; COMMIT;"
+                    .formatted(publication, table.quoted("\""))));
+  }
+
+  private Stream<String> names(String query, String... parameters) {
+    return sql.rows(query, parameters).stream().map(row -> row.text(0));
+  }
+}
