@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
+import io.millrace.metadata.link.LinkedTopic;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,8 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.image.TopicImage;
@@ -28,6 +31,9 @@ import org.apache.kafka.metadata.PartitionRegistration;
 /// Copies the start offsets of share groups, up to the mirror's last stable offset. Records above a
 /// start offset are delivered again after a switch, even if they were acknowledged.
 final class ShareGroupSync {
+  /// Only a member's heartbeat raises a group's assignment epoch above this.
+  private static final int INITIAL_ASSIGNMENT_EPOCH = 1;
+
   private final LinkHost host;
 
   /// By group. Only changes are sent, because each one resets the group's delivery state here.
@@ -39,7 +45,7 @@ final class ShareGroupSync {
     this.host = host;
   }
 
-  /// Those whose names are in use in this cluster.
+  /// Those that have had members in this cluster, or whose id belongs to another type of group.
   SortedSet<String> skipped() {
     return skipped;
   }
@@ -49,10 +55,10 @@ final class ShareGroupSync {
     return source
         .shareStartOffsets()
         .thenCompose(groups -> {
-          copied.keySet().retainAll(groups.keySet());
+          groups.values().removeIf(Map::isEmpty);
+          // A switch also replaces offsets that were reset in this cluster.
+          copied.keySet().removeIf(group -> drained || !groups.containsKey(group));
           skipped.retainAll(groups.keySet());
-          groups.forEach((group, starts) ->
-              starts.entrySet().removeAll(copied.getOrDefault(group, Map.of()).entrySet()));
           List<TopicPartition> partitions =
               groups.values().stream()
                   .flatMap(starts -> starts.keySet().stream())
@@ -61,10 +67,16 @@ final class ShareGroupSync {
           return endOffsets(
                   partitions,
                   drained ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED)
-              .thenCompose(stable ->
-                  Requests.forAll(
-                      groups.entrySet(),
-                      group -> send(source.link(), group.getKey(), group.getValue(), stable)));
+              .thenCompose(stable -> {
+                groups
+                    .values()
+                    .forEach(starts ->
+                        starts.replaceAll(
+                            (id, start) -> Math.min(start, stable.getOrDefault(id, 0L))));
+                return Requests.forAll(
+                    groups.entrySet(),
+                    group -> copy(source.link(), group.getKey(), group.getValue()));
+              });
         });
   }
 
@@ -94,24 +106,50 @@ final class ShareGroupSync {
         : -1;
   }
 
-  private CompletableFuture<Void> send(
-      Link link, String group, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> stable) {
-    Map<TopicPartition, Long> changes = new LinkedHashMap<>(starts);
-    changes.replaceAll((id, start) -> Math.min(start, stable.getOrDefault(id, 0L)));
+  private CompletableFuture<Void> copy(Link link, String group, Map<TopicPartition, Long> starts) {
+    return host.local(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)))
+        .thenCompose(response -> {
+          var coordinator = ((FindCoordinatorResponseData) response).coordinators().getFirst();
+          Requests.check(coordinator.errorCode(), "find the coordinator of share group " + group);
+          return host.brokers()
+              .send(
+                  coordinator.nodeId(),
+                  new ShareGroupDescribeRequestData().setGroupIds(List.of(group)))
+              .thenCompose(described -> {
+                var local = ((ShareGroupDescribeResponseData) described).groups().getFirst();
+                if (local.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()) {
+                  copied.remove(group);
+                } else {
+                  Requests.check(local.errorCode(), "describe the share group " + group);
+                }
+                if (local.assignmentEpoch() > INITIAL_ASSIGNMENT_EPOCH
+                    && starts.keySet().stream().noneMatch(this::isFormerPrimary)) {
+                  skipped.add(group);
+                  return completedFuture(null);
+                }
+                link.requireCurrent(host.image());
+                return send(coordinator.nodeId(), group, starts);
+              });
+        });
+  }
 
+  /// In a former primary, every group has had members.
+  private boolean isFormerPrimary(TopicPartition id) {
+    return LinkedTopic.of(host.image(), id.topic()) instanceof LinkedTopic topic
+        && topic.isFormerPrimary();
+  }
+
+  private CompletableFuture<Void> send(
+      int coordinator, String group, Map<TopicPartition, Long> starts) {
+    Map<TopicPartition, Long> changes = new LinkedHashMap<>(starts);
     Map<TopicPartition, Long> known = copied.computeIfAbsent(group, _ -> new HashMap<>());
     changes.entrySet().removeAll(known.entrySet());
     if (changes.isEmpty()) {
       return completedFuture(null);
     }
     String action = "copy the share group " + group;
-    return host.local(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)))
-        .thenCompose(response -> {
-          var coordinator = ((FindCoordinatorResponseData) response).coordinators().getFirst();
-          Requests.check(coordinator.errorCode(), action);
-          link.requireCurrent(host.image());
-          return host.brokers().send(coordinator.nodeId(), alter(group, changes));
-        })
+    return host.brokers()
+        .send(coordinator, alter(group, changes))
         .thenAccept(message -> {
           var response = (AlterShareGroupOffsetsResponseData) message;
           if (response.errorCode() == Errors.NON_EMPTY_GROUP.code()

@@ -23,6 +23,8 @@ import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -44,6 +46,8 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -128,6 +132,26 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
           site.send(request);
           return shareStart(group) == offset;
         });
+  }
+
+  void joinAndLeaveShareGroup(String group, String topic) {
+    for (int epoch : List.of(0, -1)) {
+      var request =
+          new ShareGroupHeartbeatRequestData()
+              .setGroupId(group)
+              .setMemberId("worker")
+              .setMemberEpoch(epoch)
+              .setSubscribedTopicNames(List.of(topic));
+      Errors.forCode(((ShareGroupHeartbeatResponseData) site.send(request)).errorCode())
+          .maybeThrow();
+    }
+  }
+
+  void deleteGroup(String group) {
+    var response =
+        (DeleteGroupsResponseData)
+            site.send(new DeleteGroupsRequestData().setGroupsNames(List.of(group)));
+    Errors.forCode(response.results().find(group).errorCode()).maybeThrow();
   }
 
   /// The share group's only start offset, or -1.

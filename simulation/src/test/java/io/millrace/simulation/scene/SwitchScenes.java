@@ -130,7 +130,7 @@ public final class SwitchScenes {
     assertThat(pair.west.values(SIDE)).containsExactly("west");
   }
 
-  public static void aShareGroupKeepsItsStartOffset() {
+  private static LinkPair withShareGroups() {
     var settings =
         Map.of(
             "share.coordinator.state.topic.replication.factor",
@@ -139,7 +139,30 @@ public final class SwitchScenes {
             "1",
             "share.coordinator.state.topic.num.partitions",
             "1");
-    var pair = new LinkPair(new LinkedClusters(2, 1, settings, "east", "west")).mirroring(Map.of());
+    return new LinkPair(new LinkedClusters(2, 1, settings, "east", "west")).mirroring(Map.of());
+  }
+
+  public static void aShareGroupWithLocalWorkersIsSkippedUntilItIsDeleted() {
+    var pair = withShareGroups();
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    east.setShareStart("jobs", ORDERS, 0);
+    pair.await(() -> west.shareStart("jobs") == 0);
+    west.joinAndLeaveShareGroup("jobs", ORDERS.topic());
+
+    east.setShareStart("jobs", ORDERS, 1);
+    east.setShareStart("later", ORDERS, 1);
+    pair.await(() -> west.shareStart("later") == 1);
+    west.deleteGroup("later");
+    pair.await(() -> west.shareStart("later") == 1);
+    assertThat(west.shareStart("jobs")).isZero();
+
+    west.deleteGroup("jobs");
+    pair.await(() -> west.shareStart("jobs") == 1);
+  }
+
+  public static void aShareGroupKeepsItsStartOffset() {
+    var pair = withShareGroups();
     var east = new SiteAdmin(pair.clusters, pair.east);
     var west = new SiteAdmin(pair.clusters, pair.west);
     east.setShareStart("jobs", ORDERS, 1);
@@ -147,12 +170,15 @@ public final class SwitchScenes {
     pair.write(pair.east, "b");
     east.setShareStart("jobs", ORDERS, 2);
     east.setShareStart("ahead", ORDERS, 9);
+    east.joinAndLeaveShareGroup("jobs", ORDERS.topic());
 
     pair.west.apply(LinkOperations.REVERSE, LINK);
 
     pair.await(pair.west, LinkState.PRIMARY);
     assertThat(west.shareStart("jobs")).isEqualTo(2);
     assertThat(west.shareStart("ahead")).isEqualTo(2);
+    west.setShareStart("jobs", ORDERS, 0);
+    pair.await(() -> east.shareStart("jobs") == 0);
   }
 
   public static void aCancelledSwitchLeavesTheSourceWritable() {
