@@ -175,9 +175,11 @@ public record JobQueue(Clients clients, String topic, String group) {
         count + " records in " + in, () -> clients.readAll(in), it -> it.size() >= count);
   }
 
+  /// Omits the topic id, which Kafka does not write.
   static Map<String, String> headers(ConsumerRecord<?, ?> record) {
     Map<String, String> headers = new LinkedHashMap<>();
     record.headers().forEach(it -> headers.put(it.key(), new String(it.value(), UTF_8)));
+    headers.remove("__dlq.errors.topic.id");
     return headers;
   }
 }

@@ -93,6 +93,12 @@ class QueueClusterTest {
             .all());
     assertThat(CLUSTER.run("topic", "send-back", letters, "--query", "p:0", "--execute").err())
         .contains("no longer exists");
+
+    get(clients.admin().deleteTopics(List.of(queue.topic())).all());
+    replicated(queue.topic(), 1, Map.of());
+    queue.send("unrelated");
+    assertThat(CLUSTER.run("topic", "send-back", letters, "--query", "p:0", "--execute").err())
+        .contains("no longer exists");
   }
 
   @Test

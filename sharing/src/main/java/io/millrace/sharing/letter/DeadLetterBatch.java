@@ -16,14 +16,14 @@ import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/// One record batch of dead letters, with Kafka's headers.
+/// One record batch of dead letters, with Kafka's headers and the topic id.
 ///
 /// @param lastOffset the offset of the last original record that has a letter in the batch
 record DeadLetterBatch(MemoryRecords records, long lastOffset) {
   private static final String PREFIX = "__dlq.errors.";
 
   /// Builds letters for as many offsets as fit, and at least one. A letter that is too large by
-  /// itself gets only Kafka's headers. Blocks.
+  /// itself gets only those headers. Blocks.
   static DeadLetterBatch build(DeadLetterSender.Letters letters, int maxBytes, long nowMs)
       throws IOException {
     ShareSettings settings = letters.settings();
@@ -79,6 +79,7 @@ record DeadLetterBatch(MemoryRecords records, long lastOffset) {
       DeadLetterSender.Letters letters, DeliveryRange range, long offset) {
     return new Header[] {
       header("topic", letters.source().id().topic()),
+      header("topic.id", letters.source().id().topicId()),
       header("partition", letters.source().id().partition()),
       header("offset", offset),
       header("group", letters.group()),

@@ -4,6 +4,7 @@ import io.millrace.admin.records.read.StoredRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Where a dead letter came from, as the headers say that its framework added.
@@ -53,6 +54,12 @@ public record Origin(String topic, int partition) {
     byte[] value = last(headers, SHARE_PREFIX + "offset");
     String digits = value == null ? "" : new String(value, StandardCharsets.US_ASCII);
     return digits.matches("\\d{1,18}") ? Long.parseLong(digits) : -1;
+  }
+
+  /// Whether a share group's dead letter names another topic id. Kafka's letters name none.
+  static boolean hasOtherTopicId(List<StoredRecord.Header> headers, Uuid id) {
+    byte[] value = last(headers, SHARE_PREFIX + "topic.id");
+    return value != null && !new String(value, StandardCharsets.US_ASCII).equals(id.toString());
   }
 
   /// Whether a framework added this header. The next failure adds its own.

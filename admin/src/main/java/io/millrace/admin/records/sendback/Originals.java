@@ -33,7 +33,10 @@ final class Originals implements AutoCloseable {
     long offset = Origin.shareOffset(headers);
     List<StoredRecord> found = new ArrayList<>();
     try {
-      if (offset >= 0 && origin.partition() >= 0) {
+      // In a re-created topic, the offset belongs to an unrelated record.
+      if (offset >= 0
+          && origin.partition() >= 0
+          && !Origin.hasOtherTopicId(headers, readerOf(origin.topic()).layout().id())) {
         readerOf(origin.topic())
             .readWhole(
                 new TopicReader.Range(origin.partition(), offset, offset + 1),
