@@ -154,7 +154,8 @@ final class ManagementAssembly {
         .register(registry);
     new HotKeyOperations(broker.hotPartitions(), fanOut(HOT_TOPICS_TIMEOUT_MS), image)
         .register(registry);
-    registry.read(LagReport.OPERATION, new LagHandler(dispatcher, image));
+    registry.read(
+        LagReport.OPERATION, new LagHandler(dispatcher, fanOut(REPORT_TIMEOUT_MS), image));
     registry.change(
         ReplicaPlan.OPERATION, new ReplicationFactorChange(apis, health.disks(), image));
     registry.read(

@@ -27,6 +27,16 @@ public record GroupProgress(List<PartitionLag> partitions) {
             .toList());
   }
 
+  /// @param lags the unfinished records of a share group
+  public GroupProgress withShareLag(Map<TopicPartition, Long> lags) {
+    return new GroupProgress(
+        partitions.stream()
+            .map(it ->
+                new PartitionLag(
+                    it.partition(), it.committed(), it.range(), lags.get(it.partition())))
+            .toList());
+  }
+
   public GroupProgress filter(Predicate<PartitionLag> included) {
     return new GroupProgress(partitions.stream().filter(included).toList());
   }

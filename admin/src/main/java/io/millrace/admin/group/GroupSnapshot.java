@@ -73,14 +73,7 @@ public record GroupSnapshot(
 
   public GroupProgress progress(Map<TopicPartition, LogRange> ranges) {
     GroupProgress progress = GroupProgress.of(committed, assigned(), ranges);
-    return shareLag.isEmpty()
-        ? progress
-        : new GroupProgress(
-            progress.partitions().stream()
-                .map(it ->
-                    new PartitionLag(
-                        it.partition(), it.committed(), it.range(), shareLag.get(it.partition())))
-                .toList());
+    return shareLag.isEmpty() ? progress : progress.withShareLag(shareLag);
   }
 
   public boolean isRebalancing() {

@@ -20,7 +20,7 @@ public record LagReport(
   public static final Operation<Request, LagReport> OPERATION =
       Operation.status(
           "lag",
-          "The lag of classic, consumer and streams groups.",
+          "The lag of classic, consumer, streams and share groups.",
           Request.class,
           new TypeReference<>() {});
 

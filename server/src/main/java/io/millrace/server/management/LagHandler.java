@@ -9,6 +9,7 @@ import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.CoordinatedGroup;
 import io.millrace.admin.report.LedPartition;
 import io.millrace.admin.topic.LogRange;
+import io.millrace.network.management.BrokerFanOut;
 import io.millrace.network.management.OperationContext;
 import io.millrace.network.management.OperationDispatcher;
 import io.millrace.network.management.OperationHandler;
@@ -34,9 +35,13 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
 
 /// Serves `lag` from two reports: committed offsets first, then the ends of their partitions.
-public record LagHandler(OperationDispatcher dispatcher, Supplier<MetadataImage> image)
+///
+/// @param brokers separate connections for share groups, whose offsets may be slow to read
+public record LagHandler(
+    OperationDispatcher dispatcher, BrokerFanOut brokers, Supplier<MetadataImage> image)
     implements OperationHandler<LagReport.Request, LagReport> {
 
   @Override
@@ -46,18 +51,37 @@ public record LagHandler(OperationDispatcher dispatcher, Supplier<MetadataImage>
     Caller node = context.caller().node();
     return dispatcher
         .read(node, BrokerReports.GROUPS, new NoParameters())
-        .thenCompose(
-            all -> lag(node, named, all.map(groups -> GroupReports.visible(context, groups))));
+        .thenApply(all -> all.map(groups -> GroupReports.visible(context, groups)))
+        .thenCompose(all ->
+            ShareOffsets.read(brokers, all.map(groups -> shareGroups(groups, named)).brokers())
+                .thenCompose(shares -> lag(context, named, all, shares)));
+  }
+
+  private static List<String> shareGroups(List<CoordinatedGroup> groups, Set<String> named) {
+    return groups.stream()
+        .filter(group -> group.type() == GroupType.SHARE)
+        .map(CoordinatedGroup::id)
+        .filter(id -> named.isEmpty() || named.contains(id))
+        .toList();
   }
 
   private CompletionStage<LagReport> lag(
-      Caller node, Set<String> named, ClusterReport<List<CoordinatedGroup>> coordinators) {
+      OperationContext context,
+      Set<String> named,
+      ClusterReport<List<CoordinatedGroup>> coordinators,
+      Map<String, ShareOffsets> shares) {
+    Caller node = context.caller().node();
     // By id, since two brokers may report a group whose coordinator is moving.
     Map<String, CoordinatedGroup> groups = new TreeMap<>();
     coordinators.brokers().values().stream()
         .flatMap(List::stream)
-        .filter(group -> group.type() != GroupType.SHARE)
         .filter(group -> named.isEmpty() || named.contains(group.id()))
+        .map(group ->
+            shares.get(group.id()) instanceof ShareOffsets share
+                ? new CoordinatedGroup(
+                        group.id(), group.type(), group.state(), share.starts(), group.assigned())
+                    .restrictedTo(it -> context.seesTopic(it.topic()))
+                : group)
         .forEach(group -> groups.put(group.id(), group.restrictedTo(this::exists)));
     boolean allResponded = coversAllCoordinators(coordinators.brokers().keySet());
     for (String id : named) {
@@ -85,7 +109,7 @@ public record LagHandler(OperationDispatcher dispatcher, Supplier<MetadataImage>
     return leaders.thenApply(ends -> {
       SortedMap<Integer, String> unavailable = new TreeMap<>(coordinators.unavailable());
       unavailable.putAll(ends.unavailable());
-      List<LagReport.Group> rows = rows(groups.values(), ends);
+      List<LagReport.Group> rows = rows(groups.values(), shares, ends);
       boolean allGroups = allResponded || !named.isEmpty();
       return new LagReport(
           allGroups && rows.stream().allMatch(it -> it.lag() != null), rows, unavailable);
@@ -93,19 +117,27 @@ public record LagHandler(OperationDispatcher dispatcher, Supplier<MetadataImage>
   }
 
   private static List<LagReport.Group> rows(
-      Collection<CoordinatedGroup> groups, ClusterReport<List<LedPartition>> leaders) {
+      Collection<CoordinatedGroup> groups,
+      Map<String, ShareOffsets> shares,
+      ClusterReport<List<LedPartition>> leaders) {
     Map<TopicPartition, LogRange> ranges = new LinkedHashMap<>();
     leaders.brokers().values().stream()
         .flatMap(List::stream)
         .forEach(it -> ranges.put(it.id(), new LogRange(it.start(), it.end())));
-    return groups.stream()
-        .map(it ->
-            LagReport.Group.of(
-                it.id(),
-                it.type(),
-                it.state(),
-                GroupProgress.of(it.committed(), it.assigned(), ranges)))
-        .toList();
+    return groups.stream().map(it -> row(it, shares.get(it.id()), ranges)).toList();
+  }
+
+  private static LagReport.Group row(
+      CoordinatedGroup group, @Nullable ShareOffsets share, Map<TopicPartition, LogRange> ranges) {
+    if (group.type() == GroupType.SHARE && share == null) {
+      return new LagReport.Group(group.id(), group.type(), group.state(), null, 0, List.of());
+    }
+    GroupProgress progress = GroupProgress.of(group.committed(), group.assigned(), ranges);
+    return LagReport.Group.of(
+        group.id(),
+        group.type(),
+        group.state(),
+        share == null ? progress : progress.withShareLag(share.lags()));
   }
 
   /// A classic group's assignment is written by a client, and may name any partition.
