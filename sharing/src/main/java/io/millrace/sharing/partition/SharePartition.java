@@ -149,6 +149,15 @@ public final class SharePartition {
     }
   }
 
+  /// Applies a shorter back-off or delay to the records that are already waiting.
+  public void onQueueSettingsChanged() {
+    DeliveryWindow window = state.window();
+    if (window != null) {
+      window.shortenBackoffs(loop.nanos());
+      onChange();
+    }
+  }
+
   /// Runs `fetch` whenever it may be able to acquire records, and when this is closed.
   public void addWaiter(Runnable fetch) {
     waiting.add(fetch);

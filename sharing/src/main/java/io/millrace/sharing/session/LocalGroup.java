@@ -35,7 +35,11 @@ final class LocalGroup {
   }
 
   void refreshSettings() {
+    ShareSettings previous = settings;
     settings = loop.context().settings().apply(id);
+    if (!settings.queue().equals(previous.queue())) {
+      partitions().forEach(SharePartition::onQueueSettingsChanged);
+    }
   }
 
   List<SharePartition> partitions() {

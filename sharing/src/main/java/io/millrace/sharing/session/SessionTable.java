@@ -139,7 +139,7 @@ final class SessionTable {
   }
 
   void refreshSettings() {
-    groups.values().forEach(LocalGroup::refreshSettings);
+    List.copyOf(groups.values()).forEach(LocalGroup::refreshSettings);
   }
 
   List<SharePartitionStatus> status() {

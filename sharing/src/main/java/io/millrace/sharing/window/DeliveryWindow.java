@@ -219,6 +219,17 @@ public final class DeliveryWindow {
     }
   }
 
+  /// Ends each back-off no later than it would end if it started now, with the current settings.
+  public void shortenBackoffs(long nowNanos) {
+    for (DeliveryRange range : List.copyOf(ranges.byDeadline())) {
+      long deadline =
+          nowNanos + MILLISECONDS.toNanos(settings.get().queue().backoffMs(range.deliveries()));
+      if (range.state() == RecordState.AVAILABLE && deadline < range.deadlineNanos()) {
+        ranges.put(range.withDeadline(deadline));
+      }
+    }
+  }
+
   /// Finishes offsets in the state ARCHIVING.
   ///
   /// @param stored false if the group no longer has a dead-letter topic

@@ -88,6 +88,14 @@ final class QueueMutants {
             "healthNamesTheRecordThatHoldsAnIdleWindow",
             in("sharing.partition.SharePartition", "checkIdle").misreads("countedRanges", 0)),
         scene(
+            "keeps an outdated back-off",
+            "aShorterBackoffAppliesToWaitingRecords",
+            in(WINDOW, "shortenBackoffs").isEmpty()),
+        scene(
+            "counts finished records as lag",
+            "theLagOperationCountsUnfinishedRecords",
+            in("server.management.ShareOffsets", "add").takes("lag", -1L)),
+        scene(
             "leaks sessions",
             "aSessionBeyondTheLimitWaitsForAFreeOne",
             in("sharing.session.SessionTable", "close").doesNotCall("add")),

@@ -8,12 +8,15 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.api.KafkaTransport;
+import io.millrace.admin.group.LagReport;
 import io.millrace.admin.health.QueueHealth;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.coordination.share.StateMessages;
+import io.millrace.simulation.queue.ShareRequests;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -163,6 +166,32 @@ public final class QueueScenes {
     assertThat(QueueStage.offsets(member.start(it -> it.setMaxWaitMs(4_500)).get())).isEmpty();
     queue.pass(1);
     assertThat(member.fetch(2)).containsExactly(0L, 1L);
+  }
+
+  public static void aShorterBackoffAppliesToWaitingRecords() {
+    QueueStage queue = new QueueStage("share.retry.backoff.ms=100000000").produce(2);
+    var member = queue.member("a");
+    member.fetch(2);
+    member.acknowledge(RELEASE, 0);
+    queue.call(
+        ShareRequests.configure(ConfigResource.Type.GROUP, GROUP, "share.retry.backoff.ms=10"));
+    assertThat(QueueStage.offsets(member.start(it -> it.setMaxWaitMs(500)).get()))
+        .containsExactly(0L);
+    member.acknowledge(ACCEPT, 0, 1);
+  }
+
+  public static void theLagOperationCountsUnfinishedRecords() {
+    QueueStage queue = new QueueStage().produce(6);
+    var member = queue.member("a");
+    member.fetch(6);
+    member.acknowledge(ACCEPT, 0, 2, 3);
+    var response =
+        queue.call(KafkaTransport.read(LagReport.OPERATION, new LagReport.Request(List.of(GROUP))));
+    var report =
+        KafkaTransport.response(LagReport.OPERATION, (DescribeConfigsResponseData) response);
+    assertThat(report.complete()).isTrue();
+    assertThat(report.groups().getFirst().partitions())
+        .containsExactly(new LagReport.Partition(JOBS, 0, 1L, 6L, 3L, 0L));
   }
 
   public static void aSessionBeyondTheLimitWaitsForAFreeOne() {
