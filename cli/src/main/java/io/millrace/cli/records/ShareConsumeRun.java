@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ShareConsumer;
+import org.apache.kafka.common.errors.InterruptException;
 
 /// One call of `consume --share-group`. A record is accepted only after it has been written, and
 /// taken by the reader of a pipe.
@@ -38,7 +39,7 @@ record ShareConsumeRun(
     double fetches = 0;
     while (printed < limit && !out.isBroken(0)) {
       List<ConsumerRecord<byte[], byte[]>> written = new ArrayList<>();
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+      for (ConsumerRecord<byte[], byte[]> record : poll()) {
         if (printed < limit) {
           printer.print(record);
           written.add(record);
@@ -61,6 +62,18 @@ record ShareConsumeRun(
       }
     }
     return printed;
+  }
+
+  /// The deadline interrupts this thread. Closing would then log stack traces, and it must not wait
+  /// for an unresponsive broker.
+  private Iterable<ConsumerRecord<byte[], byte[]>> poll() {
+    try {
+      return consumer.poll(POLL);
+    } catch (InterruptException e) {
+      Thread.interrupted();
+      consumer.close(POLL);
+      throw e;
+    }
   }
 
   /// A command without an end outlasts any outage.
