@@ -45,7 +45,7 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
     change(LinkOperations.DELETE, changes::delete);
     change(LinkOperations.PROMOTE, changes::promote);
     change(LinkOperations.REVERSE, changes::reverse);
-    change(LinkOperations.FAILOVER, changes::failover);
+    change(LinkOperations.FAILOVER, LinkName::name, request -> changes.failover(request.name()));
     read(LinkOperations.STATUS, new StatusReader(host)::read);
     read(LinkOperations.REPORT, new ReportReader(host)::read);
 

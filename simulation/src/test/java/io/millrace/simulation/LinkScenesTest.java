@@ -3,6 +3,8 @@ package io.millrace.simulation;
 import static io.millrace.simulation.SharedLoader.RUNS;
 
 import io.millrace.simulation.scene.ClosedCutScenes;
+import io.millrace.simulation.scene.DeletedLinkScenes;
+import io.millrace.simulation.scene.IncompleteMirrorScenes;
 import io.millrace.simulation.scene.LeaseScenes;
 import io.millrace.simulation.scene.LinkSecurityScenes;
 import io.millrace.simulation.scene.LinkStorageScenes;
@@ -31,6 +33,8 @@ class LinkScenesTest {
             LeaseScenes.class,
             MirrorScenes.class,
             SwitchScenes.class,
+            DeletedLinkScenes.class,
+            IncompleteMirrorScenes.class,
             LinkStorageScenes.class,
             LinkSecurityScenes.class)
         .flatMap(scenes -> Arrays.stream(scenes.getDeclaredMethods()))

@@ -18,8 +18,11 @@ import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.network.request.ErrorResponses;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -38,6 +41,10 @@ final class LinkDriver {
   /// Settings, ACLs and quotas are copied once in so many sync intervals.
   private static final int SETTINGS_INTERVALS = 5;
 
+  /// A planned switch waits while one of these fails. An outdated retention would delete records.
+  private static final List<String> REQUIRED_STEPS =
+      List.of("topics", "partitions", "settings", "acls", "quotas");
+
   private final LinkHost host;
   private final Link link;
   private final GroupSync groups;
@@ -53,7 +60,8 @@ final class LinkDriver {
   /// The same for steps that have failed twice in a row. Elections cause single failures.
   private final Map<String, String> problems = new TreeMap<>();
 
-  private TopicSelection selection = new TopicSelection(Map.of(), Map.of(), Map.of(), Map.of());
+  private TopicSelection selection =
+      new TopicSelection(Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
   private long settingsDueNanos = Long.MIN_VALUE;
   private boolean stopped;
 
@@ -100,9 +108,15 @@ final class LinkDriver {
   }
 
   LinkProgress progress() {
+    List<String> all = new ArrayList<>(problems.values());
+    if (!selection.unprotected().isEmpty()) {
+      all.add(
+          selection.unprotected().size()
+              + " skipped topic(s) would be missing after a failover. Remove the cause, or exclude them from the link.");
+    }
     return new LinkProgress(
         switchover.waitingFor(),
-        problems.values().stream().distinct().toList(),
+        all.stream().distinct().toList(),
         Stream.concat(selection.describeSkipped().stream(), groups.describeSkipped().stream())
             .toList(),
         selection.failures(),
@@ -128,18 +142,23 @@ final class LinkDriver {
       case MIRRORING -> host.metadata(link).thenCompose(this::sync);
       case PROMOTING, REVERSING ->
           host.metadata(link)
-              .thenCompose(source ->
-                  sync(source)
-                      .thenCompose(_ ->
-                          errors.containsKey("topics") || errors.containsKey("partitions")
-                              ? completedFuture(null)
-                              : switchover.switchOver(source)));
+              .thenCompose(source -> sync(source).thenCompose(_ -> maybeSwitch(source)));
       case CANCELLING -> switchover.cancel();
       case FAILING_OVER -> switchover.failOver();
       case FAILED_OVER -> switchover.demoteRemote();
       case DEMOTED -> switchover.becomeMirror();
       case PAUSED, PRIMARY, STOPPED, FENCED -> completedFuture(null);
     };
+  }
+
+  private CompletableFuture<?> maybeSwitch(RemoteMetadata source) {
+    return blockingStep() instanceof String step
+        ? switchover.waitFor("a copy of the source's " + step)
+        : switchover.switchOver(source);
+  }
+
+  private @Nullable String blockingStep() {
+    return REQUIRED_STEPS.stream().filter(errors::containsKey).findFirst().orElse(null);
   }
 
   private CompletableFuture<Void> sync(RemoteMetadata source) {
@@ -161,7 +180,8 @@ final class LinkDriver {
   }
 
   private CompletableFuture<Void> maybeCopySettings(TopicSync topics) {
-    if (host.nanos() < settingsDueNanos && selection.added().isEmpty()) {
+    boolean delaysSwitch = link.state().isSwitching() && blockingStep() != null;
+    if (host.nanos() < settingsDueNanos && !delaysSwitch && selection.added().isEmpty()) {
       return completedFuture(null);
     }
     settingsDueNanos =

@@ -222,7 +222,7 @@ final class Switchover {
         });
   }
 
-  private CompletableFuture<Void> waitFor(String condition) {
+  CompletableFuture<Void> waitFor(String condition) {
     waitingFor = condition;
     return completedFuture(null);
   }

@@ -105,6 +105,10 @@ final class MirrorShard {
       delay(partition, FIRST_BACKOFF_NANOS);
     } else if (metadata == null) {
       retry(partition, mirror.metadataError());
+    } else if (remote == null && metadata.topics().containsKey(partition.key.topicId())) {
+      retry(
+          partition,
+          "The source topic has fewer partitions than its mirror. Add them at the source.");
     } else if (remote == null
         || !(metadata.brokers().get(remote.leaderId()) instanceof Node leader)) {
       retry(partition, "The source has no leader for the partition.");

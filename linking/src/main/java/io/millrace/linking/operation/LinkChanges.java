@@ -13,6 +13,7 @@ import io.millrace.linking.atomicity.CutStore;
 import io.millrace.linking.coordinator.TopicModes;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.Lease;
+import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.TopicSync;
 import io.millrace.metadata.broker.ProducerIds;
@@ -22,6 +23,7 @@ import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.network.request.ErrorResponses;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -153,11 +155,6 @@ public record LinkChanges(LinkHost host) {
               "The source no longer has these topics: "
                   + Preflight.abbreviate(selection.failures().keySet())
                   + ". Delete their mirrors, or use failover.");
-          List<String> warnings = new ArrayList<>(selection.describeSkipped());
-          if (!link.controlsRemote()) {
-            warnings.add(
-                "This link cannot fence its source. Stop the producers there and deny them WRITE: later records are not copied.");
-          }
           List<String> steps =
               List.of(
                   link.controlsRemote()
@@ -172,12 +169,18 @@ public record LinkChanges(LinkHost host) {
                       new Link(link.spec(), link.remoteClusterId(), true, to, link.epoch() + 1, 0),
                       true)
                   : completedFuture(null);
-          return checked.thenCompose(_ -> plan(link, to, steps, warnings));
+          return checked
+              .thenCompose(_ -> new SwitchWarnings(host, link).collect(selection))
+              .thenCompose(warnings -> plan(link, to, steps, warnings));
         });
   }
 
   /// Asks neither the source nor other brokers: a failover must not wait for either.
-  public CompletableFuture<LinkPlan> failover(Link link) {
+  public CompletableFuture<LinkPlan> failover(String name) {
+    if (new DeletedLink(host.image(), name).planFailover() instanceof LinkPlan plan) {
+      return completedFuture(plan);
+    }
+    Link link = Link.require(host.image(), name);
     if (link.state() == LinkState.FAILING_OVER || link.state().acceptsWrites()) {
       return unchanged(link);
     }
@@ -193,14 +196,16 @@ public record LinkChanges(LinkHost host) {
                 ? "When the remote cluster is reachable, make it the mirror and move its remaining records to side topics."
                 : "Leave the source unchanged."),
         List.of(
-            "Records that have not been mirrored will be missing here; status shows the lag. If the source is available, promote or reverse loses nothing.",
+            link.state() == LinkState.FENCED || link.state() == LinkState.DEMOTED
+                ? "This cluster is a former primary. All records that the remote cluster has accepted since it took over will leave its topics. To keep them, run reverse there, then here."
+                : "Records that have not been mirrored will be missing here; status shows the lag. If the source is available, promote or reverse loses nothing.",
             Lease.of(host.image(), link) instanceof Lease lease
                 ? "This needs the witness, and waits for the lease of "
                     + lease.durationMs()
                     + " ms to expire."
                 : link.controlsRemote()
                     ? "The remote cluster accepts writes until this cluster reaches it."
-                    : "The source still accepts writes. Deny WRITE there."));
+                    : "The source still accepts writes. Deny WRITE there after the failover."));
   }
 
   public CompletableFuture<?> apply(LinkPlan plan) {
@@ -229,16 +234,20 @@ public record LinkChanges(LinkHost host) {
     }
     boolean newEpoch =
         to.isSwitching() || to == LinkState.CANCELLING || to == LinkState.FAILING_OVER;
-    return store(
-        host,
-        image,
+    var next =
         new Link(
             plan.link(),
             plan.remoteClusterId(),
             plan.remoteSupportsLinks(),
             to,
             plan.epoch() + (newEpoch ? 1 : 0),
-            host.nowMs()));
+            host.nowMs());
+    Set<String> planned = Set.copyOf(plan.topics());
+    List<LinkUpdate> inherited =
+        current == null
+            ? new DeletedLink(image, name).retain((topic, _) -> planned.contains(topic))
+            : List.of();
+    return Requests.forAll(inherited, host::update).thenCompose(_ -> store(host, image, next));
   }
 
   /// A cluster's first link also moves its producer ids to a random era.

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -99,7 +100,10 @@ public record PeerHandler(LinkHost host) {
           next.state(),
           context.caller().principal(),
           notice.clusterId());
-      stored = stored.thenCompose(_ -> LinkChanges.store(host, image, next));
+      stored =
+          stored
+              .thenCompose(_ -> Requests.forAll(detachments(current, notice), host::update))
+              .thenCompose(_ -> LinkChanges.store(host, image, next));
     }
     return stored
         .thenCompose(_ -> host.brokers().partitions(next))
@@ -193,6 +197,18 @@ public record PeerHandler(LinkHost host) {
       }
     }
     return updates;
+  }
+
+  /// Either cluster may have deleted an earlier link of this name, which had other topics.
+  private List<LinkUpdate> detachments(@Nullable Link current, Notice notice) {
+    Link remote = notice.link();
+    Set<String> ids = Set.copyOf(notice.topicIds());
+    return new DeletedLink(host.image(), remote.name())
+        .retain((name, topic) ->
+            ids.contains(topic.topicId().toString())
+                || (current != null
+                    && topic.link().equals(current.name())
+                    && (topic.mode() != Mode.WRITABLE || remote.selectsTopic(name))));
   }
 
   private CompletableFuture<?> checkReverse(Notice notice) {

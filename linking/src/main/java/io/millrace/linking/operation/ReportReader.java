@@ -8,20 +8,28 @@ import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
+import io.millrace.linking.sync.TopicSelection;
+import io.millrace.linking.sync.TopicSync;
 import io.millrace.linking.tail.TailSaver;
 import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.network.management.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.image.MetadataImage;
 
 /// Reports the saved tails of both clusters. A report is complete when the primary has confirmed
 /// every partition of the mirror.
@@ -29,9 +37,9 @@ public record ReportReader(LinkHost host) {
 
   public CompletableFuture<LinkReport> read(OperationContext context, LinkName request) {
     Link link = Link.require(host.image(), request.name());
-    return local(context, request)
+    return local(context, request, context::seesTopic)
         .thenCombine(
-            remote(link)
+            remote(context, link)
                 .exceptionally(failure ->
                     report(
                         link.name(),
@@ -48,13 +56,25 @@ public record ReportReader(LinkHost host) {
                         .toList()));
   }
 
-  /// This cluster's part.
+  /// This cluster's part, for the other cluster. That cannot filter topic names within a text.
   public CompletableFuture<LinkReport> local(OperationContext context, LinkName request) {
+    return local(context, request, _ -> false);
+  }
+
+  private CompletableFuture<LinkReport> local(
+      OperationContext context, LinkName request, Predicate<String> mayName) {
     Link link = Link.find(host.image(), request.name());
     CompletableFuture<List<String>> pending =
         link == null
             ? completedFuture(List.of())
-            : host.brokers().partitions(link).thenApply(logs -> pending(link, logs));
+            : host.brokers()
+                .partitions(link)
+                .thenApply(logs ->
+                    Stream.concat(
+                            pending(link, logs).stream(),
+                            describeUnmirrored(host.clusterId(), unmirrored(link), mayName)
+                                .stream())
+                        .toList());
     // The empty update brings this broker's image up to date with the leaders' entries.
     return pending.thenCompose(reasons ->
         host.update(LinkUpdate.of())
@@ -90,33 +110,64 @@ public record ReportReader(LinkHost host) {
     };
   }
 
-  private CompletableFuture<LinkReport> remote(Link link) {
+  private CompletableFuture<LinkReport> remote(OperationContext context, Link link) {
+    if (link.remoteClusterId().isEmpty()) {
+      return completedFuture(
+          report(
+              link.name(),
+              List.of("The source is unknown, because the link was deleted before the failover."),
+              List.of()));
+    }
     if (link.controlsRemote() && link.epoch() > 0) {
       return host.callRemote(link, PeerOperations.REPORT, new LinkName(link.name()));
     }
     return link.state() == LinkState.STOPPED
-        ? leftAtSource(link)
+        ? host.metadata(link)
+            .thenCompose(source ->
+                new TopicSync(host, link, source)
+                    .select()
+                    .thenCompose(selection -> leftAtSource(context, link, source, selection)))
         : completedFuture(report(link.name(), List.of(), List.of()));
   }
 
   /// A source that cannot become a mirror keeps its tail.
-  private CompletableFuture<LinkReport> leftAtSource(Link link) {
-    return host.metadata(link)
-        .thenCompose(source ->
-            host.remote(link)
-                .listOffsets(
-                    source,
-                    link.partitions(host.image()).stream()
-                        .filter(id -> source.partition(id.topicId(), id.partition()) != null)
-                        .toList(),
-                    ListOffsetsRequest.LATEST_TIMESTAMP,
-                    IsolationLevel.READ_UNCOMMITTED))
+  private CompletableFuture<LinkReport> leftAtSource(
+      OperationContext context, Link link, RemoteMetadata source, TopicSelection selection) {
+    List<String> unmirrored =
+        Stream.concat(
+                selection.added().values().stream().map(topic -> topic.name()),
+                selection.unprotected().stream())
+            .toList();
+    List<TopicIdPartition> partitions = new ArrayList<>();
+    selection
+        .mirrored()
+        .forEach((name, topic) ->
+            topic
+                .partitions()
+                .forEach(it ->
+                    partitions.add(
+                        new TopicIdPartition(topic.topicId(), it.partitionIndex(), name))));
+    Set<TopicIdPartition> local = Set.copyOf(link.partitions(host.image()));
+    return host.remote(link)
+        .listOffsets(
+            source,
+            partitions,
+            ListOffsetsRequest.LATEST_TIMESTAMP,
+            IsolationLevel.READ_UNCOMMITTED)
         .thenCombine(
             host.brokers().partitions(link),
             (ends, logs) -> {
-              List<String> pending = new ArrayList<>();
+              List<String> pending =
+                  new ArrayList<>(
+                      describeUnmirrored(source.clusterId(), unmirrored, context::seesTopic));
               ends.forEach((id, end) -> {
-                if (!(logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log
+                if (!local.contains(id)) {
+                  pending.add(
+                      id.topicPartition()
+                          + " exists only at the source, and ends at offset "
+                          + end
+                          + ".");
+                } else if (!(logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log
                     && log.switchOffset() instanceof Long from)) {
                   pending.add("The leader of " + id.topicPartition() + " has not reported.");
                 } else if (from < end) {
@@ -131,6 +182,33 @@ public record ReportReader(LinkHost host) {
               });
               return report(link.name(), pending, List.of());
             });
+  }
+
+  /// The topics of a former primary that match the link's filter, and that no link has switched.
+  private List<String> unmirrored(Link link) {
+    MetadataImage image = host.image();
+    if (!link.isFormerPrimary(image)) {
+      return List.of();
+    }
+    return image.topics().topicsByName().keySet().stream()
+        .filter(name -> link.selectsTopic(name) && LinkedTopic.of(image, name) == null)
+        .sorted()
+        .toList();
+  }
+
+  private static List<String> describeUnmirrored(
+      String clusterId, List<String> topics, Predicate<String> mayName) {
+    if (topics.isEmpty()) {
+      return List.of();
+    }
+    List<String> named = topics.stream().filter(mayName).toList();
+    return List.of(
+        topics.size()
+            + " selected topic(s) were never mirrored, and remain writable in cluster "
+            + clusterId
+            + (named.isEmpty()
+                ? ". Its report names them."
+                : ": " + Preflight.abbreviate(named) + "."));
   }
 
   private static LinkReport report(String name, List<String> pending, List<SavedTail> tails) {

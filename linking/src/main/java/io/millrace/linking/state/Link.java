@@ -89,6 +89,12 @@ public record Link(
     return topics;
   }
 
+  /// Whether this cluster has given up the primary role. Topics added since then do not show that.
+  public boolean isFormerPrimary(MetadataImage image) {
+    return topics(image).values().stream()
+        .anyMatch(topic -> topic.isFormerPrimary() || topic.mode() == LinkedTopic.Mode.FENCED);
+  }
+
   public List<TopicIdPartition> partitions(MetadataImage image) {
     return topics(image).keySet().stream()
         .map(image.topics()::getTopic)

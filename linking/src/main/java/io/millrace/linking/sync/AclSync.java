@@ -51,6 +51,12 @@ public record AclSync(LinkHost host, Link link) {
           acl.entry().permissionType());
     }
 
+    boolean deniesWrite() {
+      return type == ResourceType.TOPIC
+          && permission == AclPermissionType.DENY
+          && (operation == AclOperation.WRITE || operation == AclOperation.ALL);
+    }
+
     AclBinding binding() {
       return new AclBinding(
           new ResourcePattern(type, name, pattern),
@@ -80,6 +86,18 @@ public record AclSync(LinkHost host, Link link) {
                             new HashSet<>(local)::contains,
                             this::create,
                             this::delete)));
+  }
+
+  /// The principals that the source denies writes to the link's topics.
+  public CompletableFuture<List<String>> deniedWriters() {
+    Set<String> topics = link.topics(host.image()).keySet();
+    return source()
+        .thenApply(acls ->
+            acls.stream()
+                .filter(acl -> acl.deniesWrite() && applies(acl, topics))
+                .map(Acl::principal)
+                .distinct()
+                .toList());
   }
 
   private boolean applies(Acl acl, Set<String> topics) {

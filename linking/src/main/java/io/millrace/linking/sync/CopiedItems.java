@@ -16,7 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a set of ACLs or quotas equal to the source's. The link records what it has added, and
-/// removes nothing else.
+/// removes nothing else. A former primary also records its originals of the source's items, or a
+/// failback would restore revoked permissions.
 ///
 /// @param <T> a record
 record CopiedItems<T>(LinkHost host, Link link, Class<T> type, String table) {
@@ -40,11 +41,21 @@ record CopiedItems<T>(LinkHost host, Link link, Class<T> type, String table) {
             obsolete,
             ITEMS_PER_REQUEST,
             chunk -> remove.apply(chunk).thenCompose(_ -> setOwner(chunk, null)))
+        .thenCompose(_ -> setOwner(originals(wanted, exists), link.name()))
         .thenCompose(_ ->
             Requests.inChunks(
                 wanted.stream().filter(exists.negate()).toList(),
                 ITEMS_PER_REQUEST,
                 chunk -> setOwner(chunk, link.name()).thenCompose(_ -> add.apply(chunk))));
+  }
+
+  private List<T> originals(List<T> wanted, Predicate<T> exists) {
+    return link.isFormerPrimary(host.image())
+        ? wanted.stream()
+            .filter(exists)
+            .filter(item -> LinkStore.get(host.image(), table, ApiJson.write(item)) == null)
+            .toList()
+        : List.of();
   }
 
   private CompletableFuture<?> setOwner(List<T> items, @Nullable String owner) {

@@ -37,6 +37,7 @@ public record OffsetImporter(LinkHost host) {
       OffsetImport request, List<GroupView> groups, Set<String> skipped) {
     MetadataImage image = host.image();
     request.link().requireCurrent(image);
+    boolean formerPrimary = request.link().isFormerPrimary(image);
     Map<String, GroupView> byId =
         groups.stream().collect(Collectors.toMap(GroupView::id, group -> group));
     List<ImportedOffset> imported = new ArrayList<>();
@@ -46,7 +47,7 @@ public record OffsetImporter(LinkHost host) {
             "The group coordinator does not know " + offset.partition() + ".");
       }
       if (byId.get(offset.group()) instanceof GroupView group
-          && consumesHere(group, topic, offset)) {
+          && consumesHere(group, formerPrimary, offset)) {
         skipped.add(offset.group());
       }
       imported.add(
@@ -61,7 +62,7 @@ public record OffsetImporter(LinkHost host) {
     return imported;
   }
 
-  private static boolean consumesHere(GroupView group, LinkedTopic topic, GroupOffset offset) {
+  private static boolean consumesHere(GroupView group, boolean formerPrimary, GroupOffset offset) {
 
     // Consumers with manual assignment never join, so only their commits show them.
     boolean committed =
@@ -69,7 +70,7 @@ public record OffsetImporter(LinkHost host) {
             && group.offsets().get(offset.partition()) instanceof Long local
             && local != offset.previous()
             && local != offset.offset();
-    if (topic.isFormerPrimary()) {
+    if (formerPrimary) {
       return (committed && offset.previous() == offset.offset())
           || group.protocol().equals("share");
     }

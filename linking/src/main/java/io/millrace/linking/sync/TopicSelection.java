@@ -8,7 +8,9 @@ import io.millrace.metadata.link.LinkedTopic.Mode;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
@@ -22,27 +24,32 @@ import org.jspecify.annotations.Nullable;
 /// @param added to be created or adopted, by local name
 /// @param skipped why a selected topic is not mirrored, by source name
 /// @param failures why a topic of the link is no longer mirrored, by local name
+/// @param unprotected the skipped topics of which this cluster has no copy, by source name
 public record TopicSelection(
     Map<String, MetadataResponseTopic> mirrored,
     Map<String, MetadataResponseTopic> added,
     Map<String, String> skipped,
-    Map<String, String> failures) {
+    Map<String, String> failures,
+    Set<String> unprotected) {
 
   /// @param sourceMirrors the ids of source topics to skip because they are mirrors themselves
   public static TopicSelection of(
       Link link, MetadataImage image, RemoteMetadata source, Collection<String> sourceMirrors) {
     var selection =
-        new TopicSelection(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
-    link.topics(image)
-        .forEach((name, linked) -> {
-          if (source.topics().get(linked.topicId()) instanceof MetadataResponseTopic topic) {
-            selection.mirrored.put(name, topic);
-          } else {
-            selection.failures.put(
-                name,
-                "The source topic was deleted or re-created, or the link may no longer describe it. The mirror keeps its data.");
-          }
-        });
+        new TopicSelection(
+            new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
+    // Entries with the name of a planned link belong to a deleted one.
+    Map<String, LinkedTopic> current =
+        Link.find(image, link.name()) == null ? Map.of() : link.topics(image);
+    current.forEach((name, linked) -> {
+      if (source.topics().get(linked.topicId()) instanceof MetadataResponseTopic topic) {
+        selection.mirrored.put(name, topic);
+      } else {
+        selection.failures.put(
+            name,
+            "The source topic was deleted or re-created, or the link may no longer describe it. The mirror keeps its data.");
+      }
+    });
     for (MetadataResponseTopic topic : source.topics().values()) {
       String name = link.prefix() + topic.name();
       if (!link.selectsTopic(topic.name()) || selection.mirrored.containsKey(name)) {
@@ -50,6 +57,10 @@ public record TopicSelection(
       }
       if (obstacle(link, image, name, topic.topicId()) instanceof String reason) {
         selection.skipped.put(topic.name(), reason);
+        if (image.topics().getTopic(topic.topicId()) == null
+            && !sourceMirrors.contains(topic.topicId().toString())) {
+          selection.unprotected.add(topic.name());
+        }
       } else if (sourceMirrors.contains(topic.topicId().toString())) {
         selection.skipped.put(
             topic.name(),

@@ -92,9 +92,12 @@ record SideTopic(LinkHost host, TopicPartition origin) {
               .configs()
               .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, name()));
       if (!TopicConfig.CLEANUP_POLICY_DELETE.equals(settings.get(TopicConfig.CLEANUP_POLICY_CONFIG))
-          || !"-1".equals(settings.get(TopicConfig.RETENTION_MS_CONFIG))) {
+          || !"-1".equals(settings.get(TopicConfig.RETENTION_MS_CONFIG))
+          || !"-1".equals(settings.get(TopicConfig.RETENTION_BYTES_CONFIG))) {
         throw new InvalidConfigurationException(
-            "The side topic " + name() + " needs cleanup.policy=delete and retention.ms=-1.");
+            "The side topic "
+                + name()
+                + " needs cleanup.policy=delete, retention.ms=-1 and retention.bytes=-1.");
       }
       return existing.partitions().size() >= partitions
           ? completedFuture(null)

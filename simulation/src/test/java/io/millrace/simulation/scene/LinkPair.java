@@ -98,6 +98,11 @@ final class LinkPair {
     await(() -> east.batches(partition).equals(west.batches(partition)));
   }
 
+  void reverseTo(Site site) {
+    site.apply(LinkOperations.REVERSE, LINK);
+    await(site, LinkState.PRIMARY);
+  }
+
   void failOver() {
     west.apply(LinkOperations.FAILOVER, LINK);
     await(west, LinkState.FAILED_OVER);

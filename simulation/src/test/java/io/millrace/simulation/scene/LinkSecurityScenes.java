@@ -85,14 +85,63 @@ public final class LinkSecurityScenes {
     assertThat(principals(pair.west))
         .containsExactlyInAnyOrder("User:" + USER, "User:revoked", "User:local");
 
-    pair.east.send(
-        new DeleteAclsRequestData()
-            .setFilters(List.of(DeleteAclsRequest.deleteAclsFilter(revoked.toFilter()))));
+    revoke(pair.east, revoked);
     setQuota(pair.east, 2e6);
     pair.runSeconds(12);
     assertThat(principals(pair.west)).containsExactlyInAnyOrder("User:" + USER, "User:local");
     assertThat(pair.west.cluster.image().clientQuotas())
         .isEqualTo(pair.east.cluster.image().clientQuotas());
+  }
+
+  public static void aFailbackRestoresNoRevokedAclAndNoOldQuota() {
+    LinkPair pair = secured();
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    grant(pair.east, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.ALL);
+    AclBinding revoked =
+        grant(pair.east, "revoked", ResourceType.TOPIC, "orders", AclOperation.READ);
+    setQuota(pair.east, 1e6);
+    create(pair, "acls=true&quotas=true");
+    pair.reverseTo(pair.west);
+    pair.runSeconds(2);
+
+    revoke(pair.west, revoked);
+    setQuota(pair.west, 2e6);
+    var quotas = pair.west.cluster.image().clientQuotas();
+    pair.reverseTo(pair.east);
+
+    assertThat(principals(pair.east)).containsOnly("User:" + USER);
+    assertThat(pair.east.cluster.image().clientQuotas()).isEqualTo(quotas);
+  }
+
+  public static void aSwitchNamesCopiedDenialsAndWaitsForTheSettings() {
+    LinkPair pair = secured();
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.READ);
+    grant(pair.east, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.ALL);
+    AclBinding describe =
+        grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.DESCRIBE_CONFIGS);
+    create(pair, "acls=true");
+    pair.awaitEqual(ORDERS);
+    addAcl(
+        pair.east,
+        "shop",
+        ResourceType.TOPIC,
+        "orders",
+        AclOperation.WRITE,
+        AclPermissionType.DENY);
+    assertThat(pair.west.read(LinkOperations.PROMOTE, LINK).warnings())
+        .anyMatch(it -> it.contains("User:shop"));
+    revoke(pair.east, describe);
+    new SiteAdmin(pair.clusters, pair.east).set("orders", "retention.ms", "-1");
+
+    pair.west.apply(LinkOperations.PROMOTE, LINK);
+    pair.runSeconds(5);
+    assertThat(pair.status(pair.west).waitingFor()).contains("settings");
+    pair.write(pair.east, "not fenced");
+
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.DESCRIBE_CONFIGS);
+    pair.await(pair.west, LinkState.STOPPED);
+    assertThat(new SiteAdmin(pair.clusters, pair.west).settings("orders"))
+        .containsEntry("retention.ms", "-1");
   }
 
   private static LinkPair secured() {
@@ -126,13 +175,29 @@ public final class LinkSecurityScenes {
 
   private static AclBinding grant(
       Site site, String user, ResourceType type, String name, AclOperation operation) {
+    return addAcl(site, user, type, name, operation, AclPermissionType.ALLOW);
+  }
+
+  private static AclBinding addAcl(
+      Site site,
+      String user,
+      ResourceType type,
+      String name,
+      AclOperation operation,
+      AclPermissionType permission) {
     var acl =
         new AclBinding(
             new ResourcePattern(type, name, PatternType.LITERAL),
-            new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
+            new AccessControlEntry("User:" + user, "*", operation, permission));
     site.send(
         new CreateAclsRequestData().setCreations(List.of(CreateAclsRequest.aclCreation(acl))));
     return acl;
+  }
+
+  private static void revoke(Site site, AclBinding acl) {
+    site.send(
+        new DeleteAclsRequestData()
+            .setFilters(List.of(DeleteAclsRequest.deleteAclsFilter(acl.toFilter()))));
   }
 
   private static List<String> principals(Site site) {

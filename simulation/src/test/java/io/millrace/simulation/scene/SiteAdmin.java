@@ -21,6 +21,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
@@ -248,7 +250,22 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
                 == 0);
   }
 
-  /// The group's only offset, or -1.
+  /// Leaves an empty group that has had a consumer.
+  void joinAndLeave(String group) {
+    for (int epoch : List.of(0, -1)) {
+      var request =
+          new ConsumerGroupHeartbeatRequestData()
+              .setGroupId(group)
+              .setMemberId("member")
+              .setMemberEpoch(epoch)
+              .setRebalanceTimeoutMs(5_000)
+              .setSubscribedTopicNames(List.of("orders"))
+              .setTopicPartitions(List.of());
+      assertThat(((ConsumerGroupHeartbeatResponseData) site.send(request)).errorCode()).isZero();
+    }
+  }
+
+  /// The group's first offset, or -1.
   long committed(String group) {
     var response =
         (OffsetFetchResponseData)
