@@ -68,11 +68,11 @@ abstract class LinkChange<Q> extends LinkCommand {
 
   private void print(LinkPlan plan) {
     print(
-        "link %s, remote %s (cluster %s): %s"
+        "link %s%s%s: %s"
             .formatted(
                 name,
-                plan.link().remote(),
-                plan.remoteClusterId(),
+                plan.link().remote().isEmpty() ? "" : ", remote " + plan.link().remote(),
+                plan.remoteClusterId().isEmpty() ? "" : " (cluster " + plan.remoteClusterId() + ")",
                 plan.from() == plan.to()
                     ? "already " + plan.to()
                     : Objects.toString(plan.from(), "new")
