@@ -9,6 +9,7 @@ import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.linking.atomicity.MirrorLeaders;
+import io.millrace.linking.coordinator.LinkCoordinator;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.LeaseGrantor;
 import io.millrace.linking.lease.LeaseRemoval;
@@ -23,6 +24,7 @@ import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
 import io.millrace.linking.sync.OffsetImporter;
+import io.millrace.linking.sync.OffsetRewinder;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.network.management.ChangeHandler;
 import io.millrace.network.management.OperationContext;
@@ -37,7 +39,10 @@ import org.apache.kafka.common.resource.ResourceType;
 /// Registers the operations of links. Their handlers run on the loop `links`.
 record LinkApi(LinkHost host, OperationRegistry registry) {
 
-  void register(Function<String, BrokerStatus> brokerStatus, MirrorLeaders leaders) {
+  void register(
+      Function<String, BrokerStatus> brokerStatus,
+      MirrorLeaders leaders,
+      LinkCoordinator coordinator) {
     var changes = new LinkChanges(host);
     change(LinkOperations.CREATE, LinkSpec::name, changes::create);
     change(LinkOperations.PAUSE, changes::pause);
@@ -69,6 +74,15 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
         BrokerOperations.STATUS,
         (_, request) -> completedFuture(brokerStatus.apply(request.name())));
     read(BrokerOperations.IMPORT_OFFSETS, (_, request) -> new OffsetImporter(host).handle(request));
+    read(
+        BrokerOperations.REWIND_OFFSETS,
+        (_, request) -> new OffsetRewinder(host, request).run().thenApply(_ -> true));
+    read(
+        BrokerOperations.OFFSETS_REWOUND,
+        (_, request) -> {
+          coordinator.onRewind(request.limits());
+          return completedFuture(true);
+        });
     read(
         BrokerOperations.PROBE,
         (_, request) ->

@@ -74,7 +74,8 @@ public final class Links {
                 new BrokerStatus(
                     mirrors.get(name) instanceof LinkMirror mirror ? mirror.status() : List.of(),
                     coordinator.progress(name)),
-            new MirrorLeaders(host, tails));
+            new MirrorLeaders(host, tails),
+            coordinator);
   }
 
   public MetricSource metrics() {

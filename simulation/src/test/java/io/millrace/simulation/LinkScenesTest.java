@@ -8,6 +8,7 @@ import io.millrace.simulation.scene.IncompleteMirrorScenes;
 import io.millrace.simulation.scene.LeaseScenes;
 import io.millrace.simulation.scene.LinkSecurityScenes;
 import io.millrace.simulation.scene.LinkStorageScenes;
+import io.millrace.simulation.scene.MirrorGuardScenes;
 import io.millrace.simulation.scene.MirrorScenes;
 import io.millrace.simulation.scene.SeparateClusterScenes;
 import io.millrace.simulation.scene.SwitchScenes;
@@ -32,6 +33,7 @@ class LinkScenesTest {
             ClosedCutScenes.class,
             LeaseScenes.class,
             MirrorScenes.class,
+            MirrorGuardScenes.class,
             SwitchScenes.class,
             DeletedLinkScenes.class,
             IncompleteMirrorScenes.class,

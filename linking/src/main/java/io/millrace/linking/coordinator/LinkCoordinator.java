@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,10 @@ public final class LinkCoordinator {
           }
         });
     return updates;
+  }
+
+  public void onRewind(Map<TopicPartition, Long> limits) {
+    drivers.values().forEach(driver -> driver.groups().onRewind(limits));
   }
 
   public void close() {

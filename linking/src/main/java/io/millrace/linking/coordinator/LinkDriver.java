@@ -91,6 +91,10 @@ final class LinkDriver {
     return link;
   }
 
+  GroupSync groups() {
+    return groups;
+  }
+
   void stop() {
     stopped = true;
     if (cut != null) {

@@ -44,6 +44,10 @@ public final class BrokerCalls {
         new BrokerFanOut(broker.nodeId(), image, broker.brokers(), connections, loop, TIMEOUT_MS);
   }
 
+  public int coordinator() {
+    return quick.firstBroker();
+  }
+
   public boolean isCoordinator() {
     return quick.isSelf(quick.firstBroker());
   }

@@ -40,10 +40,11 @@ record Truncation(
         .thenCompose(start -> {
           if (offset <= start && start > 0 && endsWithLocalWrites()) {
             // The source has deleted the records that would show where the logs diverged.
-            return tails.truncate(partition, log, log.startOffset(), Map.of());
+            return discardLog(start);
           }
           return abortedAcross(Math.max(offset, start))
               .thenCompose(aborted -> tails.save(partition, log, offset, aborted))
+              .thenCompose(_ -> tails.rewindGroups(partition, log, Math.max(offset, start)))
               .thenCompose(_ -> cutAt(offset));
         });
   }
@@ -57,11 +58,19 @@ record Truncation(
                 "The mirror has records that the source does not know, and keeps them.");
           }
           if (endsWithLocalWrites()) {
-            return tails.truncate(partition, log, log.startOffset(), Map.of());
+            return discardLog(start);
           }
           LOG.info("{}: the source has deleted all offsets below {}", partition, start);
           return cut(new CutPoint.LeaderStartsAbove(log.endOffset(), start));
         });
+  }
+
+  /// Groups are rewound only to the source's log start, because a lower offset is out of range.
+  private CompletableFuture<Void> discardLog(long sourceStart) {
+    return tails
+        .save(partition, log, log.startOffset(), Map.of())
+        .thenCompose(_ -> tails.rewindGroups(partition, log, sourceStart))
+        .thenCompose(_ -> cut(new CutPoint.LeaderEndsBelow(log.endOffset(), log.startOffset())));
   }
 
   CompletableFuture<?> copyAgain() {

@@ -258,6 +258,7 @@ public record LinkChanges(LinkHost host) {
             List.of(Put.of(image, Link.TABLE, link.name(), ApiJson.write(link))),
             List.of(),
             List.of(),
+            List.of(),
             hasOwnEra ? 0 : (FIRST_ERA + host.random(ERAS)) * ProducerIds.ERA));
   }
 

@@ -6,6 +6,7 @@ import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,20 @@ public final class BrokerOperations {
   /// @param shard the partition of the offsets topic
   public record OffsetImport(Link link, int shard, List<GroupOffset> offsets) {}
 
+  /// The records of a mirror from this offset on are about to be replaced.
+  ///
+  /// @param leaderEpoch of the truncating leader; new records are appended only in later epochs
+  public record TruncationPoint(TopicPartition partition, int leaderEpoch, long offset) {}
+
+  /// @param shards the partitions of the offsets topic that the recipient must lead
+  public record OffsetRewind(List<Integer> shards, List<TruncationPoint> points) {
+    public Map<TopicPartition, Long> limits() {
+      return points.stream()
+          .collect(
+              Collectors.toMap(TruncationPoint::partition, TruncationPoint::offset, Math::min));
+    }
+  }
+
   public record RemoteName(String remote) {}
 
   public static final Operation<LinkName, BrokerStatus> STATUS =
@@ -49,6 +64,15 @@ public final class BrokerOperations {
   /// Returns the groups that were skipped because they consume in this cluster.
   public static final Operation<OffsetImport, List<String>> IMPORT_OFFSETS =
       Operation.internal("links/broker/offsets", OffsetImport.class, new TypeReference<>() {});
+
+  /// Lowers the offsets of all groups to the truncation points. Returns true.
+  public static final Operation<OffsetRewind, Boolean> REWIND_OFFSETS =
+      Operation.internal("links/broker/rewind", OffsetRewind.class, new TypeReference<>() {});
+
+  /// Reports a rewind to the link coordinator, which would otherwise take it for a local commit.
+  /// Returns true.
+  public static final Operation<OffsetRewind, Boolean> OFFSETS_REWOUND =
+      Operation.internal("links/broker/rewound", OffsetRewind.class, new TypeReference<>() {});
 
   /// Returns the id of the cluster that the broker reaches under this name.
   public static final Operation<RemoteName, String> PROBE =

@@ -33,7 +33,7 @@ public record Link(
     int epoch,
     long stateSinceMs) {
 
-  public static final String TABLE = "links";
+  public static final String TABLE = LinkStore.LINKS_TABLE;
   public static final String NAME_PATTERN = "[\\w.-]{1,100}";
 
   public static List<Link> all(MetadataImage image) {

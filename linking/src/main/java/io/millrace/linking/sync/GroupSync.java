@@ -56,6 +56,15 @@ public final class GroupSync {
     return shares.sync(new SourceGroups(host, link, source), drained);
   }
 
+  /// The offsets in this cluster have been lowered to these limits.
+  public void onRewind(Map<TopicPartition, Long> limits) {
+    shares.onRewind(limits);
+    copied.replaceAll((key, last) ->
+        limits.get(key.partition) instanceof Long limit && last.offset > limit
+            ? new Copied(limit, "", last.nanos)
+            : last);
+  }
+
   public List<String> describeSkipped() {
     return Stream.concat(shares.skipped().stream(), skipped.stream())
         .map(group ->

@@ -50,6 +50,13 @@ final class ShareGroupSync {
     return skipped;
   }
 
+  void onRewind(Map<TopicPartition, Long> limits) {
+    copied
+        .values()
+        .forEach(starts ->
+            starts.replaceAll((id, start) -> Math.min(start, limits.getOrDefault(id, start))));
+  }
+
   /// @param drained whether the mirror has all records, and none will be truncated
   CompletableFuture<?> sync(SourceGroups source, boolean drained) {
     return source
@@ -157,20 +164,21 @@ final class ShareGroupSync {
             skipped.add(group);
             return;
           }
-          Requests.check(response.errorCode(), action);
-          response
-              .responses()
-              .forEach(topic ->
-                  topic
-                      .partitions()
-                      .forEach(partition -> Requests.check(partition.errorCode(), action)));
+          check(response, action);
           skipped.remove(group);
           known.putAll(changes);
         });
   }
 
-  private static AlterShareGroupOffsetsRequestData alter(
-      String group, Map<TopicPartition, Long> starts) {
+  static void check(AlterShareGroupOffsetsResponseData response, String action) {
+    Requests.check(response.errorCode(), action);
+    response
+        .responses()
+        .forEach(topic ->
+            topic.partitions().forEach(partition -> Requests.check(partition.errorCode(), action)));
+  }
+
+  static AlterShareGroupOffsetsRequestData alter(String group, Map<TopicPartition, Long> starts) {
     var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
     starts.forEach((id, start) -> {
       if (request.topics().find(id.topic()) == null) {

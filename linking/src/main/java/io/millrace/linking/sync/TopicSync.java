@@ -2,15 +2,16 @@ package io.millrace.linking.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.CopiedSettings;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.link.LinkUpdate.SettingsChange;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkUpdate.TopicDefinition;
 import io.millrace.metadata.link.LinkedTopic;
@@ -24,16 +25,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
@@ -43,16 +40,6 @@ import org.apache.kafka.image.TopicImage;
 /// Creates mirror topics, and follows the partitions and settings of their sources.
 public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
   private static final int TOPICS_PER_REQUEST = 200;
-
-  /// These describe a cluster's brokers and storage, not the data.
-  private static final List<String> LOCAL_SETTINGS =
-      List.of(
-          "min.insync.*",
-          "*.throttled.replicas",
-          "remote.*",
-          "local.retention.*",
-          RegionSettings.PREFERRED_LEADER_REGION,
-          TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
 
   /// Copied once, to a new mirror in a cluster with tiered storage.
   private static final List<String> TIER_SETTINGS =
@@ -147,7 +134,7 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
   }
 
   private boolean follows(String key) {
-    return !Link.matches(LOCAL_SETTINGS, key) && !isExcluded(key);
+    return CopiedSettings.includes(key, link.spec().settingsExclude());
   }
 
   private boolean isExcluded(String key) {
@@ -177,37 +164,13 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
             host.image()
                 .configs()
                 .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
-    var resource =
-        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(ConfigResource.Type.TOPIC.id())
-            .setResourceName(topic);
-    Stream.concat(current.keySet().stream(), wanted.keySet().stream())
-        .distinct()
-        .filter(key -> follows(key) && !Objects.equals(current.get(key), wanted.get(key)))
-        .forEach(key ->
-            resource
-                .configs()
-                .add(
-                    new IncrementalAlterConfigsRequestData.AlterableConfig()
-                        .setName(key)
-                        .setValue(wanted.get(key))
-                        .setConfigOperation(
-                            (wanted.containsKey(key)
-                                    ? AlterConfigOp.OpType.SET
-                                    : AlterConfigOp.OpType.DELETE)
-                                .id())));
-    if (resource.configs().isEmpty() || !link.equals(Link.find(host.image(), link.name()))) {
-      return completedFuture(null);
-    }
-    var request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(resource);
-    return host.local(request)
-        .thenAccept(response -> {
-          var result = ((IncrementalAlterConfigsResponseData) response).responses().getFirst();
-          Requests.check(
-              result.errorCode(),
-              "copy the settings of " + topic + " (" + result.errorMessage() + ")");
-        });
+    Map<String, String> changed = new TreeMap<>(wanted);
+    changed.entrySet().removeAll(current.entrySet());
+    List<String> deleted =
+        current.keySet().stream().filter(key -> follows(key) && !wanted.containsKey(key)).toList();
+    return changed.isEmpty() && deleted.isEmpty()
+        ? completedFuture(null)
+        : host.update(link, List.of(LinkUpdate.of(new SettingsChange(topic, changed, deleted))));
   }
 
   /// Runs the action for each topic, even if it fails for others.

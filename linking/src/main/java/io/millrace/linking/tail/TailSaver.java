@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.state.BrokerOperations.TruncationPoint;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.EpochRaise;
@@ -21,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Truncates mirrors: first copies the records to the side topic, then stores the report entry,
-/// then cuts. Any leader can repeat this after a crash. One tail is saved at a time, which bounds
-/// memory.
+/// rewinds group offsets, and cuts. Any leader can repeat this after a crash. One tail is saved at
+/// a time, which bounds memory.
 public final class TailSaver {
   /// [SavedTail] by `LINK TOPIC-ID PARTITION OFFSET EPOCH`. An entry lasts as long as its side
   /// topic.
@@ -31,10 +32,12 @@ public final class TailSaver {
   private static final Logger LOG = LoggerFactory.getLogger(TailSaver.class);
 
   private final LinkHost host;
+  private final RewindRequests rewinds;
   private CompletableFuture<?> last = completedFuture(null);
 
   public TailSaver(LinkHost host) {
     this.host = host;
+    this.rewinds = new RewindRequests(host);
   }
 
   public static List<SavedTail> saved(MetadataImage image, String link) {
@@ -55,6 +58,7 @@ public final class TailSaver {
   public CompletableFuture<Void> truncate(
       Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
     return save(partition, log, offset, aborted)
+        .thenCompose(_ -> rewindGroups(partition, log, offset))
         .thenCompose(
             _ -> cut(partition, log, new CutPoint.LeaderEndsBelow(log.endOffset(), offset)));
   }
@@ -66,6 +70,13 @@ public final class TailSaver {
         last.handleAsync((_, _) -> log, host.loop())
             .thenCompose(_ -> copy(partition, log, offset, aborted));
     return last;
+  }
+
+  /// Lowers all group offsets to this one. It precedes the cut: a crash then leaves the divergence
+  /// to be found again, and no group has read the new records yet.
+  public CompletableFuture<?> rewindGroups(
+      Partition partition, PartitionLink.Position log, long offset) {
+    return rewinds.add(new TruncationPoint(partition.topicPartition(), log.leaderEpoch(), offset));
   }
 
   /// Truncates without saving, and starts the next leader epoch.

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// name no topic can have, so clients can neither read nor change it, and the log keeps Kafka's
 /// format. Only a [LinkUpdate] writes to it.
 public final class LinkStore {
+  /// Links as JSON, by name.
+  public static final String LINKS_TABLE = "links";
+
   private static final String PREFIX = "/link/";
 
   private LinkStore() {}

@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param firstProducerId no later block of producer ids begins below it
 public record LinkUpdate(
-    List<Put> puts, List<TopicChange> topics, List<EpochRaise> raises, long firstProducerId) {
+    List<Put> puts,
+    List<TopicChange> topics,
+    List<EpochRaise> raises,
+    List<SettingsChange> settings,
+    long firstProducerId) {
 
   private static final int TAG = 10_001;
 
@@ -53,21 +57,28 @@ public record LinkUpdate(
   /// Gives a partition at least this leader epoch. Ignored unless its topic is a mirror.
   public record EpochRaise(String topic, int partition, int leaderEpoch) {}
 
+  /// Changes the settings of a mirror, which the controller refuses to do for clients.
+  public record SettingsChange(String topic, Map<String, String> values, List<String> deleted) {}
+
   /// Loaded by the first link update, not by every change of a setting.
   private static final class Json {
     static final ObjectMapper MAPPER = new ObjectMapper();
   }
 
   public static LinkUpdate of(Put... puts) {
-    return new LinkUpdate(List.of(puts), List.of(), List.of(), 0);
+    return new LinkUpdate(List.of(puts), List.of(), List.of(), List.of(), 0);
   }
 
   public static LinkUpdate of(TopicChange topic, Put... puts) {
-    return new LinkUpdate(List.of(puts), List.of(topic), List.of(), 0);
+    return new LinkUpdate(List.of(puts), List.of(topic), List.of(), List.of(), 0);
   }
 
   public static LinkUpdate of(EpochRaise raise) {
-    return new LinkUpdate(List.of(), List.of(), List.of(raise), 0);
+    return new LinkUpdate(List.of(), List.of(), List.of(raise), List.of(), 0);
+  }
+
+  public static LinkUpdate of(SettingsChange change) {
+    return new LinkUpdate(List.of(), List.of(), List.of(), List.of(change), 0);
   }
 
   public static LinkUpdate merge(List<LinkUpdate> parts) {
@@ -75,12 +86,16 @@ public record LinkUpdate(
         parts.stream().flatMap(part -> part.puts.stream()).distinct().toList(),
         parts.stream().flatMap(part -> part.topics.stream()).toList(),
         parts.stream().flatMap(part -> part.raises.stream()).distinct().toList(),
+        parts.stream().flatMap(part -> part.settings.stream()).toList(),
         parts.stream().mapToLong(LinkUpdate::firstProducerId).max().orElse(0));
   }
 
   /// An estimate of the number of metadata records.
   public int size() {
-    return puts.size() + raises.size() + topics.stream().mapToInt(TopicChange::partitions).sum();
+    return puts.size()
+        + raises.size()
+        + settings.stream().mapToInt(it -> it.values.size() + it.deleted.size()).sum()
+        + topics.stream().mapToInt(TopicChange::partitions).sum();
   }
 
   public IncrementalAlterConfigsRequestData toRequest() {

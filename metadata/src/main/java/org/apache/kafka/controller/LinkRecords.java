@@ -4,16 +4,19 @@ import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.EpochRaise;
 import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.link.LinkUpdate.SettingsChange;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkUpdate.TopicDefinition;
 import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -85,6 +88,7 @@ public final class LinkRecords {
   private ControllerResult<Long> decide(LinkUpdate update) throws ReflectiveOperationException {
     update.puts().forEach(this::put);
     update.topics().forEach(this::change);
+    update.settings().forEach(this::configure);
     for (EpochRaise raise : update.raises()) {
       if (stored(LinkedTopic.TABLE, raise.topic()) instanceof String text
           && LinkedTopic.parse(text).isMirror()) {
@@ -163,6 +167,28 @@ public final class LinkRecords {
     }
     RestoredTopics.assign(added, id, change.leaderEpoch());
     records.addAll(added);
+  }
+
+  private void configure(SettingsChange change) {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, change.topic());
+    claim(resource);
+    Map<String, Map.Entry<AlterConfigOp.OpType, String>> operations = new TreeMap<>();
+    change
+        .values()
+        .forEach((key, value) -> operations.put(key, Map.entry(AlterConfigOp.OpType.SET, value)));
+    change
+        .deleted()
+        .forEach(key -> operations.put(key, Map.entry(AlterConfigOp.OpType.DELETE, "")));
+    var result =
+        controller.configurationControl().incrementalAlterConfig(resource, operations, false, true);
+    ApiError error = result.response();
+    if (error.isFailure()) {
+      throw error
+          .error()
+          .exception(
+              "Cannot copy the settings of " + change.topic() + ": " + error.messageWithFallback());
+    }
+    records.addAll(result.records());
   }
 
   private List<ApiMessageAndVersion> create(TopicDefinition definition, int partitions) {

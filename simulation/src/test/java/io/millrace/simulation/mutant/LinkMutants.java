@@ -61,6 +61,10 @@ final class LinkMutants {
             in("linking.atomicity.OffsetGate", "within")
                 .takes("PartitionCut.offset", Long.MAX_VALUE)),
         scene(
+            "group offsets stay above a truncation",
+            "MirrorGuardScenes.healingRewindsAllGroupsOnceDespiteCrashes",
+            in("linking.sync.OffsetRewinder", "lowered").takes("hasNext", false)),
+        scene(
             "group offsets overwrite a live group",
             OFFSETS,
             in("linking.sync.OffsetImporter", "consumesHere").returns(false)),

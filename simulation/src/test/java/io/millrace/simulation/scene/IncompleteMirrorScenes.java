@@ -69,7 +69,7 @@ public final class IncompleteMirrorScenes {
     var west = new SiteAdmin(pair.clusters, pair.west);
     pair.west.createTopic("payments", 1, Map.of());
     pair.east.createTopic("payments", 1, Map.of());
-    west.addPartitions("orders", 2);
+    west.addMirrorPartitions("orders", 2);
     west.commit("billing", ORDERS, 0);
     west.joinAndLeave("billing");
     new SiteAdmin(pair.clusters, pair.east).commit("billing", ORDERS, 1);

@@ -2,6 +2,8 @@ package io.millrace.simulation.scene;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.peer.PeerObserver;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
@@ -14,10 +16,13 @@ import io.millrace.simulation.link.Site;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
@@ -25,6 +30,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -55,18 +61,20 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.controller.QuorumFeatures;
 
 /// Admin requests to one cluster. Those for groups need a cluster of one node.
 record SiteAdmin(LinkedClusters clusters, Site site) {
 
-  void addPartitions(String topic, int count) {
+  Errors addPartitions(String topic, int count) {
     var request = new CreatePartitionsRequestData().setTimeoutMs(5_000);
     request
         .topics()
         .add(new CreatePartitionsTopic().setName(topic).setCount(count).setAssignments(null));
-    site.send(request);
+    return Errors.forCode(
+        ((CreatePartitionsResponseData) site.send(request)).results().getFirst().errorCode());
   }
 
   /// Registers broker 9 with only Kafka's features.
@@ -93,6 +101,17 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
                         .setName(name)
                         .setMinSupportedVersion(range.min())
                         .setMaxSupportedVersion(range.max())));
+    return Errors.forCode(((BrokerRegistrationResponseData) sendToController(request)).errorCode());
+  }
+
+  /// Adds partitions to a mirror, as a request does that races with a demotion.
+  void addMirrorPartitions(String topic, int count) {
+    sendToController(
+        LinkUpdate.of(TopicChange.atLeast(site.cluster.image().topics().getTopic(topic), count, 0))
+            .toRequest());
+  }
+
+  private ApiMessage sendToController(ApiMessage request) {
     World machine = clusters.world.node(SimulatedCluster.CLIENTS);
     EventLoop loop = machine.loops().getFirst();
     List<ApiMessage> responses = new ArrayList<>();
@@ -109,9 +128,9 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
             .send(
                 PeerRequest.of(request),
                 5_000,
-                ResponseHandler.parsed(ApiKeys.BROKER_REGISTRATION, responses::add, _ -> {})));
-    clusters.await("a registration", () -> !responses.isEmpty());
-    return Errors.forCode(((BrokerRegistrationResponseData) responses.getFirst()).errorCode());
+                ResponseHandler.parsed(ApiKeys.forId(request.apiKey()), responses::add, _ -> {})));
+    clusters.await("a response of the controller", () -> !responses.isEmpty());
+    return responses.getFirst();
   }
 
   void setShareStart(String group, TopicPartition id, long offset) {
@@ -137,7 +156,12 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
   }
 
   void joinAndLeaveShareGroup(String group, String topic) {
-    for (int epoch : List.of(0, -1)) {
+    shareHeartbeats(group, topic, 0, -1);
+  }
+
+  /// Member epoch 0 joins, and -1 leaves.
+  void shareHeartbeats(String group, String topic, int... epochs) {
+    for (int epoch : epochs) {
       var request =
           new ShareGroupHeartbeatRequestData()
               .setGroupId(group)
@@ -214,6 +238,22 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
             .responses()
             .getFirst()
             .errorCode());
+  }
+
+  ApiError replaceSettings(String topic, Map<String, String> values) {
+    var resource =
+        new AlterConfigsRequestData.AlterConfigsResource()
+            .setResourceType(ConfigResource.Type.TOPIC.id())
+            .setResourceName(topic);
+    new TreeMap<>(values)
+        .forEach((key, value) ->
+            resource
+                .configs()
+                .add(new AlterConfigsRequestData.AlterableConfig().setName(key).setValue(value)));
+    var request = new AlterConfigsRequestData();
+    request.resources().add(resource);
+    var result = ((AlterConfigsResponseData) site.send(request)).responses().getFirst();
+    return new ApiError(result.errorCode(), result.errorMessage());
   }
 
   Map<String, String> settings(String topic) {

@@ -130,7 +130,7 @@ public final class SwitchScenes {
     assertThat(pair.west.values(SIDE)).containsExactly("west");
   }
 
-  private static LinkPair withShareGroups() {
+  static LinkPair withShareGroups() {
     var settings =
         Map.of(
             "share.coordinator.state.topic.replication.factor",

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.acl.AclOperation;
@@ -39,16 +40,19 @@ final class AlterConfigsCalls {
   private final Controller controller;
   private final ControllerContexts contexts;
   private final Authorization authorization;
+  private final MirrorGuard mirrors;
   private final BrokerLoggers loggers;
 
   AlterConfigsCalls(
       Controller controller,
       ControllerContexts contexts,
       Authorization authorization,
+      MirrorGuard mirrors,
       BrokerLoggers loggers) {
     this.controller = controller;
     this.contexts = contexts;
     this.authorization = authorization;
+    this.mirrors = mirrors;
     this.loggers = loggers;
   }
 
@@ -76,14 +80,20 @@ final class AlterConfigsCalls {
 
     /// @param deadLetterTopic the topic that a change names for dead letters, if any
     void removeUnauthorized(Request request, Function<C, @Nullable String> deadLetterTopic) {
+      refuseIf((resource, change) -> {
+        ApiError error = authorize(request, resource);
+        return error.isSuccess() && resource.type() == ConfigResource.Type.GROUP
+            ? authorizeDeadLetters(request, deadLetterTopic.apply(change))
+            : error;
+      });
+    }
+
+    void refuseIf(BiFunction<ConfigResource, C, ApiError> check) {
       accepted
           .entrySet()
           .removeIf(change -> {
             ConfigResource resource = change.getKey();
-            ApiError error = authorize(request, resource);
-            if (error.isSuccess() && resource.type() == ConfigResource.Type.GROUP) {
-              error = authorizeDeadLetters(request, deadLetterTopic.apply(change.getValue()));
-            }
+            ApiError error = check.apply(resource, change.getValue());
             if (error.isFailure()) {
               refused.put(resource, error);
             }
@@ -114,6 +124,7 @@ final class AlterConfigsCalls {
           changes.add(new ConfigResource(type, resource.resourceName()), values);
         });
     changes.removeUnauthorized(request, values -> values.get(DEAD_LETTER_TOPIC));
+    changes.refuseIf(mirrors::checkReplacement);
     return controller
         .legacyAlterConfigs(contexts.of(request), changes.accepted, body.validateOnly(), forwarded)
         .thenApply(results -> {
@@ -172,6 +183,7 @@ final class AlterConfigsCalls {
               ? null
               : operation.getValue();
         });
+    changes.refuseIf(mirrors::checkOperations);
     return controller
         .incrementalAlterConfigs(
             contexts.of(request), changes.accepted, body.validateOnly(), forwarded)

@@ -68,6 +68,7 @@ public final class ControllerCalls {
   private final Reassignments reassignments;
   private final ControllerContexts contexts;
   private final Authorization authorization;
+  private final MirrorGuard mirrors;
   private final QuorumAuthorization quorumAuthorization;
   private final NodeConfig config;
   private final QuorumRequests raft;
@@ -97,6 +98,7 @@ public final class ControllerCalls {
       Clock clock,
       ClientQuotas quotas,
       Authorization authorization,
+      MirrorGuard mirrors,
       BrokerLoggers loggers,
       NodeConfig config) {
     this.controller = controller;
@@ -106,6 +108,7 @@ public final class ControllerCalls {
     this.raft = raft;
     this.contexts = new ControllerContexts(clock, quotas);
     this.authorization = authorization;
+    this.mirrors = mirrors;
     this.quorumAuthorization = new QuorumAuthorization(authorization);
     this.config = config;
     topics();
@@ -124,7 +127,7 @@ public final class ControllerCalls {
         new DeleteTopicsCall(controller, contexts, authorization, deletion, config.values()));
     put(
         ApiKeys.CREATE_PARTITIONS,
-        new CreatePartitionsCall(reassignments, contexts, authorization));
+        new CreatePartitionsCall(reassignments, contexts, authorization, mirrors));
     this.<ElectLeadersRequestData>put(
         ApiKeys.ELECT_LEADERS,
         (request, body, _) -> {
@@ -146,7 +149,8 @@ public final class ControllerCalls {
   }
 
   private void configs(BrokerLoggers loggers) {
-    AlterConfigsCalls alter = new AlterConfigsCalls(controller, contexts, authorization, loggers);
+    AlterConfigsCalls alter =
+        new AlterConfigsCalls(controller, contexts, authorization, mirrors, loggers);
     this.<AlterConfigsRequestData>put(ApiKeys.ALTER_CONFIGS, alter::alter);
     this.<IncrementalAlterConfigsRequestData>put(
         ApiKeys.INCREMENTAL_ALTER_CONFIGS, alter::alterIncrementally);

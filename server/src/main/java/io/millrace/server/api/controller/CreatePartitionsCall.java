@@ -19,6 +19,7 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +37,17 @@ final class CreatePartitionsCall implements ControllerCall<CreatePartitionsReque
   private final Reassignments reassignments;
   private final ControllerContexts contexts;
   private final Authorization authorization;
+  private final MirrorGuard mirrors;
 
   CreatePartitionsCall(
-      Reassignments reassignments, ControllerContexts contexts, Authorization authorization) {
+      Reassignments reassignments,
+      ControllerContexts contexts,
+      Authorization authorization,
+      MirrorGuard mirrors) {
     this.reassignments = reassignments;
     this.contexts = contexts;
     this.authorization = authorization;
+    this.mirrors = mirrors;
   }
 
   @Override
@@ -72,7 +78,10 @@ final class CreatePartitionsCall implements ControllerCall<CreatePartitionsReque
             topic.name().equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)
                 ? Optional.of("Share groups would no longer find their state.")
                 : Features.internalTopic(topic.name()).flatMap(InternalTopic::expansionError);
-        if (error.isPresent()) {
+        ApiError mirror = mirrors.checkNewPartitions(topic.name());
+        if (mirror.isFailure()) {
+          refused.add(refusal(topic.name(), mirror.error(), mirror.message()));
+        } else if (error.isPresent()) {
           refused.add(refusal(topic.name(), Errors.INVALID_PARTITIONS, error.get()));
         } else if (partitions > MOST_PARTITIONS) {
           refused.add(refusal(topic.name(), Errors.INVALID_PARTITIONS, TOO_MANY));

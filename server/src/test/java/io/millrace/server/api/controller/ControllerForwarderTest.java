@@ -32,6 +32,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +72,7 @@ class ControllerForwarderTest {
           STILL,
           ClientQuotas.usual(STILL),
           Authorization.ALLOW_ALL,
+          new MirrorGuard(() -> MetadataImage.EMPTY),
           new BrokerLoggers(1, Loggers.ofThisProcess()),
           NodeConfig.parse(Map.of()));
     } catch (InvalidConfiguration e) {

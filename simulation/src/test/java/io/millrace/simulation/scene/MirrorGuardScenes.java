@@ -1,0 +1,139 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.LinkPair.LINK;
+import static io.millrace.simulation.scene.LinkPair.ORDERS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.linking.tail.TailSaver;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Clients' changes to a mirror, and group offsets in a truncated mirror.
+public final class MirrorGuardScenes {
+  private MirrorGuardScenes() {}
+
+  public static void aMirrorRefusesPartitionsAndCopiedSettings() {
+    var pair = mirroringWith("settings_exclude=segment.*");
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+
+    assertThat(west.addPartitions("orders", 2)).isEqualTo(Errors.POLICY_VIOLATION);
+    assertThat(west.set("orders", "cleanup.policy", "compact")).isEqualTo(Errors.POLICY_VIOLATION);
+    assertThat(west.replaceSettings("orders", Map.of()).message())
+        .contains("mirror of link dr", "retention.ms", "at the source");
+    assertThat(
+            west.replaceSettings("orders", Map.of("retention.ms", "-1", "min.insync.replicas", "1"))
+                .error())
+        .isEqualTo(Errors.NONE);
+    assertThat(west.set("orders", "retention.ms", "-1")).isEqualTo(Errors.NONE);
+    assertThat(west.set("orders", "segment.ms", "9000")).isEqualTo(Errors.NONE);
+
+    east.replaceSettings("orders", Map.of("flush.ms", "7"));
+    pair.runSeconds(7);
+    assertThat(west.settings("orders"))
+        .isEqualTo(Map.of("flush.ms", "7", "min.insync.replicas", "1", "segment.ms", "9000"));
+
+    pair.reverseTo(pair.west);
+    assertThat(west.addPartitions("orders", 2)).isEqualTo(Errors.NONE);
+    assertThat(west.set("orders", "flush.ms", "8")).isEqualTo(Errors.NONE);
+    assertThat(east.addPartitions("orders", 3)).isEqualTo(Errors.POLICY_VIOLATION);
+    pair.east.apply(LinkOperations.DELETE, LINK);
+    assertThat(east.set("orders", "flush.ms", "9")).isEqualTo(Errors.POLICY_VIOLATION);
+  }
+
+  public static void healingRewindsAllGroupsOnceDespiteCrashes() {
+    var pair = mirroringWith("groups_exclude=excluded");
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    diverge(pair);
+    List<String> groups = List.of("outage", "excluded", "moved");
+    groups.forEach(group -> east.commit(group, ORDERS, 3));
+    east.commit("behind", ORDERS, 0);
+    west.commit("moved", ORDERS, 4);
+
+    pair.clusters.heal();
+    pair.await(() -> !TailSaver.saved(pair.east.cluster.image(), LINK.name()).isEmpty());
+    crashEast(pair);
+    pair.await(() -> pair.east.leaderReplica(ORDERS).logEndOffset() != 3);
+    crashEast(pair);
+    pair.awaitEqual(ORDERS);
+    pair.await(() -> east.committed("moved") == 4);
+    assertThat(groups).map(east::committed).containsExactly(1L, 1L, 4L);
+
+    east.commit("excluded", ORDERS, 3);
+    crashEast(pair);
+    pair.runSeconds(3);
+    pair.reverseTo(pair.east);
+    assertThat(groups).map(east::committed).containsExactly(1L, 3L, 4L);
+    assertThat(east.committed("behind")).isZero();
+  }
+
+  public static void healingRewindsAShareGroupWhenItsMembersHaveLeft() {
+    var pair = SwitchScenes.withShareGroups();
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    diverge(pair);
+    east.setShareStart("jobs", ORDERS, 3);
+    east.shareHeartbeats("jobs", "orders", 0);
+    west.setShareStart("moved", ORDERS, 2);
+
+    pair.clusters.heal();
+    pair.await(() -> String.valueOf(pair.status(pair.east)).contains("jobs. Stop its consumers"));
+    east.shareHeartbeats("jobs", "orders", -1);
+
+    pair.awaitEqual(ORDERS);
+    assertThat(east.shareStart("jobs")).isEqualTo(1);
+    pair.await(() -> east.shareStart("moved") == 2);
+  }
+
+  public static void aGroupIsStillCopiedAfterTheSourceHasLostRecords() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    pair.await(() -> {
+      pair.write(pair.east, "x".repeat(20_000));
+      long end = pair.east.leaderReplica(ORDERS).logEndOffset();
+      east.commit("copied", ORDERS, end);
+      pair.await(() -> west.committed("copied") == end);
+      west.commit("local", ORDERS, end);
+      pair.east.leader(ORDERS).powerOff();
+      pair.clusters.start();
+      return pair.east.values(ORDERS).size() < end;
+    });
+    long kept = pair.east.values(ORDERS).size();
+
+    List.of("b", "c", "d").forEach(value -> pair.write(pair.east, value));
+    east.commit("copied", ORDERS, kept + 3);
+
+    pair.await(() -> west.committed("copied") == kept + 3);
+    assertThat(west.committed("local")).isEqualTo(kept);
+  }
+
+  private static LinkPair mirroringWith(String option) {
+    var pair = new LinkPair(1);
+    pair.east.createTopic("orders", 1, Map.of("retention.ms", "-1"));
+    pair.write(pair.east, "a");
+    pair.west.apply(
+        LinkOperations.CREATE,
+        RequestParser.parse(LinkSpec.class, "name=dr&remote=east&" + option));
+    pair.awaitEqual(ORDERS);
+    return pair;
+  }
+
+  /// The logs differ from offset 1, and end at 3 in the east and at 4 in the west.
+  private static void diverge(LinkPair pair) {
+    pair.clusters.isolate(pair.east);
+    List.of("x", "y").forEach(value -> pair.write(pair.east, value));
+    pair.failOver();
+    List.of("b", "c", "d").forEach(value -> pair.write(pair.west, value));
+  }
+
+  private static void crashEast(LinkPair pair) {
+    pair.east.cluster.nodes().getFirst().kill();
+    pair.clusters.start();
+  }
+}
