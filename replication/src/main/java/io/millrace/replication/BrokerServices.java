@@ -56,6 +56,9 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   /// When the last committed metadata was followed.
   private volatile long newsNanos;
 
+  /// When metadata last resumed after an interruption; 0 if it never did.
+  private volatile long resumedNanos;
+
   /// @param hosted the partition on this broker, null when there is none
   BrokerServices(
       int brokerId,
@@ -97,6 +100,9 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
 
   /// All partitions have followed the metadata.
   void onNews() {
+    if (newsNanos != 0 && !hearsOfMetadata()) {
+      resumedNanos = nanos();
+    }
     newsNanos = nanos();
   }
 
@@ -175,6 +181,12 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   @Override
   public boolean hearsOfMetadata() {
     return nanos() - newsNanos <= replication.metadataPatienceNanos();
+  }
+
+  @Override
+  public boolean hasCurrentMetadata() {
+    return hearsOfMetadata()
+        && (resumedNanos == 0 || nanos() - resumedNanos > replication.metadataPatienceNanos());
   }
 
   @Override

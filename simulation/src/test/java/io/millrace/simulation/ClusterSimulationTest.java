@@ -39,6 +39,15 @@ class ClusterSimulationTest {
     check(1, "nodes=12 seconds=15");
   }
 
+  /// The frozen leader reads one outdated metadata update before a producer's next batch.
+  @Test
+  void aDeposedLeaderReportsNoSequenceGapWhenItResumes() throws Exception {
+    check(
+        56486,
+        "nodes=3 regions=3 durability=fsync seconds=10 workloads=idempotent,reader"
+            + " faults=kill,power,pause,cut,reset,cut-pair");
+  }
+
   /// Half a second each way, and a tenth of a core: that costs speed and nothing else.
   @Test
   void whoIsSlowIsNotTakenForDead() throws Exception {

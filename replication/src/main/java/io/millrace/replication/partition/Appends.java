@@ -217,7 +217,7 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
   /// successor stored. A new leader may itself have refused the batch.
   private boolean knowsAllBefore() {
     LeaderReplica leader = replica.leader();
-    return replica.host.hearsOfMetadata() && leader != null && !leader.isNew();
+    return replica.host.hasCurrentMetadata() && leader != null && !leader.isNew();
   }
 
   private String notEnoughReplicas() {

@@ -38,6 +38,12 @@ public interface ReplicaHost {
   /// more. May be called under a guard.
   boolean hearsOfMetadata();
 
+  /// Whether metadata has also been arriving for a while. The first update after a pause may have
+  /// waited in a socket buffer since before an election. May be called under a guard.
+  default boolean hasCurrentMetadata() {
+    return hearsOfMetadata();
+  }
+
   /// A broker's region, or null. May be called under a guard.
   default @Nullable String regionOf(int brokerId) {
     return null;
