@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.LinkedNode;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The usual boards for Kafka fill with data, as Prometheus gets it by the distribution's
 /// configuration from three nodes at work.
 @OnlyMillrace
+@Exclusive
 class BoardsTest {
 
   @AutoClose private static final LinkedNode SOURCE = new LinkedNode();
@@ -109,7 +111,12 @@ class BoardsTest {
   private static List<Panel> empty(List<Panel> panels) throws IOException {
     List<Panel> empty = new ArrayList<>();
     for (Panel panel : panels) {
-      if (!hasNumber(prometheus().query(panel.query()))) {
+      // Kafka reports the latency of an election for only a minute.
+      String query =
+          panel.query().contains("election_latency")
+              ? "max_over_time((" + panel.query() + ")[10m:1s])"
+              : panel.query();
+      if (!hasNumber(prometheus().query(query))) {
         empty.add(panel);
       }
     }
