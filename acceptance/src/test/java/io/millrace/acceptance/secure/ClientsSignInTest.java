@@ -138,7 +138,7 @@ class ClientsSignInTest {
             "SCRAM-SHA-512: read SCRAM-SHA-512",
             "OAUTHBEARER: read OAUTHBEARER");
     // kafkajs does not look at what a broker says to a token.
-    assertRefused(said, client.equals("kafkajs") ? "Closed connection" : "invalid_token");
+    assertRefused(said, client.equals("kafkajs") ? "current SASL state" : "invalid_token");
   }
 
   private static void assertRefused(List<String> said, String ofToken) {
