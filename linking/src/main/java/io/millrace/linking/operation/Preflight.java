@@ -18,6 +18,7 @@ import io.millrace.linking.sync.QuotaSync;
 import io.millrace.linking.sync.SourceGroups;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
+import io.millrace.network.request.ErrorResponses;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -218,6 +220,13 @@ record Preflight(LinkHost host, LinkSpec spec) {
           if (responses.stream().allMatch(List::isEmpty)) {
             warnings.add("No group matches yet, or the link may not describe any.");
           }
+        })
+        .exceptionallyCompose(failure -> {
+          if (!(ErrorResponses.unwrap(failure) instanceof CoordinatorLoadInProgressException)) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          warnings.add("Group permissions are unchecked: a coordinator of the source is loading.");
+          return completedFuture(null);
         });
   }
 

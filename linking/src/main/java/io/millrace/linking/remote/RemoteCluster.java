@@ -54,6 +54,10 @@ public final class RemoteCluster {
 
   private Node contact;
 
+  /// Set while the remote leads to another cluster. Requests that fail because this client then
+  /// disconnects report it too.
+  private volatile @Nullable ApiException wrongCluster;
+
   // On the connection loop.
   private final Map<String, PeerConnection> connections = new TreeMap<>();
   private boolean closed;
@@ -100,14 +104,20 @@ public final class RemoteCluster {
           var metadata =
               RemoteMetadata.of(security.peers().resultNow(), (MetadataResponseData) response);
           if (clusterId != null && !clusterId.equals(metadata.clusterId())) {
-            throw new InconsistentClusterIdException(
-                "The remote '"
-                    + name()
-                    + "' leads to cluster "
-                    + metadata.clusterId()
-                    + ", but the link belongs to cluster "
-                    + clusterId
-                    + ".");
+            var mismatch =
+                new InconsistentClusterIdException(
+                    "The remote '"
+                        + name()
+                        + "' leads to cluster "
+                        + metadata.clusterId()
+                        + ", but the link belongs to cluster "
+                        + clusterId
+                        + ".");
+            wrongCluster = mismatch;
+            throw mismatch;
+          }
+          if (clusterId != null) {
+            wrongCluster = null;
           }
           candidates =
               Stream.concat(settings.bootstrap().stream(), metadata.brokers().values().stream())
@@ -204,6 +214,9 @@ public final class RemoteCluster {
   /// Not a retriable error: an admin client would repeat the operation instead of showing the
   /// reason.
   private ApiException error(Node broker, PeerFailure failure) {
+    if (failure.kind() == PeerFailure.Kind.CLOSED && wrongCluster instanceof ApiException cause) {
+      return cause;
+    }
     String remote = "the remote '" + name() + "' at " + address(broker);
     return failure.kind() == PeerFailure.Kind.UNSUPPORTED
         ? new InvalidRequestException(
