@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// Runs the simulator, the benchmark or Maven's resolver in a second JVM. Their jars are in
 /// `lib/tools`, off a node's class path, because they rewrite classes, send malformed requests and
@@ -21,15 +22,26 @@ public final class ToolProcess {
     command.addAll(jvmFlags);
     command.addAll(List.of("-cp", classPath(), mainClass));
     command.addAll(arguments);
-    Process tool = new ProcessBuilder(command).inheritIO().start();
-    // Ctrl-C reaches both processes, SIGTERM only this one.
-    Runtime.getRuntime().addShutdownHook(new Thread(tool::destroy, "stop-tool"));
+    Process tool = start(command);
     try {
       return tool.waitFor();
     } catch (InterruptedException e) {
       tool.destroy();
       Thread.currentThread().interrupt();
       return ExitCode.FAILED;
+    }
+  }
+
+  /// Ctrl-C reaches both processes, SIGTERM only this one. It may arrive during the start.
+  private static Process start(List<String> command) throws IOException {
+    var started = new CompletableFuture<Process>();
+    Runnable stop = () -> started.thenAccept(Process::destroy).exceptionally(_ -> null).join();
+    Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop-tool"));
+    try {
+      started.complete(new ProcessBuilder(command).inheritIO().start());
+      return started.resultNow();
+    } finally {
+      started.cancel(false); // Releases the hook if the start has failed.
     }
   }
 
