@@ -122,11 +122,11 @@ class SimMainTest {
   }
 
   @Test
-  void clustersHaveOneThreeOrFiveNodes() {
-    for (String nodes : List.of("0", "2", "7")) {
+  void clustersHaveOneThreeOrFiveToTwoHundredNodes() {
+    for (String nodes : List.of("0", "2", "201")) {
       assertThat(run("--seed", "1", "--nodes", nodes)).isEqualTo(ExitCode.USAGE);
     }
-    assertThat(err.toString(StandardCharsets.UTF_8)).contains("1, 3, 5");
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("1 or 3", "from 5 to 200");
   }
 
   @Test
