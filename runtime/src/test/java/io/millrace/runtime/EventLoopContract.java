@@ -120,9 +120,10 @@ public abstract class EventLoopContract {
       loop.schedule(
           0,
           () -> {
+            // Timers that another thread schedules can overtake each other.
+            loop.execute(() -> done.complete(null));
             throw thrown;
           });
-      loop.schedule(MS, () -> done.complete(null));
       stage.await(done);
       assertThat(stage.faults().subList(before, before + 2)).containsOnly(thrown);
     }
