@@ -145,7 +145,7 @@ class ProduceConsumeTest {
 
   @Test
   void readingBeginsAndEndsWhereOneSays() throws IOException {
-    String topic = broker.clients().topic("places", 1);
+    String topic = broker.clients().topic("places", 1, Map.of("retention.ms", "-1"));
     try (Producer<String, String> producer = broker.clients().producer()) {
       for (int i = 0; i < 10; i++) {
         // 2026-12-21T10:00Z and a minute each
