@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /// Three regions of real processes. The region with the leaders fails in each way under
 /// transactional load.
 @OnlyMillrace
+@Exclusive
 class RegionsTest {
   private static final int EU = 1;
   private static final int AP = 3;

@@ -236,6 +236,7 @@ public final class ProduceHandler implements WireHandler {
         } else if (!progress.refusals().apply(partition, result)) {
           partition.append(
               bytes, at, length, answer.acks(), AppendOrigin.CLIENT, answer.version(), -1, result);
+          progress.refusals().afterAppend(partition, result);
         }
       }
     }

@@ -4,7 +4,9 @@ import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.partition.AppendAnswer;
 import io.millrace.replication.partition.Partition;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -24,6 +26,7 @@ final class ProduceRefusals {
   private final short version;
   private final Errors ofAll;
   private final Map<Partition, Errors> errors = new IdentityHashMap<>();
+  private final List<Partition> unverified = new ArrayList<>();
 
   ProduceRefusals(short version) {
     this(version, Errors.NONE);
@@ -47,6 +50,19 @@ final class ProduceRefusals {
 
   void add(Partition partition, Errors error) {
     errors.put(partition, error);
+  }
+
+  /// The verification could not begin, usually because this broker was not the leader.
+  void addUnverified(Partition partition) {
+    unverified.add(partition);
+  }
+
+  /// If this broker has become the leader since, the log rejects the unverified batch. The client
+  /// must retry it, not abort its transaction.
+  void afterAppend(Partition partition, AppendAnswer result) {
+    if (result.error() == Errors.INVALID_TXN_STATE && unverified.contains(partition)) {
+      later(Errors.NOT_LEADER_OR_FOLLOWER, result);
+    }
   }
 
   /// Refuses the partition's batch, if there is something against it.

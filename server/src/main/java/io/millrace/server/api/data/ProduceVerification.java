@@ -179,6 +179,8 @@ public final class ProduceVerification {
     Object token = verification.token();
     if (token != null) {
       found.tokens.put(partition, token);
+    } else if (verification.error() != Errors.NONE) {
+      refusals.addUnverified(partition);
     }
   }
 }
