@@ -29,16 +29,16 @@ import org.jspecify.annotations.Nullable;
 /// secret or fixed.
 final class ConfigEntries {
 
+  private static final Map<String, String> DEFAULTS =
+      ConfigDef.convertToStringMapWithPasswordValues(
+          AbstractKafkaConfig.CONFIG_DEF.defaultValues());
+
   private final EffectiveConfig config;
-  private final Map<String, String> defaults;
   private final boolean withSynonyms;
   private final boolean withDocumentation;
 
   ConfigEntries(EffectiveConfig config, boolean withSynonyms, boolean withDocumentation) {
     this.config = config;
-    this.defaults =
-        ConfigDef.convertToStringMapWithPasswordValues(
-            AbstractKafkaConfig.CONFIG_DEF.defaultValues());
     this.withSynonyms = withSynonyms;
     this.withDocumentation = withDocumentation;
   }
@@ -156,7 +156,7 @@ final class ConfigEntries {
         secret,
         ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
     addLevel(levels, names, config.staticProperties(), secret, ConfigSource.STATIC_BROKER_CONFIG);
-    addLevel(levels, names, defaults, secret, ConfigSource.DEFAULT_CONFIG);
+    addLevel(levels, names, DEFAULTS, secret, ConfigSource.DEFAULT_CONFIG);
     while (!levels.isEmpty() && !levels.getFirst().name().equals(name)) {
       levels.removeFirst();
     }
