@@ -14,6 +14,7 @@ final class LinkMutants {
   private static final String HALF_MIRRORED =
       "ClosedCutScenes.aHalfMirroredTransactionIsNeitherReadNorCompactedNorKept";
   private static final String OFFSETS = "MirrorScenes.topicsPartitionsSettingsAndOffsetsFollow";
+  private static final String RULES = "linking.cut.CutRules";
   private static final String LIMITS = "replication.partition.LinkLimits";
 
   private LinkMutants() {}
@@ -30,6 +31,10 @@ final class LinkMutants {
             "MirrorScenes.aMirrorHasTheSameBatchesAfterElectionsOnBothSides",
             inKafka("controller.LinkRecords", "change").passes(0, "assign"),
             in("linking.mirror.MirrorShard", "raiseEpoch").isEmpty()),
+        scene(
+            "both clusters write in the same leader epoch",
+            "SwitchScenes.aTailIsFoundAfterElectionsAtTheIsolatedPrimary",
+            in("linking.coordinator.TopicModes", "change").passes(2, "addExact")),
         scene(
             "a switch ignores that the source topic was re-created",
             "MirrorScenes.aRecreatedSourceTopicStopsItsMirrorAndDestroysNothing",
@@ -77,6 +82,14 @@ final class LinkMutants {
             HALF_MIRRORED,
             in("linking.atomicity.MirrorLeaders", "findTarget")
                 .takes("PartitionCut.offset", Long.MAX_VALUE)),
+        scene(
+            "the cut does not wait for all markers",
+            HALF_MIRRORED,
+            in(RULES, "hasAllMarkers").returns(true)),
+        scene(
+            "a commit becomes visible without the lease",
+            "LeaseScenes.commitsWithoutTheLeaseNeverReachTheNewPrimaryAndAreHealed",
+            in("replication.partition.Appends", "append").takes("lacksLease", false)),
         scene(
             "readers and compaction pass the cut", HALF_MIRRORED, in(LIMITS, "holdLog").isEmpty()),
         scene(

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkStatus;
+import io.millrace.runtime.virtual.Link;
 import io.millrace.simulation.audit.link.LinkLedger;
 import io.millrace.simulation.client.link.Application;
 import io.millrace.simulation.link.Applications;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.EndTxnRequestData;
@@ -40,11 +42,12 @@ public final class ClosedCutScenes {
     commit(pair, "old", current, lagging);
     pair.await(() -> pair.west.values(current).contains("old"));
 
-    pair.east
-        .cluster
-        .nodes()
-        .forEach(node -> pair.clusters.world.network().cut(node.name(), "west3"));
+    // The link's coordinator, west1, reads one marker before the commit, and never the other.
+    linksFromSource(pair, "west3").forEach(Link::cut);
+    linksFromSource(pair, "west1").forEach(Link::cut);
     commit(pair, "new", current, lagging);
+    pair.runSeconds(1);
+    linksFromSource(pair, "west1").forEach(Link::heal);
     for (String plain : List.of("x", "y")) {
       pair.runSeconds(1);
       pair.write(
@@ -120,6 +123,11 @@ public final class ClosedCutScenes {
   private static void awaitAtomicity(LinkPair pair, String ending) {
     pair.await(() ->
         pair.status(pair.west) instanceof LinkStatus status && status.atomicity().endsWith(ending));
+  }
+
+  private static Stream<Link> linksFromSource(LinkPair pair, String host) {
+    return pair.east.cluster.nodes().stream()
+        .map(node -> pair.clusters.world.network().link(node.name(), host));
   }
 
   private static TopicPartition ledBy(Site site, int broker) {

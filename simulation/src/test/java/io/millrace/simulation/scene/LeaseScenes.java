@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /// A link from `east` to `west` whose lease has the witness `north`.
@@ -47,6 +49,30 @@ public final class LeaseScenes {
 
     assertRefuses(pair.east);
     pair.write(pair.west, "b");
+  }
+
+  public static void commitsWithoutTheLeaseNeverReachTheNewPrimaryAndAreHealed() {
+    LinkPair pair = leased();
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    east.commit("billing", ORDERS, 0);
+    Runnable commit = east.beginTransaction("late", ORDERS, "late");
+    pair.awaitEqual(ORDERS);
+    pair.await(() -> west.committed("billing") == 0);
+    pair.clusters.isolate(pair.east);
+    pair.failOver();
+
+    commit.run();
+    east.commit("billing", ORDERS, 1);
+    pair.runSeconds(1);
+    assertThat(pair.east.values(ORDERS)).containsExactly("a");
+
+    assertThat(pair.heal().tails()).map(SavedTail::committedTransactions).containsExactly(1L);
+    assertThat(pair.east.values(new TopicPartition("orders.diverged", 0))).containsExactly("late");
+    pair.awaitEqual(ORDERS);
+    pair.await(() -> east.committed("billing") == 0);
+    assertThat(pair.west.values(ORDERS)).containsExactly("a");
+    assertThat(west.committed("billing")).isZero();
   }
 
   public static void aFailoverWithoutTheWitnessWaitsUntilTheLeaseIsDropped() {

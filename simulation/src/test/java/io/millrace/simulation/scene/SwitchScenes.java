@@ -8,6 +8,7 @@ import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkState;
 import io.millrace.simulation.link.LinkedClusters;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -68,6 +69,25 @@ public final class SwitchScenes {
     assertThat(pair.east.values(SIDE).equals(tail)).isTrue();
     pair.awaitEqual(ORDERS);
     assertThat(pair.east.values(ORDERS)).containsExactly("a", "b");
+  }
+
+  public static void aTailIsFoundAfterElectionsAtTheIsolatedPrimary() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    int mirrorEpoch = pair.west.leaderReplica(ORDERS).leaderEpoch();
+    pair.clusters.isolate(pair.east);
+    pair.failOver();
+    List<String> tail = new ArrayList<>();
+    while (pair.east.leaderReplica(ORDERS).leaderEpoch() <= mirrorEpoch + 1) {
+      pair.east.leader(ORDERS).kill();
+      pair.clusters.start();
+      tail.add("east " + tail.size());
+      pair.write(pair.east, tail.getLast());
+      pair.write(pair.west, "west");
+    }
+
+    pair.heal();
+    pair.awaitEqual(ORDERS);
+    assertThat(pair.east.values(SIDE)).isEqualTo(tail);
   }
 
   public static void aTransactionThatTheFailoverAbortedIsReportedIfItWasCommitted() {
