@@ -171,7 +171,7 @@ final class LinkDriver {
         .select()
         .thenCompose(selected -> {
           selection = selected;
-          return attempt("topics", () -> topics.addTopics(selected))
+          return attempt("topics", () -> addTopics(topics, selected))
               .thenCompose(_ ->
                   CompletableFuture.allOf(
                       attempt("share groups", () -> groups.syncShareGroups(link, source, false)),
@@ -181,6 +181,14 @@ final class LinkDriver {
                       attempt("lease", new LeaseCoordinator(host, link)::enrollTopics),
                       maybeCopySettings(topics)));
         });
+  }
+
+  /// The lease comes first, or a failover could open a topic that its source still writes.
+  private CompletableFuture<?> addTopics(TopicSync topics, TopicSelection selected) {
+    return new LeaseCoordinator(host, link)
+        .enroll(
+            selected.added().values().stream().map(topic -> topic.topicId().toString()).toList())
+        .thenCompose(_ -> topics.addTopics(selected));
   }
 
   private CompletableFuture<Void> maybeCopySettings(TopicSync topics) {

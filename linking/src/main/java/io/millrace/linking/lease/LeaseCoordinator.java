@@ -63,15 +63,21 @@ public final class LeaseCoordinator {
         });
   }
 
-  /// The primary enrolls first, so a topic that has the lease here has it there too.
+  /// Restores a lease that either cluster has dropped.
   public CompletableFuture<?> enrollTopics() {
-    if (!(link.spec().witness() instanceof String witness)) {
+    return link.spec().witness() == null
+        ? completedFuture(null)
+        : enroll(
+            link.topics(host.image()).values().stream()
+                .map(topic -> topic.topicId().toString())
+                .toList());
+  }
+
+  /// The primary enrolls first, so a topic that has the lease here has it there too.
+  public CompletableFuture<?> enroll(List<String> ids) {
+    if (ids.isEmpty() || !(link.spec().witness() instanceof String witness)) {
       return completedFuture(null);
     }
-    List<String> ids =
-        link.topics(host.image()).values().stream()
-            .map(topic -> topic.topicId().toString())
-            .toList();
     CompletableFuture<Lease> defined =
         Lease.of(host.image(), link) instanceof Lease stored
             ? completedFuture(stored)

@@ -106,7 +106,8 @@ public record LeaseGrantor(LinkHost host) {
     return host.update(LinkUpdate.of(condition, nonce)).thenApply(_ -> decision);
   }
 
-  /// Changes nothing unless this cluster can call both grantors.
+  /// A new lease requires that this cluster can call both grantors. Further topics do not, so they
+  /// are mirrored while the witness is down.
   public CompletableFuture<Integer> enroll(Enrollment request) {
     Lease lease = request.lease;
     require(
@@ -122,11 +123,13 @@ public record LeaseGrantor(LinkHost host) {
                 Objects.equals(
                     put.expected(), LinkStore.get(host.image(), put.table(), put.key()))),
         "A topic already has the lease of another link.");
+    List<String> unchecked =
+        Lease.all(host.image()).contains(lease)
+            ? List.of()
+            : List.of(lease.witnessId(), lease.peerOf(host.clusterId()));
     return puts.isEmpty()
         ? completedFuture(0)
-        : Requests.forAll(
-                List.of(lease.witnessId(), lease.peerOf(host.clusterId())),
-                grantor -> request(host, lease, grantor, null))
+        : Requests.forAll(unchecked, grantor -> request(host, lease, grantor, null))
             .thenCompose(_ -> host.update(LinkUpdate.of(puts.toArray(Put[]::new))))
             .thenApply(_ -> puts.size());
   }

@@ -51,6 +51,20 @@ public final class LeaseScenes {
     pair.write(pair.west, "b");
   }
 
+  public static void aTopicIsLeasedBeforeItIsMirroredEvenWithoutTheWitness() {
+    LinkPair pair = leased();
+    var payments = new TopicPartition("payments", 0);
+    pair.clusters.isolate(pair.clusters.site("north"));
+    pair.east.createTopic("payments", 1, Map.of());
+    pair.west.leader(payments);
+
+    pair.clusters.heal();
+    pair.clusters.isolate(pair.east);
+    pair.failOver();
+    assertThat(pair.east.produce(payments, "refused")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+    assertThat(pair.west.produce(payments, "b")).isEqualTo(Errors.NONE);
+  }
+
   public static void commitsWithoutTheLeaseNeverReachTheNewPrimaryAndAreHealed() {
     LinkPair pair = leased();
     var east = new SiteAdmin(pair.clusters, pair.east);
