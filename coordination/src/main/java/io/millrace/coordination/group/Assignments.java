@@ -27,7 +27,7 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 /// Reads the partitions that are assigned to a group's members. Runs on the shard's loop.
 final class Assignments {
   /// The coordinator reads only the request version from it.
-  private static final RequestContext DESCRIBE =
+  static final RequestContext DESCRIBE =
       new RequestContext(
           new RequestHeader(
               ApiKeys.DESCRIBE_GROUPS, ApiKeys.DESCRIBE_GROUPS.latestVersion(), "", 0),

@@ -16,6 +16,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -180,6 +181,23 @@ public final class GroupCoordinatorHost implements AutoCloseable {
           return new CoordinatorResult<>(
               records, null, null, /* replayRecords= */ true, /* isAtomic= */ false);
         });
+  }
+
+  /// Removes the members of a shard's selected classic and consumer groups. Their commits fail
+  /// until they have rejoined at the committed offsets. Any thread.
+  public CompletableFuture<Void> removeMembers(int shard, Predicate<GroupView> selected) {
+    CompletableFuture<List<MemberRemoval>> found =
+        runtime.scheduleReadOperation(
+            "list-members",
+            new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, shard),
+            (state, _) ->
+                GroupView.of(state, Long.MAX_VALUE).stream()
+                    .filter(selected)
+                    .map(group -> MemberRemoval.of(state, group))
+                    .toList());
+    return found.thenCompose(removals ->
+        CompletableFuture.allOf(
+            removals.stream().map(it -> it.apply(service)).toArray(CompletableFuture<?>[]::new)));
   }
 
   /// Start offsets and lag of the share groups that this node coordinates. Any thread.

@@ -47,7 +47,8 @@ public final class BrokerOperations {
   /// @param leaderEpoch of the truncating leader; new records are appended only in later epochs
   public record TruncationPoint(TopicPartition partition, int leaderEpoch, long offset) {}
 
-  /// @param shards the partitions of the offsets topic that the recipient must lead
+  /// @param shards the partitions of the offsets topic that the recipient must lead; empty to
+  ///   rewind its share groups instead
   public record OffsetRewind(List<Integer> shards, List<TruncationPoint> points) {
     public Map<TopicPartition, Long> limits() {
       return points.stream()

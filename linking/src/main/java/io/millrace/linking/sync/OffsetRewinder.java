@@ -13,9 +13,11 @@ import io.millrace.linking.state.BrokerOperations.TruncationPoint;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -45,11 +47,40 @@ public final class OffsetRewinder {
   }
 
   public CompletableFuture<?> run() {
+    return request.shards().isEmpty()
+        ? host.broker()
+            .groups()
+            .shareOffsets()
+            .thenComposeAsync(
+                groups -> Requests.forAll(groups, this::rewindShareGroup), host.loop())
+        : Requests.forAll(request.shards(), this::rewindShard);
+  }
+
+  /// A running consumer would commit its old position again, so members are removed first. The
+  /// second removal covers those that have joined before the offsets were lowered.
+  private CompletableFuture<Void> rewindShard(int shard) {
     GroupCoordinatorHost coordinator = host.broker().groups();
-    return Requests.forAll(
-            request.shards(), shard -> coordinator.importOffsets(shard, this::lowered))
-        .thenCompose(_ -> coordinator.shareOffsets())
-        .thenComposeAsync(groups -> Requests.forAll(groups, this::rewindShareGroup), host.loop());
+    Set<String> rewound = new HashSet<>();
+    requireCurrent(host.image());
+    return coordinator
+        .removeMembers(shard, this::isAhead)
+        .thenCompose(_ ->
+            coordinator.importOffsets(
+                shard,
+                groups -> {
+                  groups.stream().filter(this::isAhead).map(GroupView::id).forEach(rewound::add);
+                  return lowered(groups);
+                }))
+        .thenCompose(_ ->
+            rewound.isEmpty()
+                ? completedFuture(null)
+                : coordinator.removeMembers(shard, group -> rewound.contains(group.id())))
+        .whenCompleteAsync((_, _) -> {}, host.loop());
+  }
+
+  private boolean isAhead(GroupView group) {
+    return group.offsets().entrySet().stream()
+        .anyMatch(it -> it.getValue() > limits.getOrDefault(it.getKey(), Long.MAX_VALUE));
   }
 
   private List<ImportedOffset> lowered(List<GroupView> groups) {

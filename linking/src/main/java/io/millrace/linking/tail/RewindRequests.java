@@ -61,13 +61,21 @@ final class RewindRequests {
           "Cannot rewind group offsets: a partition of __consumer_offsets has no leader.");
     }
     BrokerCalls brokers = host.brokers();
+    // Share groups can block for long. Consumers that were rewound first would reread the old
+    // records.
     return Requests.forAll(
-            byLeader.entrySet(),
-            led ->
+            byLeader.keySet(),
+            id ->
                 brokers.call(
-                    led.getKey(),
-                    BrokerOperations.REWIND_OFFSETS,
-                    new OffsetRewind(led.getValue(), points)))
+                    id, BrokerOperations.REWIND_OFFSETS, new OffsetRewind(List.of(), points)))
+        .thenCompose(_ ->
+            Requests.forAll(
+                byLeader.entrySet(),
+                led ->
+                    brokers.call(
+                        led.getKey(),
+                        BrokerOperations.REWIND_OFFSETS,
+                        new OffsetRewind(led.getValue(), points))))
         .thenCompose(_ ->
             brokers.call(
                 brokers.coordinator(),

@@ -1,0 +1,73 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.LinkPair.ORDERS;
+
+import io.millrace.simulation.link.Site;
+import java.util.List;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.protocol.Errors;
+
+/// A group member at a fixed position in `orders`, in a cluster of one node.
+record SiteMember(Site site, String group, String id, int epoch, long position) {
+  static SiteMember join(Site site, String group, long position) {
+    var request =
+        new ConsumerGroupHeartbeatRequestData()
+            .setGroupId(group)
+            .setMemberId("member")
+            .setRebalanceTimeoutMs(60_000)
+            .setSubscribedTopicNames(List.of(ORDERS.topic()))
+            .setTopicPartitions(List.of());
+    var joined = (ConsumerGroupHeartbeatResponseData) site.send(request);
+    return new SiteMember(site, group, joined.memberId(), joined.memberEpoch(), position);
+  }
+
+  /// As a static member.
+  static SiteMember joinClassic(Site site, String group, long position) {
+    var request =
+        new JoinGroupRequestData()
+            .setGroupId(group)
+            .setGroupInstanceId("instance")
+            .setProtocolType("plain")
+            .setSessionTimeoutMs(60_000)
+            .setRebalanceTimeoutMs(60_000);
+    request.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("range"));
+    var joined = (JoinGroupResponseData) site.send(request);
+    site.send(
+        new SyncGroupRequestData()
+            .setGroupId(group)
+            .setMemberId(joined.memberId())
+            .setGenerationId(joined.generationId())
+            .setProtocolType(joined.protocolType())
+            .setProtocolName(joined.protocolName()));
+    return new SiteMember(site, group, joined.memberId(), joined.generationId(), position);
+  }
+
+  Errors commit() {
+    var topic =
+        new OffsetCommitRequestTopic()
+            .setTopicId(site.topicId(ORDERS.topic()))
+            .setPartitions(
+                List.of(new OffsetCommitRequestPartition().setCommittedOffset(position)));
+    var request =
+        new OffsetCommitRequestData()
+            .setGroupId(group)
+            .setMemberId(id)
+            .setGenerationIdOrMemberEpoch(epoch)
+            .setTopics(List.of(topic));
+    return Errors.forCode(
+        ((OffsetCommitResponseData) site.send(request))
+            .topics()
+            .getFirst()
+            .partitions()
+            .getFirst()
+            .errorCode());
+  }
+}
