@@ -31,14 +31,20 @@ final class LinkReportCommand extends LinkCommand {
     if (json.wanted()) {
       console.json(ApiJson.toMap(report));
     } else {
-      long records = report.tails().stream().mapToLong(LinkReport.SavedTail::records).sum();
+      long saved = report.tails().stream().mapToLong(LinkReport.SavedTail::records).sum();
       print(
           "link "
               + name
               + ": "
-              + Counts.of(records, "record")
+              + Counts.of(report.records(), "record")
               + " in side topics; the report is "
               + (report.complete() ? "complete" : "INCOMPLETE"));
+      if (saved > report.records()) {
+        print(
+            "  not counted: "
+                + Counts.of(saved - report.records(), "record")
+                + " saved by both clusters, or in transactions that were still open");
+      }
       report.pending().forEach(reason -> print("  pending: " + reason));
       report.tails().forEach(this::print);
     }

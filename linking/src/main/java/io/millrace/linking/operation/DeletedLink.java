@@ -57,6 +57,10 @@ record DeletedLink(MetadataImage image, String name) {
     return updates;
   }
 
+  boolean wasDemoted() {
+    return topics().values().stream().anyMatch(LinkedTopic::isFormerPrimary);
+  }
+
   /// Not a valid link name.
   private String detachedName() {
     return name + "/deleted";

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkReport;
-import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
@@ -41,13 +40,13 @@ public record ReportReader(LinkHost host) {
         .thenCombine(
             remote(context, link)
                 .exceptionally(failure ->
-                    report(
+                    LinkReport.of(
                         link.name(),
                         List.of(
                             "The remote cluster's part is missing. " + Requests.reason(failure)),
                         List.of())),
             (local, remote) ->
-                report(
+                LinkReport.of(
                     link.name(),
                     Stream.concat(local.pending().stream(), remote.pending().stream()).toList(),
                     Stream.concat(
@@ -66,7 +65,11 @@ public record ReportReader(LinkHost host) {
     Link link = Link.find(host.image(), request.name());
     CompletableFuture<List<String>> pending =
         link == null
-            ? completedFuture(List.of())
+            ? completedFuture(
+                new DeletedLink(host.image(), request.name()).wasDemoted()
+                    ? List.of(
+                        "The former primary has deleted the link, and may have unsaved records. Create it there again.")
+                    : List.of())
             : host.brokers()
                 .partitions(link)
                 .thenApply(logs ->
@@ -79,7 +82,7 @@ public record ReportReader(LinkHost host) {
     return pending.thenCompose(reasons ->
         host.update(LinkUpdate.of())
             .thenApply(_ ->
-                report(
+                LinkReport.of(
                     request.name(),
                     reasons,
                     TailSaver.saved(host.image(), request.name()).stream()
@@ -113,7 +116,7 @@ public record ReportReader(LinkHost host) {
   private CompletableFuture<LinkReport> remote(OperationContext context, Link link) {
     if (link.remoteClusterId().isEmpty()) {
       return completedFuture(
-          report(
+          LinkReport.of(
               link.name(),
               List.of("The source is unknown, because the link was deleted before the failover."),
               List.of()));
@@ -127,7 +130,7 @@ public record ReportReader(LinkHost host) {
                 new TopicSync(host, link, source)
                     .select()
                     .thenCompose(selection -> leftAtSource(context, link, source, selection)))
-        : completedFuture(report(link.name(), List.of(), List.of()));
+        : completedFuture(LinkReport.of(link.name(), List.of(), List.of()));
   }
 
   /// A source that cannot become a mirror keeps its tail.
@@ -180,7 +183,7 @@ public record ReportReader(LinkHost host) {
                           + " were not mirrored and remain at the source.");
                 }
               });
-              return report(link.name(), pending, List.of());
+              return LinkReport.of(link.name(), pending, List.of());
             });
   }
 
@@ -209,9 +212,5 @@ public record ReportReader(LinkHost host) {
             + (named.isEmpty()
                 ? ". Its report names them."
                 : ": " + Preflight.abbreviate(named) + "."));
-  }
-
-  private static LinkReport report(String name, List<String> pending, List<SavedTail> tails) {
-    return new LinkReport(name, pending.isEmpty(), pending, tails);
   }
 }

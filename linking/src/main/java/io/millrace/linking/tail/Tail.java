@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// [#scan] finds the outcome of each transaction, then [#select] converts the records.
 final class Tail {
   private static final int MAX_PRODUCERS = 100;
+  private static final int MAX_EPOCHS = 100;
   private static final int BATCH_BYTES = 1 << 20;
 
   private final long cutOffset;
@@ -36,8 +37,10 @@ final class Tail {
   /// By producer id and marker offset: whether the transaction was committed.
   private final Map<Long, NavigableMap<Long, Boolean>> markers = new HashMap<>();
 
-  /// The records of open transactions, by producer id.
-  private final Map<Long, Long> open = new TreeMap<>();
+  /// The records of open transactions, by producer id and leader epoch.
+  private final Map<Long, Map<Integer, Long>> open = new TreeMap<>();
+
+  private final NavigableMap<Integer, Long> recordsByEpoch = new TreeMap<>();
 
   private final SortedSet<Long> producers = new TreeSet<>();
   private long records;
@@ -70,9 +73,10 @@ final class Tail {
         batch.forEach(marker ->
             onMarker(batch, ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT));
       } else if (batch.isTransactional()) {
-        open.merge(batch.producerId(), (long) batch.countOrNull(), Long::sum);
+        open.computeIfAbsent(batch.producerId(), _ -> new TreeMap<>())
+            .merge(batch.partitionLeaderEpoch(), (long) batch.countOrNull(), Long::sum);
       } else {
-        count(batch.producerId(), batch.countOrNull());
+        countCommitted(batch.producerId(), batch.partitionLeaderEpoch(), batch.countOrNull());
       }
     }
     return next;
@@ -82,9 +86,18 @@ final class Tail {
     markers
         .computeIfAbsent(batch.producerId(), _ -> new TreeMap<>())
         .put(batch.baseOffset(), commit);
-    if (open.remove(batch.producerId()) instanceof Long count && commit) {
+    if (open.remove(batch.producerId()) instanceof Map<Integer, Long> counts && commit) {
       committed++;
-      count(batch.producerId(), count);
+      counts.forEach((epoch, count) -> countCommitted(batch.producerId(), epoch, count));
+    }
+  }
+
+  private void countCommitted(long producerId, int leaderEpoch, long count) {
+    count(producerId, count);
+    recordsByEpoch.merge(leaderEpoch, count, Long::sum);
+    if (recordsByEpoch.size() > MAX_EPOCHS) {
+      long excess = recordsByEpoch.pollLastEntry().getValue();
+      recordsByEpoch.merge(recordsByEpoch.lastKey(), excess, Long::sum);
     }
   }
 
@@ -97,7 +110,7 @@ final class Tail {
 
   /// Call once, after the scan.
   SavedTail summarize(String clusterId, TopicPartition partition, long endOffset, long nowMs) {
-    open.forEach(this::count);
+    open.forEach((producerId, counts) -> counts.values().forEach(it -> count(producerId, it)));
     return new SavedTail(
         clusterId,
         partition.topic(),
@@ -105,6 +118,7 @@ final class Tail {
         cutOffset,
         endOffset,
         records,
+        recordsByEpoch,
         committed,
         List.copyOf(producers),
         SideTopic.nameFor(partition.topic()),

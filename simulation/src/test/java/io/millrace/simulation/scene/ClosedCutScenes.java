@@ -6,6 +6,7 @@ import static io.millrace.simulation.scene.LinkPair.SPEC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.runtime.virtual.Link;
@@ -68,6 +69,13 @@ public final class ClosedCutScenes {
     assertThat(pair.west.values(lagging)).containsExactly("old");
     assertThat(pair.west.values(new TopicPartition("orders.diverged", current.partition())))
         .containsExactly("new", "x", "y");
+
+    pair.clusters.start();
+    LinkReport report = pair.heal();
+    assertThat(report.tails())
+        .map(LinkReport.SavedTail::records)
+        .containsExactlyInAnyOrder(3L, 3L, 1L);
+    assertThat(report.records()).isEqualTo(4);
   }
 
   public static void statusNamesATopicOutsideTheLinkBeforeAnyFailover() {

@@ -72,6 +72,42 @@ public final class MirrorGuardScenes {
     assertThat(east.committed("behind")).isZero();
   }
 
+  public static void healingRemovesTheMembersOfRewoundGroups() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    diverge(pair);
+    east.commit("consumer", ORDERS, 3);
+    east.commit("classic", ORDERS, 3);
+    east.commit("behind", ORDERS, 1);
+    List<SiteMember> members =
+        List.of(
+            SiteMember.join(pair.east, "consumer", 3),
+            SiteMember.joinClassic(pair.east, "classic", 3),
+            SiteMember.join(pair.east, "behind", 1));
+    assertThat(members).map(SiteMember::commit).containsOnly(Errors.NONE);
+
+    pair.heal();
+
+    assertThat(members)
+        .map(SiteMember::commit)
+        .containsExactly(Errors.UNKNOWN_MEMBER_ID, Errors.UNKNOWN_MEMBER_ID, Errors.NONE);
+    assertThat(members).map(it -> east.committed(it.group())).containsOnly(1L);
+  }
+
+  public static void aReportIsIncompleteWhileTheFormerPrimaryHasNoLink() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    pair.reverseTo(pair.west);
+
+    pair.east.apply(LinkOperations.DELETE, LINK);
+
+    assertThat(pair.west.read(LinkOperations.REPORT, LINK).pending())
+        .singleElement()
+        .asString()
+        .contains("deleted the link");
+    pair.east.apply(LinkOperations.CREATE, LinkSpec.of(LINK.name(), "west", List.of()));
+    assertThat(pair.heal().records()).isZero();
+  }
+
   public static void healingRewindsAShareGroupWhenItsMembersHaveLeft() {
     var pair = SwitchScenes.withShareGroups();
     var east = new SiteAdmin(pair.clusters, pair.east);
