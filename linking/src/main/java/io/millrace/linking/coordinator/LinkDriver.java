@@ -118,6 +118,11 @@ final class LinkDriver {
           selection.unprotected().size()
               + " skipped topic(s) would be missing after a failover. Remove the cause, or exclude them from the link.");
     }
+    if (link.state().fetches() && !groups.denied().isEmpty()) {
+      all.add(
+          groups.denied().size()
+              + " skipped group(s) would have no offsets after a failover. Grant DESCRIBE on them, or exclude them from the link.");
+    }
     return new LinkProgress(
         switchover.waitingFor(),
         all.stream().distinct().toList(),
@@ -175,6 +180,7 @@ final class LinkDriver {
               .thenCompose(_ ->
                   CompletableFuture.allOf(
                       attempt("share groups", () -> groups.syncShareGroups(link, source, false)),
+                      attempt("group permissions", () -> groups.checkPermissions(link, source)),
                       attempt("partitions", () -> topics.addPartitions(selected)),
                       attempt(
                           "groups", () -> groups.sync(link, source, Objects.requireNonNull(gate))),

@@ -15,6 +15,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.Lease;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.sync.CopiedTables;
 import io.millrace.linking.sync.TopicSync;
 import io.millrace.metadata.broker.ProducerIds;
 import io.millrace.metadata.config.Capability;
@@ -225,12 +226,18 @@ public record LinkChanges(LinkHost host) {
           current != null && Lease.of(image, current) instanceof Lease held
               ? held.remove(image)
               : LinkUpdate.of();
-      return host.update(
-          LinkUpdate.merge(
-              List.of(
-                  LinkUpdate.of(Put.of(image, Link.TABLE, name, null)),
-                  CutStore.delete(image, name),
-                  lease)));
+      List<LinkUpdate> released =
+          current != null && current.state().acceptsWrites()
+              ? CopiedTables.release(image, name)
+              : List.of();
+      return Requests.forAll(released, host::update)
+          .thenCompose(_ ->
+              host.update(
+                  LinkUpdate.merge(
+                      List.of(
+                          LinkUpdate.of(Put.of(image, Link.TABLE, name, null)),
+                          CutStore.delete(image, name),
+                          lease))));
     }
     boolean newEpoch =
         to.isSwitching() || to == LinkState.CANCELLING || to == LinkState.FAILING_OVER;

@@ -32,7 +32,7 @@ record SwitchWarnings(LinkHost host, Link link) {
               }
               if (!link.controlsRemote()) {
                 warnings.add(
-                    "This link cannot fence its source, and copies no later records. Stop the producers there, and deny them WRITE after the switch.");
+                    "This link cannot fence its source, and copies no later records or offsets. Stop the producers and consumers there, and deny WRITE after the switch.");
               }
               if (!denied.isEmpty()) {
                 warnings.add(

@@ -75,7 +75,7 @@ public record AclSync(LinkHost host, Link link) {
         .thenCompose(source ->
             local()
                 .thenCompose(local ->
-                    new CopiedItems<>(host, link, Acl.class, "acls")
+                    new CopiedItems<>(host, link, Acl.class, CopiedTables.ACLS)
                         .sync(
                             // Denials first, so that no principal has more rights than at the
                             // source in between.

@@ -41,7 +41,7 @@ record CopiedItems<T>(LinkHost host, Link link, Class<T> type, String table) {
             obsolete,
             ITEMS_PER_REQUEST,
             chunk -> remove.apply(chunk).thenCompose(_ -> setOwner(chunk, null)))
-        .thenCompose(_ -> setOwner(originals(wanted, exists), link.name()))
+        .thenCompose(_ -> setOwner(adopted(wanted, exists), link.name()))
         .thenCompose(_ ->
             Requests.inChunks(
                 wanted.stream().filter(exists.negate()).toList(),
@@ -49,13 +49,16 @@ record CopiedItems<T>(LinkHost host, Link link, Class<T> type, String table) {
                 chunk -> setOwner(chunk, link.name()).thenCompose(_ -> add.apply(chunk))));
   }
 
-  private List<T> originals(List<T> wanted, Predicate<T> exists) {
-    return link.isFormerPrimary(host.image())
-        ? wanted.stream()
-            .filter(exists)
-            .filter(item -> LinkStore.get(host.image(), table, ApiJson.write(item)) == null)
-            .toList()
-        : List.of();
+  /// A former primary's originals, and the copies of a link that was deleted while it mirrored.
+  private List<T> adopted(List<T> wanted, Predicate<T> exists) {
+    boolean formerPrimary = link.isFormerPrimary(host.image());
+    return wanted.stream()
+        .filter(exists)
+        .filter(item ->
+            LinkStore.get(host.image(), table, ApiJson.write(item)) instanceof String owner
+                ? LinkStore.get(host.image(), Link.TABLE, owner) == null
+                : formerPrimary)
+        .toList();
   }
 
   private CompletableFuture<?> setOwner(List<T> items, @Nullable String owner) {

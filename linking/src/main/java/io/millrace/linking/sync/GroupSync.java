@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -45,6 +46,8 @@ public final class GroupSync {
   private final ShareGroupSync shares;
   private final Map<Key, Copied> copied = new HashMap<>();
   private final SortedSet<String> skipped = new TreeSet<>();
+  private final GroupPermissions permissions = new GroupPermissions();
+  private Set<String> denied = Set.of();
 
   public GroupSync(LinkHost host) {
     this.host = host;
@@ -65,13 +68,28 @@ public final class GroupSync {
             : last);
   }
 
+  public CompletableFuture<?> checkPermissions(Link link, RemoteMetadata source) {
+    return permissions.maybeRefresh(new SourceGroups(host, link, source));
+  }
+
+  /// The selected groups that the source lists, but that the link may not describe.
+  public List<String> denied() {
+    return Stream.concat(shares.denied().stream(), denied.stream()).toList();
+  }
+
   public List<String> describeSkipped() {
-    return Stream.concat(shares.skipped().stream(), skipped.stream())
+    List<String> lines = new ArrayList<>(permissions.warnings());
+    denied()
+        .forEach(group ->
+            lines.add(
+                "Group " + group + " is not copied: the link lacks DESCRIBE on it at the source."));
+    Stream.concat(shares.skipped().stream(), skipped.stream())
         .map(group ->
             "Group "
                 + group
                 + " is not copied: it has consumed in this cluster. Delete it here to copy it again.")
-        .toList();
+        .forEach(lines::add);
+    return lines;
   }
 
   /// Fetches the offsets, and commits those that have changed and that the gate lets pass.
@@ -89,9 +107,11 @@ public final class GroupSync {
 
   private CompletableFuture<List<GroupOffset>> fetch(
       Link link, RemoteMetadata source, boolean last) {
+    Set<String> unauthorized = new TreeSet<>();
     return new SourceGroups(host, link, source)
-        .fetch(last)
+        .fetch(last, unauthorized)
         .thenApply(offsets -> {
+          denied = unauthorized;
           copied.keySet().retainAll(offsets.stream().map(Key::new).collect(Collectors.toSet()));
           skipped.retainAll(offsets.stream().map(GroupOffset::group).collect(Collectors.toSet()));
           return offsets;

@@ -34,7 +34,7 @@ public record QuotaSync(LinkHost host, Link link) {
   public CompletableFuture<?> run() {
     return source()
         .thenCompose(source ->
-            new CopiedItems<>(host, link, Quota.class, "quotas")
+            new CopiedItems<>(host, link, Quota.class, CopiedTables.QUOTAS)
                 .sync(
                     source,
                     quota -> localValue(quota) != null,

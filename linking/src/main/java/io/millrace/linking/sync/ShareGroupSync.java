@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -40,6 +41,7 @@ final class ShareGroupSync {
   private final Map<String, Map<TopicPartition, Long>> copied = new TreeMap<>();
 
   private final SortedSet<String> skipped = new TreeSet<>();
+  private Set<String> denied = Set.of();
 
   ShareGroupSync(LinkHost host) {
     this.host = host;
@@ -48,6 +50,10 @@ final class ShareGroupSync {
   /// Those that have had members in this cluster, or whose id belongs to another type of group.
   SortedSet<String> skipped() {
     return skipped;
+  }
+
+  Set<String> denied() {
+    return denied;
   }
 
   void onRewind(Map<TopicPartition, Long> limits) {
@@ -59,9 +65,11 @@ final class ShareGroupSync {
 
   /// @param drained whether the mirror has all records, and none will be truncated
   CompletableFuture<?> sync(SourceGroups source, boolean drained) {
+    Set<String> unauthorized = new TreeSet<>();
     return source
-        .shareStartOffsets()
+        .shareStartOffsets(unauthorized)
         .thenCompose(groups -> {
+          denied = unauthorized;
           groups.values().removeIf(Map::isEmpty);
           // A switch also replaces offsets that were reset in this cluster.
           copied.keySet().removeIf(group -> drained || !groups.containsKey(group));

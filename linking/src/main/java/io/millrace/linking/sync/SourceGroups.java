@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Node;
@@ -35,7 +36,8 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
   private static final short BATCHED = 8;
 
   /// @param stable whether to fail while a transaction has pending offsets
-  public CompletableFuture<List<GroupOffset>> fetch(boolean stable) {
+  /// @param denied gets the groups that the link may not describe
+  CompletableFuture<List<GroupOffset>> fetch(boolean stable, Set<String> denied) {
     Map<String, String> localNames = localNames();
     List<GroupOffset> offsets = new ArrayList<>();
     return Requests.forAll(
@@ -49,14 +51,14 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
                                 chunk ->
                                     offsets(broker, chunk, stable)
                                         .thenAccept(response ->
-                                            response.forEach(
-                                                group -> collect(group, localNames, offsets))))
+                                            response.forEach(group ->
+                                                collect(group, localNames, offsets, denied))))
                             .thenApply(_ -> broker)))
         .thenApply(_ -> offsets);
   }
 
   /// The start offsets of the selected share groups.
-  CompletableFuture<Map<String, Map<TopicPartition, Long>>> shareStartOffsets() {
+  CompletableFuture<Map<String, Map<TopicPartition, Long>>> shareStartOffsets(Set<String> denied) {
     Map<String, Map<TopicPartition, Long>> starts = new TreeMap<>();
     return Requests.forAll(
             source.brokers().values(),
@@ -66,13 +68,16 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
                         Requests.inChunks(
                                 groups,
                                 GROUPS_PER_REQUEST,
-                                chunk -> describeShares(broker, chunk, starts))
+                                chunk -> describeShares(broker, chunk, starts, denied))
                             .thenApply(_ -> broker)))
         .thenApply(_ -> starts);
   }
 
   private CompletableFuture<?> describeShares(
-      Node broker, List<String> groups, Map<String, Map<TopicPartition, Long>> into) {
+      Node broker,
+      List<String> groups,
+      Map<String, Map<TopicPartition, Long>> into,
+      Set<String> denied) {
     Map<String, String> localNames = localNames();
     var request =
         new DescribeShareGroupOffsetsRequestData()
@@ -89,7 +94,9 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
         .thenAccept(response -> {
           for (var group : ((DescribeShareGroupOffsetsResponseData) response).groups()) {
             String action = "read the offsets of share group " + group.groupId();
-            if (group.errorCode() != Errors.GROUP_AUTHORIZATION_FAILED.code()) {
+            if (group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()) {
+              denied.add(group.groupId());
+            } else {
               Requests.check(group.errorCode(), action);
             }
             Map<TopicPartition, Long> starts =
@@ -156,10 +163,16 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
   }
 
   private static void collect(
-      OffsetFetchResponseGroup group, Map<String, String> localNames, List<GroupOffset> into) {
+      OffsetFetchResponseGroup group,
+      Map<String, String> localNames,
+      List<GroupOffset> into,
+      Set<String> denied) {
     // With DESCRIBE on the cluster, the list also has groups that the link may not describe.
-    if (group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()
-        || group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()) {
+    if (group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()) {
+      denied.add(group.groupId());
+      return;
+    }
+    if (group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()) {
       return;
     }
     String action = "read the offsets of group " + group.groupId();

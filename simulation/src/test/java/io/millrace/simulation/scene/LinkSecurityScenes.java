@@ -144,6 +144,54 @@ public final class LinkSecurityScenes {
         .containsEntry("retention.ms", "-1");
   }
 
+  public static void groupsThatTheLinkMayNotDescribeAreReported() {
+    LinkPair pair = secured();
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    assertThat(pair.west.read(LinkOperations.CREATE, SPEC).warnings())
+        .anyMatch(it -> it.contains("match '*'"));
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    new SiteAdmin(pair.clusters, pair.east).commit("billing", ORDERS, 0);
+    pair.runSeconds(3);
+    assertThat(pair.status(pair.west).skipped()).singleElement().asString().contains("match '*'");
+
+    grant(pair.east, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE);
+    pair.await(() -> pair.status(pair.west).problems().toString().contains("1 skipped group"));
+    assertThat(pair.west.read(LinkOperations.PROMOTE, LINK).warnings())
+        .anyMatch(it -> it.contains("Group billing"));
+
+    grant(pair.east, USER, ResourceType.GROUP, "*", AclOperation.DESCRIBE);
+    pair.await(() -> new SiteAdmin(pair.clusters, pair.west).committed("billing") == 0);
+    assertThat(pair.status(pair.west).problems()).isEmpty();
+  }
+
+  public static void aNewLinkAdoptsTheAclsOfAMirrorButNotOfAPromotedTopic() {
+    LinkPair pair = secured();
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    grant(pair.east, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.ALL);
+    grant(pair.east, "shop", ResourceType.TOPIC, "orders", AclOperation.WRITE);
+    AclBinding revoked =
+        grant(pair.east, "revoked", ResourceType.TOPIC, "orders", AclOperation.READ);
+    pair.west.apply(
+        LinkOperations.CREATE,
+        RequestParser.parse(LinkSpec.class, "name=first&remote=east&acls=true"));
+    pair.await(() -> principals(pair.west).contains("User:revoked"));
+    pair.west.apply(LinkOperations.DELETE, new LinkOperations.LinkName("first"));
+    create(pair, "acls=true");
+    pair.runSeconds(2);
+
+    revoke(pair.east, revoked);
+    pair.west.apply(LinkOperations.PROMOTE, LINK);
+    pair.await(pair.west, LinkState.STOPPED);
+    pair.west.apply(LinkOperations.DELETE, LINK);
+    pair.east.apply(LinkOperations.DELETE, LINK);
+    pair.east.createTopic("audit", 1, Map.of());
+    grant(pair.east, "auditor", ResourceType.TOPIC, "audit", AclOperation.READ);
+    create(pair, "acls=true&topics_include=audit");
+
+    pair.await(() -> principals(pair.west).contains("User:auditor"));
+    assertThat(principals(pair.west)).contains("User:shop").doesNotContain("User:revoked");
+  }
+
   private static LinkPair secured() {
     Map<String, String> remote =
         Map.of(
