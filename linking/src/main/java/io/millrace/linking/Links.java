@@ -73,7 +73,8 @@ public final class Links {
             name ->
                 new BrokerStatus(
                     mirrors.get(name) instanceof LinkMirror mirror ? mirror.status() : List.of(),
-                    coordinator.progress(name)),
+                    coordinator.progress(name),
+                    leases.isMissing(name)),
             new MirrorLeaders(host, tails),
             coordinator);
   }

@@ -3,6 +3,7 @@ package io.millrace.linking.host;
 import io.millrace.linking.remote.RemoteSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.utils.Utils;
@@ -18,6 +19,8 @@ public record LinkSettings(
     int fetchers,
     String tierStore,
     long offsetRetentionMs) {
+  public static final String TIER_STORE = "tier.store";
+
   private static final String SYNC_INTERVAL = "link.sync.interval.ms";
   private static final String FETCHERS = "link.fetchers";
 
@@ -40,19 +43,18 @@ public record LinkSettings(
 
   public static LinkSettings of(Map<String, String> properties, AbstractConfig broker) {
     var own = new AbstractConfig(DEFINITIONS, properties, false);
-    String store = properties.getOrDefault("tier.store", "").strip();
+    String store = properties.getOrDefault(TIER_STORE, "").strip();
     return new LinkSettings(
         RemoteSettings.names(properties).stream()
             .map(name -> RemoteSettings.parse(name, properties))
             .toList(),
         own.getInt(SYNC_INTERVAL),
         own.getInt(FETCHERS),
-        store.isEmpty()
-            ? ""
-            : java.util
-                .UUID
-                .nameUUIDFromBytes(Utils.utf8((store + "/").replaceAll("/+", "/")))
-                .toString(),
+        store.isEmpty() ? "" : hashOfStore(store),
         broker.getInt(GroupCoordinatorConfig.OFFSETS_RETENTION_MINUTES_CONFIG) * 60_000L);
+  }
+
+  public static String hashOfStore(String store) {
+    return UUID.nameUUIDFromBytes(Utils.utf8((store + "/").replaceAll("/+", "/"))).toString();
   }
 }

@@ -48,7 +48,7 @@ public record Lease(String link, List<String> clusterIds, String witnessId, int 
     return Link.find(image, link) instanceof Link found && belongsTo(found) ? found : null;
   }
 
-  String peerOf(String clusterId) {
+  public String peerOf(String clusterId) {
     return clusterIds.get(clusterIds.getFirst().equals(clusterId) ? 1 : 0);
   }
 

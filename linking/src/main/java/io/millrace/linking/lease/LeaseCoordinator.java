@@ -43,9 +43,18 @@ public final class LeaseCoordinator {
         link.controlsRemote(), "A lease needs a Millrace source, and a link without a prefix.");
     return define(witness)
         .thenCompose(lease ->
-            Requests.forAll(
-                List.of(lease.witnessId(), link.remoteClusterId()),
-                id -> LeaseGrantor.request(host, lease, id, null)));
+            LeaseGrantor.request(host, lease, lease.witnessId(), null)
+                .exceptionallyCompose(failure -> {
+                  LeaseGrantor.require(
+                      !Requests.isUnknownOperation(failure),
+                      "The witness runs Apache Kafka or an earlier release, which cannot grant a lease.");
+                  return CompletableFuture.failedFuture(failure);
+                })
+                .thenCompose(_ ->
+                    host.callRemote(
+                        link,
+                        LeaseGrantor.ENROLL,
+                        new LeaseGrantor.Enrollment(lease, List.of(), true))));
   }
 
   private CompletableFuture<Lease> define(String witness) {
@@ -83,7 +92,7 @@ public final class LeaseCoordinator {
             ? completedFuture(stored)
             : define(witness);
     return defined.thenCompose(lease ->
-        host.callRemote(link, LeaseGrantor.ENROLL, new LeaseGrantor.Enrollment(lease, ids))
+        host.callRemote(link, LeaseGrantor.ENROLL, new LeaseGrantor.Enrollment(lease, ids, false))
             .thenCompose(_ ->
                 host.update(
                     link,

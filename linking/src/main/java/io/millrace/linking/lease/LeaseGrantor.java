@@ -39,7 +39,7 @@ public record LeaseGrantor(LinkHost host) {
   public record LeaseRequest(
       Lease lease, String grantorId, @Nullable Holder holder, int brokerId) {}
 
-  public record Enrollment(Lease lease, List<String> topicIds) {}
+  public record Enrollment(Lease lease, List<String> topicIds, boolean dryRun) {}
 
   public enum Decision {
     GRANTED,
@@ -130,7 +130,10 @@ public record LeaseGrantor(LinkHost host) {
     return puts.isEmpty()
         ? completedFuture(0)
         : Requests.forAll(unchecked, grantor -> request(host, lease, grantor, null))
-            .thenCompose(_ -> host.update(LinkUpdate.of(puts.toArray(Put[]::new))))
+            .thenCompose(_ ->
+                request.dryRun
+                    ? completedFuture(null)
+                    : host.update(LinkUpdate.of(puts.toArray(Put[]::new))))
             .thenApply(_ -> puts.size());
   }
 

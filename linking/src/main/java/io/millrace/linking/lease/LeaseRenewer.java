@@ -55,6 +55,14 @@ public final class LeaseRenewer {
     }
   }
 
+  /// Whether the link has a lease that this broker does not hold.
+  public boolean isMissing(String link) {
+    return Lease.all(host.image()).stream()
+        .anyMatch(lease ->
+            lease.link().equals(link)
+                && host.nanos() >= endNanos.getOrDefault(lease.key(), Long.MIN_VALUE));
+  }
+
   private void maybeRenew(Lease lease, LeaseGrantor.Holder holder, String grantorId) {
     String key = lease.key() + " " + grantorId + " " + holder.epoch();
     if (!busy.add(key)) {

@@ -14,6 +14,7 @@ import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.AclSync;
+import io.millrace.linking.sync.GroupPermissions;
 import io.millrace.linking.sync.QuotaSync;
 import io.millrace.linking.sync.SourceGroups;
 import io.millrace.linking.sync.TopicSelection;
@@ -97,15 +98,12 @@ record Preflight(LinkHost host, LinkSpec spec) {
         "The replication factor must be from 1 to " + brokers + ".");
   }
 
-  /// Finds out whether the remote supports links. Other brokers take the operation for a topic
-  /// name.
+  /// Finds out whether the remote supports links.
   private CompletableFuture<Link> identify(String clusterId) {
     var plain = new Link(spec, clusterId, false, LinkState.MIRRORING, 0, 0);
     return host.handshake(plain)
         .thenApply(info -> {
-          require(
-              !info.sharesTierStore(),
-              "Both clusters have the same tier.store. A mirror has its source's topic id, so give each cluster its own bucket, prefix or folder.");
+          require(!info.sharesTierStore(), TierStoreCheck.SHARED);
           require(
               !info.nameInUse(),
               "The remote cluster has its own link named '"
@@ -114,14 +112,7 @@ record Preflight(LinkHost host, LinkSpec spec) {
           return new Link(spec, clusterId, true, LinkState.MIRRORING, info.epoch(), 0);
         })
         .exceptionallyCompose(failure ->
-            switch (Errors.forException(failure)) {
-              case INVALID_TOPIC_EXCEPTION,
-                  TOPIC_AUTHORIZATION_FAILED,
-                  UNKNOWN_TOPIC_OR_PARTITION,
-                  RESOURCE_NOT_FOUND ->
-                  completedFuture(plain);
-              default -> failedFuture(failure);
-            });
+            Requests.isUnknownOperation(failure) ? completedFuture(plain) : failedFuture(failure));
   }
 
   private CompletableFuture<LinkPlan> plan(
@@ -159,6 +150,9 @@ record Preflight(LinkHost host, LinkSpec spec) {
     return CompletableFuture.allOf(
             checkBrokers(link.remoteClusterId()),
             checkGroups(new SourceGroups(host, link, source), warnings),
+            GroupPermissions.check(new SourceGroups(host, link, source))
+                .thenAccept(warnings::addAll),
+            new TierStoreCheck(host, link).run(source).thenAccept(warnings::addAll),
             acls ? new AclSync(host, link).check() : completedFuture(null),
             Boolean.TRUE.equals(spec.quotas())
                 ? new QuotaSync(host, link).check()

@@ -3,12 +3,15 @@ package io.millrace.linking.operation;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.admin.link.LinkStatus.LinkedTopicStatus;
 import io.millrace.linking.atomicity.Atomicity;
 import io.millrace.linking.host.BrokerCalls;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.lease.Lease;
 import io.millrace.linking.lease.LeaseCoordinator;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations;
@@ -22,11 +25,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -37,6 +42,61 @@ public record StatusReader(LinkHost host) {
   private static final int MAX_ERRORS = 20;
 
   public CompletableFuture<List<LinkStatus>> read(OperationContext context, LinkQuery query) {
+    MetadataImage image = host.image();
+    List<Lease> withoutLink =
+        Lease.all(image).stream()
+            .filter(lease -> Link.find(image, lease.link()) == null)
+            .filter(lease -> query.name() == null || lease.link().equals(query.name()))
+            .toList();
+    return Requests.forAll(withoutLink, this::expiredLease)
+        .thenCompose(found -> {
+          List<LinkStatus> expired = found.stream().flatMap(Optional::stream).toList();
+          return query.name() != null && !expired.isEmpty()
+              ? CompletableFuture.completedFuture(expired)
+              : storedLinks(context, query)
+                  .thenApply(links -> Stream.concat(links.stream(), expired.stream()).toList());
+        });
+  }
+
+  /// A source stores no link before the first switch, but must show that it refuses writes.
+  private CompletableFuture<Optional<LinkStatus>> expiredLease(Lease lease) {
+    return host.brokers()
+        .collect(BrokerOperations.STATUS, new LinkName(lease.link()))
+        .thenApply(report ->
+            leaseProblem(report)
+                .map(problem ->
+                    new LinkStatus(
+                        LinkSpec.of(lease.link(), "", List.of()),
+                        lease.peerOf(host.clusterId()),
+                        LinkState.PRIMARY,
+                        0,
+                        host.nowMs(),
+                        false,
+                        null,
+                        null,
+                        "shown in the mirror cluster",
+                        null,
+                        List.of(problem),
+                        List.of(),
+                        List.of())));
+  }
+
+  private static Optional<String> leaseProblem(ClusterReport<BrokerStatus> report) {
+    List<Integer> brokers =
+        report.brokers().entrySet().stream()
+            .filter(it -> it.getValue().lacksLease())
+            .map(Map.Entry::getKey)
+            .toList();
+    return brokers.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Brokers "
+                + brokers
+                + " refuse writes, because neither the mirror nor the witness grants the lease. If both are lost, use drop-lease.");
+  }
+
+  private CompletableFuture<List<LinkStatus>> storedLinks(
+      OperationContext context, LinkQuery query) {
     List<Link> links =
         query.name() instanceof String name
             ? List.of(Link.require(host.image(), name))
@@ -77,6 +137,9 @@ public record StatusReader(LinkHost host) {
     if (new LeaseCoordinator(host, link).isIncomplete()) {
       problems.add(
           "The lease does not cover all topics, so both clusters can accept writes after a failover.");
+    }
+    if (link.state().acceptsWrites()) {
+      leaseProblem(report).ifPresent(problems::add);
     }
     boolean writable =
         link.state().acceptsWrites()

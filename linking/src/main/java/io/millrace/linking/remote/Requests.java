@@ -61,6 +61,18 @@ public final class Requests {
     return done;
   }
 
+  /// Brokers without the management API take an operation for a topic name.
+  public static boolean isUnknownOperation(Throwable failure) {
+    return switch (Errors.forException(failure)) {
+      case INVALID_TOPIC_EXCEPTION,
+          TOPIC_AUTHORIZATION_FAILED,
+          UNKNOWN_TOPIC_OR_PARTITION,
+          RESOURCE_NOT_FOUND ->
+          true;
+      default -> false;
+    };
+  }
+
   /// The text for a status.
   public static String reason(Throwable failure) {
     Throwable cause = ErrorResponses.unwrap(failure);

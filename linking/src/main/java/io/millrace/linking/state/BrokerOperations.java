@@ -27,7 +27,9 @@ public final class BrokerOperations {
   /// @param partitions that the broker leads
   /// @param progress null unless the broker is the coordinator
   public record BrokerStatus(
-      List<LinkedPartitionStatus> partitions, @Nullable LinkProgress progress) {}
+      List<LinkedPartitionStatus> partitions,
+      @Nullable LinkProgress progress,
+      boolean lacksLease) {}
 
   /// @param partition by its name in this cluster
   /// @param previous the offset that was last copied; -1 if unknown

@@ -7,6 +7,8 @@ import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.Plugins;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.link.LinkConstraints;
+import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.raft.ControllerLinks;
 import io.millrace.metadata.raft.KafkaTime;
@@ -309,11 +311,13 @@ public final class ControllerHost implements AutoCloseable {
   /// time, by its `.lock`.
   public CompletableFuture<BrokerRegistrationReply> registerBroker(
       ControllerRequestContext context, BrokerRegistrationRequestData request) {
-    if (!Capability.LINKS.isIn(request) && LinkedTopic.anyIsReadOnly(latestImage.get())) {
+    if (!Capability.LINKS.isIn(request)
+        && (LinkedTopic.anyIsReadOnly(latestImage.get())
+            || !LinkStore.isEmpty(latestImage.get(), LinkConstraints.LEASED_TABLE))) {
       String reason =
           "Broker "
               + request.brokerId()
-              + " cannot join: it does not support cluster links and would accept writes to mirror topics. Upgrade it.";
+              + " cannot join: it does not support cluster links and would accept writes to mirror topics, or without a lease. Upgrade it.";
       if (refusedBrokers.add(request.brokerId())) {
         LOG.warn(reason);
       }

@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkReport.SavedTail;
+import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
+import io.millrace.simulation.scenario.Scenario;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -37,8 +39,13 @@ public final class LeaseScenes {
     pair.clusters.start();
     assertRefuses(pair.east);
 
+    assertThat(pair.status(pair.east).problems())
+        .singleElement()
+        .asString()
+        .contains("Brokers [1] refuse writes");
     pair.east.apply(LinkOperations.DROP_LEASE, LINK);
     awaitWrite(pair, pair.east);
+    assertThat(pair.status(pair.east)).isNull();
   }
 
   public static void aFailoverEndsTheLeaseOfAPrimaryThatStillReachesTheWitness() {
@@ -101,6 +108,28 @@ public final class LeaseScenes {
     assertThat(pair.west.read(LinkOperations.DROP_LEASE, LINK).topics()).containsExactly("orders");
     pair.west.apply(LinkOperations.DROP_LEASE, LINK);
     awaitWrite(pair, pair.west);
+  }
+
+  public static void aLeaseNeedsASourceThatReachesTheWitnessAndHasNoOlderBroker() {
+    var pair =
+        new LinkPair(
+            new LinkedClusters(
+                2,
+                Scenario.parse("faults=none nodes=1"),
+                name ->
+                    name.equals("east")
+                        ? Map.of(
+                            "link.remote.north.bootstrap.servers",
+                            "west1:" + SimulatedCluster.BROKER_PORT)
+                        : Map.of(),
+                List.of("east", "west", "north")));
+    assertThatThrownBy(
+            () -> pair.west.apply(LinkOperations.CREATE, SPEC.withLease("north", LEASE_MS)))
+        .hasMessageContaining("has no remote that leads to");
+
+    LinkPair leased = leased();
+    assertThat(new SiteAdmin(leased.clusters, leased.east).registerKafkaBroker())
+        .isEqualTo(Errors.UNSUPPORTED_VERSION);
   }
 
   public static void deletingTheLinkRemovesTheLeaseAtTheSource() {
