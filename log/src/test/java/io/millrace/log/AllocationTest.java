@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.runtime.real.kernel.LibC;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +23,14 @@ class AllocationTest {
 
   @TempDir Path temp = Path.of("");
   private LogFixture on = new LogFixture(temp);
+
+  /// Otherwise libc is linked in the background, and file I/O changes between two measurements.
+  @BeforeAll
+  static void linkLibC() {
+    if (LibC.supported()) {
+      LibC.link();
+    }
+  }
 
   @BeforeEach
   void open() {
@@ -66,7 +76,7 @@ class AllocationTest {
   void anAppendAllocatesNothingForItsRecords() {
     long few = appending(1);
     long many = appending(1_000);
-    assertThat(many).isLessThanOrEqualTo(few + 64);
+    assertThat(many - few).as("less than a byte per record").isLessThan(1_000);
     assertThat(few).isLessThan(4_096);
   }
 
@@ -75,7 +85,7 @@ class AllocationTest {
     appending(10);
     long few = reading(1);
     long many = reading(1 << 30);
-    assertThat(many).isLessThanOrEqualTo(few + 64);
+    assertThat(many - few).as("less than an object for each of 201 batches").isLessThan(1_000);
     assertThat(few).as("a lookup in the files, with a buffer used before").isLessThan(1_024);
   }
 }

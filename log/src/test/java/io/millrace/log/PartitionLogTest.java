@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.append.AppendOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -96,9 +97,13 @@ class PartitionLogTest {
     if (Files.isDirectory(own)) {
       try (Stream<Path> descriptors = Files.list(own)) {
         for (Path descriptor : descriptors.toList()) {
-          Path file = Files.readSymbolicLink(descriptor);
-          if (file.startsWith(on.dir.toRealPath())) {
-            found.add(file);
+          try {
+            Path file = Files.readSymbolicLink(descriptor);
+            if (file.startsWith(on.dir.toRealPath())) {
+              found.add(file);
+            }
+          } catch (NoSuchFileException _) {
+            // Another thread has closed it since the listing.
           }
         }
       }
