@@ -58,22 +58,43 @@ public abstract class EventLoopContract {
     }
   }
 
+  /// A real clock advances while a timer is scheduled, so its deadline is only known within bounds.
+  private record Deadline(long earliest, long latest) {}
+
   @Test
   void runsTimersInTheOrderOfTheirTimesAndNeverEarly() {
     Clock clock = stage.world().clock();
+    long[] delays = {20 * MS, 10 * MS, 10 * MS, 5 * MS, -1};
     for (EventLoop loop : bothKinds()) {
-      List<Integer> seen = new ArrayList<>();
-      CompletableFuture<Long> done = new CompletableFuture<>();
-      long start = clock.nanos();
+      List<Deadline> deadlines = new ArrayList<>();
+      List<Integer> order = new ArrayList<>();
+      long[] ranAt = new long[delays.length];
+      CompletableFuture<Void> done = new CompletableFuture<>();
       loop.execute(() -> {
-        loop.schedule(20 * MS, () -> done.complete(clock.nanos()));
-        loop.schedule(10 * MS, () -> seen.add(2));
-        loop.schedule(10 * MS, () -> seen.add(3));
-        loop.schedule(5 * MS, () -> seen.add(1));
-        loop.schedule(-1, () -> seen.add(0));
+        for (long delay : delays) {
+          int timer = deadlines.size();
+          long earliest = clock.nanos() + delay;
+          loop.schedule(
+              delay,
+              () -> {
+                ranAt[timer] = clock.nanos();
+                order.add(timer);
+                if (order.size() == delays.length) {
+                  done.complete(null);
+                }
+              });
+          deadlines.add(new Deadline(earliest, clock.nanos() + delay));
+        }
       });
-      assertThat(stage.await(done) - start).isGreaterThanOrEqualTo(20 * MS);
-      assertThat(seen).containsExactly(0, 1, 2, 3);
+      stage.await(done);
+      long reached = Long.MIN_VALUE;
+      for (int timer : order) {
+        Deadline deadline = deadlines.get(timer);
+        assertThat(ranAt[timer]).isGreaterThanOrEqualTo(deadline.earliest());
+        assertThat(deadline.latest()).as("order %s", order).isGreaterThanOrEqualTo(reached);
+        reached = Math.max(reached, deadline.earliest());
+      }
+      assertThat(order).as("equal delays").containsSubsequence(1, 2);
     }
   }
 
@@ -153,7 +174,18 @@ public abstract class EventLoopContract {
     for (CompletableFuture<Boolean> job : jobs) {
       assertThat(stage.await(job)).isFalse();
     }
+    CompletableFuture<Void> reported = new CompletableFuture<>();
+    completeOnFault(loop, reported);
+    stage.await(reported);
     assertThat(stage.faults()).hasSize(1);
+  }
+
+  private void completeOnFault(EventLoop loop, CompletableFuture<Void> reported) {
+    if (stage.faults().isEmpty()) {
+      loop.schedule(MS, () -> completeOnFault(loop, reported));
+    } else {
+      reported.complete(null);
+    }
   }
 
   @Test
