@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// What the server answers to browsers, to pages of other sites, and to nonsense.
 class HttpServerTest {
 
-  private static final Limits SMALL =
-      new Limits(4, 3, 2_000, 2_000, 100, 1_000, 3_000, 2, 20_000, 20_000, 200, 20_000);
+  private static final int TIMEOUT_MS = 20_000;
 
   private static final String HOST = "Host: 127.0.0.1:9292\n";
   private static final String CALL = HOST + "X-Millrace: 1\nAuthorization: Bearer secret\n";
@@ -39,6 +38,10 @@ class HttpServerTest {
 
   @BeforeEach
   void open() throws IOException {
+    open(64, TIMEOUT_MS);
+  }
+
+  private void open(int connectionsOfOne, int callMs) throws IOException {
     Routes routes =
         new Routes()
             .get("echo", call -> call.answer(Map.of("q", String.valueOf(call.parameter("q")))))
@@ -87,7 +90,19 @@ class HttpServerTest {
                 () -> new HttpRoutes().get("/metrics", metrics),
                 (_, _, _, _, _) -> {},
                 null),
-            SMALL);
+            new Limits(
+                256,
+                connectionsOfOne,
+                2_000,
+                2_000,
+                100,
+                1_000,
+                3_000,
+                48,
+                TIMEOUT_MS,
+                TIMEOUT_MS,
+                callMs,
+                TIMEOUT_MS));
   }
 
   @AfterEach
@@ -157,6 +172,8 @@ class HttpServerTest {
 
   @Test
   void aCallThatTakesTooLongIsInterrupted() throws Exception {
+    close();
+    open(64, 200);
     assertThat(get("/api/slow", CALL).status()).isEqualTo(504);
     interrupted.await();
   }
@@ -244,6 +261,8 @@ class HttpServerTest {
 
   @Test
   void oneAddressCannotTakeAllConnections() throws IOException {
+    close();
+    open(3, TIMEOUT_MS);
     try (Browser one = new Browser(server.port());
         Browser two = new Browser(server.port());
         Browser three = new Browser(server.port())) {

@@ -90,6 +90,7 @@ class DamagedBatchTest {
         .hasMessageStartingWith(REFUSAL);
     for (String around : List.of("o:0", "o:2-9")) {
       sendBack(around).work().run((_, _) -> {});
+      node.awaitCommitMarkers();
     }
 
     assertThat(

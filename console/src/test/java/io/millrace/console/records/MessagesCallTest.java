@@ -11,10 +11,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.Producer;
@@ -41,7 +41,7 @@ class MessagesCallTest {
   @BeforeAll
   static void writeFlights() throws Exception {
     node = new RunningNode(dir);
-    node.createTopic("flights", 6);
+    node.createTopic("flights", 6, Map.of("retention.ms", "-1"));
     flights = new ObjectMapper().readTree(FLIGHTS.toFile());
     try (Producer<byte[], byte[]> producer = node.producer(Map.of("linger.ms", 20))) {
       for (int i = 0; i < flights.size(); i++) {
@@ -229,7 +229,7 @@ class MessagesCallTest {
   void followsWhatIsWritten() throws Exception {
     node.createTopic("live", 3);
     HandWrittenCall call = HandWrittenCall.of("topic", "live", "follow", "1", "q", "wanted");
-    Set<String> seen = new HashSet<>();
+    Set<String> seen = ConcurrentHashMap.newKeySet();
     call.listens =
         line -> {
           seen.add(line.path("record").path("value").path("text").asText());
@@ -240,7 +240,7 @@ class MessagesCallTest {
             .start(() -> {
               try (Producer<byte[], byte[]> producer = node.producer(Map.of())) {
                 // The tail begins at the end, so until it is there nothing may be over.
-                while (seen.isEmpty()) {
+                while (!seen.contains("wanted 1")) {
                   producer.send(new ProducerRecord<>("live", utf8("wanted 1"))).get();
                   producer.send(new ProducerRecord<>("live", utf8("other"))).get();
                 }

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -52,6 +54,19 @@ final class RunningNode implements ClusterClients, AutoCloseable {
         .createTopics(List.of(new NewTopic(name, partitions, (short) 1).configs(settings)))
         .all()
         .get(PATIENCE_S, TimeUnit.SECONDS);
+  }
+
+  /// A commit returns before its markers make the records visible.
+  void awaitCommitMarkers() {
+    var committing =
+        new ListTransactionsOptions().filterStates(List.of(TransactionState.PREPARE_COMMIT));
+    assertTimeoutPreemptively(
+        Duration.ofSeconds(PATIENCE_S),
+        () -> {
+          while (!admin.listTransactions(committing).all().get().isEmpty()) {
+            Thread.yield();
+          }
+        });
   }
 
   @Override

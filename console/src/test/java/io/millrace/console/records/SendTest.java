@@ -165,6 +165,7 @@ class SendTest {
         .isInstanceOf(IOException.class);
     plan(ALICE, wish).work().run((_, _) -> {});
 
+    node.awaitCommitMarkers();
     assertThat(all("orders")).hasSize(2_700).doesNotHaveDuplicates();
     assertThat(all("bills")).hasSize(300).doesNotHaveDuplicates();
     assertThat(notes)
@@ -204,6 +205,7 @@ class SendTest {
     assertThat(some.work().run((_, _) -> {}).done()).isEqualTo("1 record went back");
     assertThat(some.plan().command())
         .isEqualTo("millrace topic send-back lost.dlq --to found --query b --execute");
+    node.awaitCommitMarkers();
     assertThat(read("found"))
         .extracting(it -> it.path("value").path("text").asText())
         .containsExactly("b");
