@@ -324,6 +324,8 @@ class QuorumNodeTest {
           });
       node.quorum().addListener((_, _, _) -> calls.add("two"));
       node.start().awaitUnfenced();
+      create(node, "later", 1);
+      awaitTopic(node, "later");
     }
     assertThat(topicsOfFirst).isCompletedWithValue(1);
     assertThat(calls).hasSizeGreaterThan(2);

@@ -15,10 +15,10 @@ class OfflineCoordinatorTest {
   @Test
   void groupsWithoutACoordinatorAreUnknownRatherThanAbsent(@TempDir Path dir) throws Exception {
     try (var node = new ManagedNode(dir)) {
+      node.createTopic("orders", 1);
       try (var _ = node.addBroker()) {
         var offsets = new NewTopic("__consumer_offsets", Map.of(0, List.of(2)));
         node.admin.createTopics(List.of(offsets)).all().get();
-        node.createTopic("orders", 1);
         node.commit("billing", "orders", 0, 0);
         assertThat(node.run("millrace group list").status()).isZero();
       }

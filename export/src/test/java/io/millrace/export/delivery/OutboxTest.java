@@ -123,7 +123,7 @@ class OutboxTest {
               throw new IOException("connection refused");
             },
             1_000,
-            new Pace(0, 600_000, 600_000, 0, 0, 200));
+            new Pace(0, 600_000, 600_000, 0, 0, 20_000));
     offer(outbox, 10);
     outbox.start();
     outbox.close();

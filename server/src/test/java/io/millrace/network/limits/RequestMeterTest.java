@@ -99,11 +99,17 @@ class RequestMeterTest {
             api.requestHeaderVersion(version),
             body,
             version);
+    // The first request loads classes.
+    parse(api, version, bytes.duplicate());
     long before = THREADS.getCurrentThreadAllocatedBytes();
-    RequestHeader.parse(bytes);
-    AbstractRequest.parseRequest(api, version, new ByteBufferAccessor(bytes));
+    parse(api, version, bytes);
     long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
     assertThat(allocated).as(api.name()).isBetween(charged / 2, charged * 2);
+  }
+
+  private static void parse(ApiKeys api, short version, ByteBuffer bytes) {
+    RequestHeader.parse(bytes);
+    AbstractRequest.parseRequest(api, version, new ByteBufferAccessor(bytes));
   }
 
   @Test
