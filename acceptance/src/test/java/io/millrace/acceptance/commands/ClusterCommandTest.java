@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Commands;
+import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,14 +24,12 @@ import org.junit.jupiter.api.Test;
 /// `millrace cluster`: one line of JSON on stdout, detached nodes, signals, clean ends.
 @OnlyMillrace
 class ClusterCommandTest {
-  private static final int CONTROLLER_PORT_OFFSET = 100;
-  private static final int METRICS_PORT_OFFSET = 200;
 
   private final Path directory = Suite.scratchDirectory("cluster");
 
   @AfterEach
   void endWhatWasStarted() {
-    Millrace.command("cluster", "stop", "--dir", directory.toString(), "--wipe").run();
+    Commands.run(List.of("cluster", "stop", "--dir", directory.toString(), "--wipe"));
     Suite.delete(directory);
   }
 
@@ -53,7 +52,7 @@ class ClusterCommandTest {
 
   @Test
   void startTakesABasePort() throws IOException {
-    int port = freePortWithItsOthers();
+    int port = FreePorts.chooseOne();
     JsonNode cluster = start("--nodes", "1", "--base-port", Integer.toString(port));
     assertThat(cluster.path("bootstrap").asText()).isEqualTo("127.0.0.1:" + port);
     assertThat(nodesSeenByAClient(cluster)).isEqualTo(1);
@@ -208,18 +207,5 @@ class ClusterCommandTest {
           () -> admin.describeCluster().clusterId().get(10, TimeUnit.SECONDS),
           id -> !id.isEmpty());
     }
-  }
-
-  private static int freePortWithItsOthers() throws IOException {
-    for (int attempt = 0; attempt < 100; attempt++) {
-      try (ServerSocket client = new ServerSocket(0);
-          ServerSocket _ = new ServerSocket(client.getLocalPort() + CONTROLLER_PORT_OFFSET);
-          ServerSocket metrics = new ServerSocket(client.getLocalPort() + METRICS_PORT_OFFSET)) {
-        return metrics.getLocalPort() - METRICS_PORT_OFFSET;
-      } catch (IOException | IllegalArgumentException _) {
-        // One of the three ports is taken or does not exist: try the next.
-      }
-    }
-    throw new IOException("no free ports");
   }
 }
