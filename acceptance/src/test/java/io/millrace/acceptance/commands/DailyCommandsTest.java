@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -123,6 +123,6 @@ class DailyCommandsTest {
     String[] all = Arrays.copyOf(words, words.length + 2);
     all[words.length] = "-b";
     all[words.length + 1] = BROKER.bootstrap();
-    return Millrace.command(all).run();
+    return Commands.run(List.of(all));
   }
 }

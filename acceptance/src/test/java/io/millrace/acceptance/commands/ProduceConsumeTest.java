@@ -3,6 +3,7 @@ package io.millrace.acceptance.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Broker;
+import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.Program;
@@ -218,12 +219,9 @@ class ProduceConsumeTest {
   }
 
   private static Program.Ended run(String... words) {
-    return command(words).run();
-  }
 
-  private static Program command(String... words) {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("-b", broker.bootstrap()));
-    return Millrace.command(all.toArray(String[]::new));
+    return Commands.run(all);
   }
 }

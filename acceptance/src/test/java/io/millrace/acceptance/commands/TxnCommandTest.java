@@ -3,7 +3,7 @@ package io.millrace.acceptance.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.wire.Connection;
 import java.io.IOException;
@@ -78,6 +78,6 @@ class TxnCommandTest {
     String[] all = Arrays.copyOf(words, words.length + 2);
     all[words.length] = "-b";
     all[words.length + 1] = BROKER.bootstrap();
-    return Millrace.command(all).run().expectSuccess();
+    return Commands.run(List.of(all)).expectSuccess();
   }
 }
