@@ -151,12 +151,14 @@ class ConsumerTest {
     TopicPartition partition = new TopicPartition(topic, 0);
     try (Consumer<String, String> consumer =
         assigned(partition, "fetch.min.bytes", 20_000, "fetch.max.wait.ms", 3_000)) {
+      long before = System.nanoTime();
       assertThat(consumer.poll(Duration.ofMillis(200))).isEmpty();
       fill(topic, 0, 1);
-      long before = System.nanoTime();
       next(consumer);
       Duration waited = Duration.ofNanos(System.nanoTime() - before);
-      assertThat(waited).as("the record alone is too small").isGreaterThan(Duration.ofMillis(500));
+      assertThat(waited)
+          .as("the record alone is too small")
+          .isGreaterThan(Duration.ofMillis(2_500));
     }
   }
 

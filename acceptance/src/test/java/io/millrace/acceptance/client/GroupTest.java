@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
@@ -36,6 +38,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
@@ -56,8 +59,7 @@ class GroupTest {
   static final Broker broker =
       Broker.judged()
           .with("group.min.session.timeout.ms", "1000")
-          .with("group.consumer.min.session.timeout.ms", "1000")
-          .with("group.consumer.session.timeout.ms", "2000");
+          .with("group.consumer.min.session.timeout.ms", "1000");
 
   @ParameterizedTest
   @EnumSource
@@ -162,6 +164,16 @@ class GroupTest {
   void aMemberThatVanishedIsReplacedAfterItsSession(GroupProtocol protocol) {
     String topic = filled(4, 40);
     String group = Suite.unique("vanished");
+    var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+    var shortSession =
+        new AlterConfigOp(
+            new ConfigEntry("consumer.session.timeout.ms", "2000"), AlterConfigOp.OpType.SET);
+    get(
+        broker
+            .clients()
+            .admin()
+            .incrementalAlterConfigs(Map.of(resource, List.of(shortSession)))
+            .all());
     Object[] configs =
         protocol == GroupProtocol.CLASSIC
             ? new Object[] {"session.timeout.ms", 2_000}

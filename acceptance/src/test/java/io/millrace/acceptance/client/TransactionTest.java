@@ -51,6 +51,16 @@ class TransactionTest {
         .toList();
   }
 
+  /// A commit returns before its markers make the records visible.
+  private static void awaitCommitted(String topic, String... values) {
+    assertThat(
+            Await.until(
+                "the markers are written",
+                () -> committed(topic),
+                it -> it.containsAll(List.of(values))))
+        .containsExactlyInAnyOrder(values);
+  }
+
   @Test
   void aNewProducerEndsWhatTheFormerHadOpen() {
     String topic = broker.clients().topic("fenced", 1);
@@ -69,7 +79,7 @@ class TransactionTest {
           .isInstanceOfAny(ProducerFencedException.class, InvalidProducerEpochException.class);
       former.close(Duration.ZERO);
     }
-    assertThat(committed(topic)).containsExactly("kept");
+    awaitCommitted(topic, "kept");
   }
 
   @Test
@@ -102,7 +112,7 @@ class TransactionTest {
       Await.untilAsserted(
           "the offset is committed", () -> assertThat(at(offsets(group), source).offset()).isOne());
     }
-    assertThat(committed(to)).containsExactly("copy");
+    awaitCommitted(to, "copy");
   }
 
   private static Map<TopicPartition, OffsetAndMetadata> offsets(String group) {
@@ -152,7 +162,7 @@ class TransactionTest {
       send(producer, topic, "aborted");
       producer.abortTransaction();
     }
-    assertThat(committed(topic)).containsExactlyInAnyOrder("before", "behind");
+    awaitCommitted(topic, "before", "behind");
   }
 
   @Test
@@ -174,6 +184,6 @@ class TransactionTest {
           .containsPattern("\\d+\\s+0\\s+\\S+\\s+0\\s+\\d+\\s+0");
       producer.commitTransaction();
     }
-    assertThat(committed(topic)).containsExactly("open");
+    awaitCommitted(topic, "open");
   }
 }

@@ -123,6 +123,7 @@ class ConsumeResumeTest {
 
   @Test
   void waitingForNewRecordsIsNoTimeOut() {
+    consume("-e"); // Loads the classes, which would count against the short time-out.
     Program.Ended ended =
         Commands.run(
             List.of(

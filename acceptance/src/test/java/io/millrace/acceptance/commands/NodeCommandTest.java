@@ -35,8 +35,11 @@ class NodeCommandTest {
         Millrace.command("dev", "--port", Integer.toString(port), "--dir", directory.toString())
             .start()) {
       awaitNode("127.0.0.1:" + port, node);
-      assertThat(node.out())
-          .contains("Millrace is ready on 127.0.0.1:" + port, directory.toString());
+      Await.untilAsserted(
+          "the banner is printed",
+          () ->
+              assertThat(node.out())
+                  .contains("Millrace is ready on 127.0.0.1:" + port, directory.toString()));
       assertThat(node.terminate().awaitEnd(Duration.ofSeconds(30)).exitCode()).isIn(0, 143);
     }
     assertThat(directory.resolve(".kafka_cleanshutdown")).exists();

@@ -30,6 +30,9 @@ class ThreeNodesTest {
   static final LocalCluster CLUSTER =
       new LocalCluster(
           Suite.scratchDirectory("three"),
+          // No node fails here, and a stall must not move leaders.
+          "broker.session.timeout.ms=9000",
+          "broker.heartbeat.interval.ms=500",
           "broker.rack=rack-{id}",
           "replica.selector.class=" + RackAwareReplicaSelector.class.getName());
 

@@ -76,7 +76,8 @@ class CompactionTest {
         producer.commitTransaction();
       }
       balances.put("account 0", "last");
-      assertThat(latest(committed(clients, topic))).isEqualTo(balances);
+      Await.until(
+          "the commit is visible", () -> latest(committed(clients, topic)), balances::equals);
     }
   }
 

@@ -41,6 +41,7 @@ class HiddenReplicaTest {
               .createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2)))))
               .all());
     }
+    CLUSTER.awaitMetadata();
     CLUSTER.kill(2);
     Await.untilTrue("the ISR shrinks", () -> CLUSTER.partition("orders").path("isr").size() == 1);
     CLUSTER.kill(1);

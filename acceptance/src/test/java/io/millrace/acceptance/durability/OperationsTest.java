@@ -70,8 +70,10 @@ class OperationsTest {
           .contains("Nothing was changed yet");
       assertThat(broker(4).path("replicas").asInt()).as("advice moves nothing").isZero();
       CLUSTER.millrace("partition", "balance", "--full-percent", "100", "--execute");
-      assertThat(broker(4).path("replicas").asInt()).isPositive();
-      assertThat(broker(4).path("in_sync")).isEqualTo(broker(4).path("replicas"));
+      Await.until(
+          "broker 4 has replicas, all in sync",
+          () -> broker(4),
+          it -> it.path("replicas").asInt() > 0 && it.path("in_sync").equals(it.path("replicas")));
 
       drainWhileTopicsAreMade();
       fourth.terminate().awaitEnd(Duration.ofSeconds(60));
@@ -106,7 +108,8 @@ class OperationsTest {
       }
       drain.awaitEnd(Duration.ofSeconds(1)).expectSuccess();
     }
-    assertThat(broker(4).path("replicas").asInt()).isZero();
+    Await.untilAsserted(
+        "broker 4 is empty", () -> assertThat(broker(4).path("replicas").asInt()).isZero());
     Clients.get(clients.admin().deleteTopics(made).all());
   }
 
@@ -220,7 +223,7 @@ class OperationsTest {
 
   /// What kafka-dump-log shows of each replica, but for where batches lie in their files.
   private static List<String> batchesOf(String partition) throws IOException {
-    try (Stream<Path> files = Files.walk(DIRECTORY, 2)) {
+    try (Stream<Path> files = Suite.walk(DIRECTORY)) {
       return files
           .filter(path -> path.getFileName().toString().equals(partition))
           .map(OperationsTest::dump)

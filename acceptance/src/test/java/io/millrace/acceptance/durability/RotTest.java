@@ -79,7 +79,7 @@ class RotTest {
   private static List<Path> replicas(String topic) throws IOException {
     List<Path> found = new ArrayList<>();
     for (JsonNode node : CLUSTER.nodes()) {
-      try (Stream<Path> files = Files.walk(Path.of(node.path("dir").asText()))) {
+      try (Stream<Path> files = Suite.walk(Path.of(node.path("dir").asText()))) {
         files
             .filter(file -> file.endsWith(Path.of(topic + "-0", FIRST_SEGMENT)))
             .forEach(found::add);

@@ -88,7 +88,7 @@ class SelfBalancingTest {
   /// What the balancers said in the nodes' logs.
   private static List<String> told() throws IOException {
     List<String> lines = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(CLUSTER.directory(), 2)) {
+    try (Stream<Path> files = Suite.walk(CLUSTER.directory())) {
       for (Path file : files.filter(SelfBalancingTest::isNodesLog).toList()) {
         Files.readAllLines(file).stream()
             .filter(line -> line.contains("Balancer: "))

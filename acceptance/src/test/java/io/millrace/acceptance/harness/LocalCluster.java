@@ -126,7 +126,17 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback {
     if (!all.contains("--timeout")) {
       all.addAll(List.of("--timeout", "60"));
     }
-    return Commands.run(all);
+    awaitMetadata();
+    Program.Ended ended = Commands.run(all);
+    awaitMetadata();
+    return ended;
+  }
+
+  /// Waits until the changes so far are visible at every running node.
+  public void awaitMetadata() {
+    if (size > 1) {
+      MetadataBarrier.await(nodes.stream().map(node -> node.path("port").asInt()).toList());
+    }
   }
 
   /// The first partition of a topic, as `topic describe` shows it.

@@ -35,7 +35,8 @@ public final class OpenSearchServer implements AutoCloseable {
                 Suite.scratchDirectory("opensearch").toString(),
                 Integer.toString(port))
             .start();
-    Await.untilTrue("OpenSearch answers", () -> get("/").has("version"));
+    Await.until(
+        "OpenSearch answers", Duration.ofMinutes(3), () -> get("/"), it -> it.has("version"));
   }
 
   public String url() {

@@ -11,6 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a run of the suite (system properties, given by the module's `pom.xml`) and its
@@ -157,5 +158,14 @@ public final class Suite {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// Like [Files#walk], but tolerates files that a running node deletes or renames meanwhile.
+  public static Stream<Path> walk(Path root) {
+    return Stream.concat(
+        Stream.of(root),
+        Stream.ofNullable(root.toFile().list())
+            .flatMap(Stream::of)
+            .flatMap(name -> walk(root.resolve(name))));
   }
 }

@@ -6,7 +6,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -51,8 +50,8 @@ class MonitoringMemoryTest {
     String settings =
         "export.interval.ms=2000\nexport.elastic.url=" + url + "\nexport.otlp.url=" + url;
     try (SmallNode node = new SmallNode("", settings).start();
-        Admin admin = Millrace.admin(node.bootstrap());
         HttpClient http = HttpClient.newHttpClient()) {
+      Admin admin = node.clients().admin();
       subscribeToClientMetrics(admin);
       for (int i = 0; i < PARTITIONS / 1_000; i++) {
         Clients.get(admin.createTopics(List.of(new NewTopic("wide-" + i, 1_000, (short) 1))).all());

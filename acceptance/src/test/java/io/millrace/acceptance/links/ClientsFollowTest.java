@@ -96,7 +96,11 @@ class ClientsFollowTest {
         recreated.initTransactions();
         pay(recreated, "after");
       }
-      assertThat(Topics.values(west.clients(), "payments")).containsExactly("before", "after");
+      Await.untilAsserted(
+          "the commit is visible",
+          () ->
+              assertThat(Topics.values(west.clients(), "payments"))
+                  .containsExactly("before", "after"));
 
       List<String> read = awaitProgress(librdkafka);
       assertThat(read).containsOnlyOnce("0");

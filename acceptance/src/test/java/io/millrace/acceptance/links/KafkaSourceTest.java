@@ -10,6 +10,7 @@ import io.millrace.acceptance.harness.LinkedNode;
 import io.millrace.acceptance.harness.NodeInPlace;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Suite;
 import io.millrace.acceptance.secure.Authority;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -163,7 +164,7 @@ class KafkaSourceTest {
   /// The checksum of all bytes in a topic's segments.
   private static long checksum(NodeInPlace node, String topic) throws IOException {
     long bytes = 0;
-    try (Stream<Path> files = Files.walk(node.logDirs().getFirst());
+    try (Stream<Path> files = Suite.walk(node.logDirs().getFirst());
         var out = new CheckedOutputStream(OutputStream.nullOutputStream(), new CRC32C())) {
       for (Path file :
           files

@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -22,7 +21,8 @@ final class Topics {
   /// Writes the values `prefix-0`, `prefix-1` and so on, each with itself as its key.
   static List<String> write(Clients clients, String topic, String prefix, int count) {
     List<String> values = IntStream.range(0, count).mapToObj(i -> prefix + "-" + i).toList();
-    try (Producer<String, String> producer = clients.producer()) {
+    // On a new partition, Kafka can reject the first batch and accept the second.
+    try (var producer = clients.producer("max.in.flight.requests.per.connection", 1)) {
       values.stream()
           .map(value -> producer.send(new ProducerRecord<>(topic, value, value)))
           .toList()

@@ -2,6 +2,7 @@ package io.millrace.acceptance.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.NodeInPlace;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
@@ -28,10 +29,13 @@ class OpenTransactionTest {
 
       node.start(Software.KAFKA);
       commit(node, "kept by Kafka");
-      assertThat(node.clients().readAll("orders", "isolation.level", "read_committed"))
-          .extracting(ConsumerRecord::value)
-          .contains("kept by Millrace", "kept by Kafka")
-          .doesNotContain("lost with Kafka", "lost with Millrace");
+      Await.untilAsserted(
+          "the markers are written",
+          () ->
+              assertThat(node.clients().readAll("orders", "isolation.level", "read_committed"))
+                  .extracting(ConsumerRecord::value)
+                  .contains("kept by Millrace", "kept by Kafka")
+                  .doesNotContain("lost with Kafka", "lost with Millrace"));
     }
   }
 

@@ -167,7 +167,11 @@ class StoredDataTest {
         "only the aborted transaction is left out",
         () -> clients.readAll("open", "isolation.level", "read_committed").size(),
         size -> size == all - Writing.IN_A_TRANSACTION);
-    assertThat(offsets(clients, "to-commit")).isEqualTo(Map.of(new TopicPartition("open", 0), 2L));
+    Await.untilAsserted(
+        "the marker reaches the group coordinator",
+        () ->
+            assertThat(offsets(clients, "to-commit"))
+                .isEqualTo(Map.of(new TopicPartition("open", 0), 2L)));
     assertThat(offsets(clients, "to-abort")).isEmpty();
   }
 

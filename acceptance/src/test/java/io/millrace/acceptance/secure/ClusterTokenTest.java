@@ -148,7 +148,8 @@ class ClusterTokenTest {
       token = Clients.get(alice.createDelegationToken().delegationToken());
     }
     for (int id = 1; id <= NODES; id++) {
-      use(token, id);
+      int at = id;
+      Await.untilAsserted("node " + at + " knows the token", () -> use(token, at));
     }
 
     int killed = controller();

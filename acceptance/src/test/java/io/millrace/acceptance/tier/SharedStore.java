@@ -7,7 +7,6 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.Suite;
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,17 +69,10 @@ final class SharedStore implements AutoCloseable {
 
   /// Tolerates files that a broker deletes meanwhile.
   static List<Path> find(Path root, String pattern) {
-    return walk(root.toFile())
-        .map(File::toPath)
+    return Suite.walk(root)
         .filter(path -> root.relativize(path).toString().matches(pattern))
         .sorted()
         .toList();
-  }
-
-  private static Stream<File> walk(File file) {
-    return Stream.concat(
-        Stream.of(file),
-        Stream.ofNullable(file.listFiles()).flatMap(Stream::of).flatMap(SharedStore::walk));
   }
 
   void assertIntact() {

@@ -238,6 +238,7 @@ class TopicLifeTest {
   void theListOfRemoteSegmentsIsGuarded() {
     clients.topic("tiered", 1, Map.of("remote.storage.enable", "true"));
     Await.untilTrue("the list", () -> get(clients.admin().listTopics().names()).contains(CATALOG));
+    CLUSTER.awaitMetadata();
 
     assertThatThrownBy(() -> get(clients.admin().deleteTopics(List.of(CATALOG)).all()))
         .hasMessageContaining("lists all remote segments");
@@ -262,6 +263,7 @@ class TopicLifeTest {
             .incrementalAlterConfigs(
                 Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change)))
             .all());
+    CLUSTER.awaitMetadata();
   }
 
   private static List<Path> files(Path below, String ending) throws IOException {

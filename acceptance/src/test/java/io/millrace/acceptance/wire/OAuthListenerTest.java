@@ -102,6 +102,8 @@ class OAuthListenerTest {
       "OAUTHBEARER",
       "sasl.login.callback.handler.class",
       "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler",
+      "sasl.login.refresh.window.factor",
+      "0.5",
       "sasl.oauthbearer.token.endpoint.url",
       provider.tokens(issuer),
       "sasl.jaas.config",
