@@ -191,7 +191,7 @@ record Preflight(LinkHost host, LinkSpec spec) {
             groups.source().brokers().values(),
             broker ->
                 groups
-                    .list(broker)
+                    .listAllTypes(broker)
                     .thenCompose(listed -> {
                       List<String> names =
                           Stream.concat(

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -43,7 +44,7 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
     return Requests.forAll(
             source.brokers().values(),
             broker ->
-                list(broker)
+                list(broker, false)
                     .thenCompose(groups ->
                         Requests.inChunks(
                                 groups,
@@ -129,18 +130,22 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
   }
 
   /// The selected groups that this broker coordinates.
-  public CompletableFuture<List<String>> list(Node broker) {
-    return list(broker, false);
+  public CompletableFuture<List<String>> listAllTypes(Node broker) {
+    return list(broker, _ -> true);
   }
 
   private CompletableFuture<List<String>> list(Node broker, boolean share) {
+    return list(broker, type -> type.equals("share") == share);
+  }
+
+  private CompletableFuture<List<String>> list(Node broker, Predicate<String> protocolType) {
     return host.remote(link)
         .send(broker, new ListGroupsRequestData())
         .thenApply(message -> {
           var response = (ListGroupsResponseData) message;
           Requests.check(response.errorCode(), "list the source's groups");
           return response.groups().stream()
-              .filter(group -> group.protocolType().equals("share") == share)
+              .filter(group -> protocolType.test(group.protocolType()))
               .map(ListGroupsResponseData.ListedGroup::groupId)
               .filter(link::selectsGroup)
               .sorted()

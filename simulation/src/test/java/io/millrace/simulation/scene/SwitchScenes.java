@@ -181,6 +181,18 @@ public final class SwitchScenes {
     pair.await(() -> west.shareStart("jobs") == 1);
   }
 
+  public static void aPlanCountsShareGroupsAsMatchingGroups() {
+    var pair = new LinkPair(1);
+    pair.east.createTopic("orders", 1, Map.of());
+    assertThat(pair.west.read(LinkOperations.CREATE, LinkPair.SPEC).warnings())
+        .anyMatch(it -> it.startsWith("No group matches"));
+
+    new SiteAdmin(pair.clusters, pair.east).setShareStart("jobs", ORDERS, 0);
+
+    assertThat(pair.west.read(LinkOperations.CREATE, LinkPair.SPEC).warnings())
+        .noneMatch(it -> it.startsWith("No group matches"));
+  }
+
   public static void aShareGroupKeepsItsStartOffset() {
     var pair = withShareGroups();
     var east = new SiteAdmin(pair.clusters, pair.east);
