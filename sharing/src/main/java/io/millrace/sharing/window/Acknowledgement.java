@@ -1,6 +1,8 @@
 package io.millrace.sharing.window;
 
 import java.util.List;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 
 /// An acknowledgement batch as a client sent it.
 ///
@@ -13,6 +15,14 @@ public record Acknowledgement(long first, long last, List<Byte> types) {
   public static final byte RELEASE = 2;
   public static final byte REJECT = 3;
   public static final byte RENEW = 4;
+
+  public static Acknowledgement of(ShareFetchRequestData.AcknowledgementBatch batch) {
+    return new Acknowledgement(batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes());
+  }
+
+  public static Acknowledgement of(ShareAcknowledgeRequestData.AcknowledgementBatch batch) {
+    return new Acknowledgement(batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes());
+  }
 
   /// Whether the batches ascend without overlaps, and have a known type for each offset.
   ///

@@ -48,13 +48,8 @@ public record ShareFetchHandlers(
     Map<PartitionId, List<Acknowledgement>> partitions = new LinkedHashMap<>();
     for (var topic : body.topics()) {
       for (var partition : topic.partitions()) {
-        List<Acknowledgement> batches =
-            batches(partitions, topic.topicId(), partition.partitionIndex());
-        partition
-            .acknowledgementBatches()
-            .forEach(it ->
-                batches.add(
-                    new Acknowledgement(it.firstOffset(), it.lastOffset(), it.acknowledgeTypes())));
+        var batches = batches(partitions, topic.topicId(), partition.partitionIndex());
+        partition.acknowledgementBatches().forEach(it -> batches.add(Acknowledgement.of(it)));
       }
     }
     List<PartitionId> forgotten = new ArrayList<>();
@@ -91,13 +86,8 @@ public record ShareFetchHandlers(
     Map<PartitionId, List<Acknowledgement>> partitions = new LinkedHashMap<>();
     for (var topic : body.topics()) {
       for (var partition : topic.partitions()) {
-        List<Acknowledgement> batches =
-            batches(partitions, topic.topicId(), partition.partitionIndex());
-        partition
-            .acknowledgementBatches()
-            .forEach(it ->
-                batches.add(
-                    new Acknowledgement(it.firstOffset(), it.lastOffset(), it.acknowledgeTypes())));
+        var batches = batches(partitions, topic.topicId(), partition.partitionIndex());
+        partition.acknowledgementBatches().forEach(it -> batches.add(Acknowledgement.of(it)));
       }
     }
     service.handle(

@@ -3,11 +3,18 @@ package io.millrace.server.api.data;
 import io.millrace.sharing.partition.Acquired;
 import io.millrace.sharing.session.PartitionId;
 import io.millrace.sharing.session.ShareResponse;
+import io.millrace.sharing.session.ShareResponse.Result;
 import io.millrace.sharing.window.DeliveryRange;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ShareAcknowledgeResponse;
+import org.apache.kafka.common.requests.ShareFetchResponse;
 
 /// Converts the result of a share request to Kafka's messages.
 final class ShareResponses {
@@ -16,86 +23,65 @@ final class ShareResponses {
   private ShareResponses() {}
 
   static ShareFetchResponseData fetch(ShareResponse response, LeaderHints hints) {
-    var data =
-        new ShareFetchResponseData()
-            .setErrorCode(response.error().code())
-            .setAcquisitionLockTimeoutMs(response.lockMs());
-    response
-        .partitions()
-        .forEach((id, result) -> {
-          var topic = data.responses().find(id.topicId());
-          if (topic == null) {
-            topic =
-                new ShareFetchResponseData.ShareFetchableTopicResponse().setTopicId(id.topicId());
-            data.responses().add(topic);
-          }
-          Acquired acquired = result.acquired();
-          var partition =
-              new ShareFetchResponseData.PartitionData()
-                  .setPartitionIndex(id.index())
-                  .setErrorCode(result.fetchError().code())
-                  .setAcknowledgeErrorCode(result.acknowledgeError().code())
-                  .setRecords(acquired == null ? MemoryRecords.EMPTY : acquired.records());
-          if (acquired != null) {
-            for (DeliveryRange range : acquired.ranges()) {
-              partition
-                  .acquiredRecords()
-                  .add(
-                      new ShareFetchResponseData.AcquiredRecords()
-                          .setFirstOffset(range.first())
-                          .setLastOffset(range.last())
-                          .setDeliveryCount((short) range.deliveries()));
-            }
-          }
-          LeaderHints.Leader leader = hint(id, result.fetchError(), hints);
-          partition.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
-          topic.partitions().add(partition);
-        });
-    for (var node : hints.nodes()) {
-      data.nodeEndpoints()
-          .add(
-              new ShareFetchResponseData.NodeEndpoint()
-                  .setNodeId(node.id())
-                  .setHost(node.host())
-                  .setPort(node.port())
-                  .setRack(node.rack()));
+    var partitions =
+        convert(
+            response,
+            (id, it) ->
+                fetched(it, hint(id, it.fetchError(), hints)).setPartitionIndex(id.index()));
+    return ShareFetchResponse.of(
+            response.error(), 0, partitions, List.copyOf(hints.nodes()), response.lockMs())
+        .data();
+  }
+
+  private static ShareFetchResponseData.PartitionData fetched(
+      Result result, LeaderHints.Leader leader) {
+    var partition =
+        new ShareFetchResponseData.PartitionData()
+            .setErrorCode(result.fetchError().code())
+            .setAcknowledgeErrorCode(result.acknowledgeError().code())
+            .setRecords(MemoryRecords.EMPTY);
+    partition.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
+    if (result.acquired() instanceof Acquired acquired) {
+      partition.setRecords(acquired.records());
+      for (DeliveryRange range : acquired.ranges()) {
+        partition
+            .acquiredRecords()
+            .add(
+                new ShareFetchResponseData.AcquiredRecords()
+                    .setFirstOffset(range.first())
+                    .setLastOffset(range.last())
+                    .setDeliveryCount((short) range.deliveries()));
+      }
     }
-    return data;
+    return partition;
   }
 
   static ShareAcknowledgeResponseData acknowledge(ShareResponse response, LeaderHints hints) {
-    var data =
-        new ShareAcknowledgeResponseData()
-            .setErrorCode(response.error().code())
-            .setAcquisitionLockTimeoutMs(response.lockMs());
-    response
-        .partitions()
-        .forEach((id, result) -> {
-          var topic = data.responses().find(id.topicId());
-          if (topic == null) {
-            topic =
-                new ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse()
-                    .setTopicId(id.topicId());
-            data.responses().add(topic);
-          }
-          var partition =
-              new ShareAcknowledgeResponseData.PartitionData()
-                  .setPartitionIndex(id.index())
-                  .setErrorCode(result.acknowledgeError().code());
-          LeaderHints.Leader leader = hint(id, result.acknowledgeError(), hints);
-          partition.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
-          topic.partitions().add(partition);
-        });
-    for (var node : hints.nodes()) {
-      data.nodeEndpoints()
-          .add(
-              new ShareAcknowledgeResponseData.NodeEndpoint()
-                  .setNodeId(node.id())
-                  .setHost(node.host())
-                  .setPort(node.port())
-                  .setRack(node.rack()));
+    var partitions = convert(response, (id, it) -> acknowledged(id, it.acknowledgeError(), hints));
+    return ShareAcknowledgeResponse.of(
+            response.error(), 0, partitions, List.copyOf(hints.nodes()), response.lockMs())
+        .data();
+  }
+
+  private static ShareAcknowledgeResponseData.PartitionData acknowledged(
+      PartitionId id, Errors error, LeaderHints hints) {
+    var partition = ShareAcknowledgeResponse.partitionResponse(id.index(), error);
+    LeaderHints.Leader leader = hint(id, error, hints);
+    partition.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
+    return partition;
+  }
+
+  @SuppressWarnings("NonApiType") // Kafka's factories take this type.
+  private static <T> LinkedHashMap<TopicIdPartition, T> convert(
+      ShareResponse response, BiFunction<PartitionId, Result, T> converter) {
+    var converted = new LinkedHashMap<TopicIdPartition, T>();
+    for (var entry : response.partitions().entrySet()) {
+      PartitionId id = entry.getKey();
+      converted.put(
+          new TopicIdPartition(id.topicId(), id.index(), null),
+          converter.apply(id, entry.getValue()));
     }
-    return data;
+    return converted;
   }
 
   private static LeaderHints.Leader hint(PartitionId id, Errors error, LeaderHints hints) {
