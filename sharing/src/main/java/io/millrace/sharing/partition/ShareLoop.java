@@ -20,6 +20,8 @@ public record ShareLoop(
     DeadLetterSender letters,
     ByteBuffer scratch) {
   private static final int SCRATCH_BYTES = 8 << 10;
+  private static final long TICK_NANOS = MILLISECONDS.toNanos(10);
+  private static final long MIN_ROUNDED_MS = 250;
 
   public static ShareLoop of(ShareContext context, EventLoop loop) {
     return new ShareLoop(
@@ -37,6 +39,14 @@ public record ShareLoop(
 
   public Timer scheduleMs(long delayMs, Runnable step) {
     return mailbox.loop().schedule(MILLISECONDS.toNanos(delayMs), step);
+  }
+
+  /// Long timeouts are rounded up to a common tick. A thousand idle workers then wake the loop a
+  /// hundred times a second, instead of once per fetch.
+  public Timer scheduleTimeout(long timeoutMs, Runnable step) {
+    long delay = MILLISECONDS.toNanos(timeoutMs);
+    long rounding = timeoutMs < MIN_ROUNDED_MS ? 0 : Math.floorMod(-(nanos() + delay), TICK_NANOS);
+    return mailbox.loop().schedule(delay + rounding, step);
   }
 
   public void close() {

@@ -199,8 +199,11 @@ public final class SharePartition {
   }
 
   private void countRanges(int count) {
-    loop.context().limits().ranges().add(count - countedRanges);
-    countedRanges = count;
+    // All loops share the counter.
+    if (count != countedRanges) {
+      loop.context().limits().ranges().add(count - countedRanges);
+      countedRanges = count;
+    }
   }
 
   /// One timer serves all locks, back-offs and delays. It is only ever moved to an earlier time.

@@ -54,7 +54,7 @@ final class PendingRequest {
     session.waiting = this;
     sources.values().forEach(source -> source.addWaiter(waiter));
     timeout =
-        loop.scheduleMs(
+        loop.scheduleTimeout(
             fetch.maxWaitMs(),
             () -> {
               tryFetch(true);
