@@ -118,8 +118,25 @@ final class ConfigurationRules implements ConfigurationValidator {
         }
         given.keySet().removeAll(QueueSettings.DEFINITIONS.names());
         GroupConfig.validate(given, groups, shareGroups);
+        checkDeadLetterTopic(given, existingConfigs);
       }
       default -> throw unknownType(resource);
+    }
+  }
+
+  /// A topic that can never exist would stop the queue at its first dead letter. A name that is
+  /// already stored must not block other changes.
+  private static void checkDeadLetterTopic(
+      Map<String, String> proposed, Map<String, String> existing) {
+    String key = GroupConfig.ERRORS_DEADLETTERQUEUE_TOPIC_NAME_CONFIG;
+    String name = proposed.getOrDefault(key, "");
+    if (!name.trim().isEmpty() && !name.equals(existing.get(key))) {
+      Topic.validate(
+          name.trim(),
+          key,
+          message -> {
+            throw new InvalidConfigurationException(message);
+          });
     }
   }
 
