@@ -6,6 +6,7 @@ import io.millrace.coordination.shard.RuntimeSettings;
 import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
 import io.millrace.coordination.shard.TransactionVerifier;
+import io.millrace.coordination.share.ShareLag;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.time.Duration;
@@ -217,7 +218,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
                           new DescribeShareGroupOffsetsRequestGroup().setGroupId(it.groupId())))
                   .toList();
           return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-              .thenApply(_ -> parts.stream().map(CompletableFuture::resultNow).toList());
+              .thenApply(_ -> parts.stream().map(it -> ShareLag.clamp(it.resultNow())).toList());
         });
   }
 

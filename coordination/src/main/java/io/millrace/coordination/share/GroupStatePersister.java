@@ -71,7 +71,8 @@ public record GroupStatePersister(EventLoop loop, Clock clock, ShareStateClient 
             (key, _) -> StateMessages.summary(key),
             response ->
                 ReadShareGroupStateSummaryResult.from(
-                        (ReadShareGroupStateSummaryResponseData) response)
+                        ShareLag.withFinishedCounts(
+                            (ReadShareGroupStateSummaryResponseData) response))
                     .topicsData())
         .thenApply(
             topics -> new ReadShareGroupStateSummaryResult.Builder().setTopicsData(topics).build());

@@ -1,5 +1,6 @@
 package io.millrace.server.api.group;
 
+import io.millrace.coordination.share.ShareLag;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.security.Authorization;
@@ -41,6 +42,7 @@ record ShareOffsetHandlers(Groups groups, ShareGroupHandlers access) {
       if (seen.add(group.groupId())) {
         var one =
             describe(request, group)
+                .thenApply(ShareLag::clamp)
                 .exceptionally(failure -> failed(group.groupId(), Errors.forException(failure)));
         all = all.thenCombine(one, (_, described) -> response.groups().add(described));
       }
