@@ -83,6 +83,45 @@ groups:
         annotations:
           summary: 'Group {{ $labels.consumergroup }} is {{ $value | humanize }} ms behind in {{ $labels.topic }}.'
 
+      - alert: KafkaQueueStalled
+        expr: >
+          sum by (strimzi_io_cluster, group, topic) (millrace_share_lag) > 0
+          unless sum by (strimzi_io_cluster, group, topic) (increase(millrace_share_delivered_total[5m])) > 0
+          unless sum by (strimzi_io_cluster, group, topic) (millrace_share_backoff_records)
+            >= sum by (strimzi_io_cluster, group, topic) (millrace_share_lag)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Share group {{ $labels.group }} has {{ $value }} unfinished records in {{ $labels.topic }}, and no deliveries.'
+
+      - alert: KafkaQueueWindowFull
+        expr: millrace_share_window_full == 1 and millrace_share_start_age_seconds > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'One record blocks share group {{ $labels.group }} in {{ $labels.topic }}-{{ $labels.partition }}.'
+
+      - alert: KafkaQueueDeadLettersFailing
+        expr: millrace_share_pending_dead_letters > 0 unless increase(millrace_share_dead_letters_total[5m]) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Share group {{ $labels.group }} cannot store dead letters for {{ $labels.topic }}-{{ $labels.partition }}.'
+
+      # increase() would miss a counter whose first sample is above 0.
+      - alert: KafkaQueueRecordsLost
+        expr: millrace_share_removed_total > 0 unless millrace_share_removed_total == millrace_share_removed_total offset 15m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Records of {{ $labels.topic }}-{{ $labels.partition }} were deleted before share group {{ $labels.group }} finished them.'
+
+      - alert: KafkaQueueLimitReached
+        expr: millrace_share_limit_reached == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Node {{ $labels.instance }} has reached its limit of {{ $labels.limit }} for share groups.'
+
       - alert: KafkaRecordsRotten
         expr: millrace_scrub_unrepaired_ranges > 0
         labels: {severity: warning}

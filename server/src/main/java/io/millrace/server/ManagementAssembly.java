@@ -5,6 +5,7 @@ import io.millrace.admin.group.LagReport;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.ConnectFailure;
+import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.peer.ClusterPeers;
@@ -129,6 +130,7 @@ final class ManagementAssembly {
     registry.remote(BrokerReports.FETCH_POSITIONS);
     registry.remote(BrokerReports.GROUPS);
     registry.remote(SharePartitionStatus.OPERATION);
+    registry.remote(ShareLimitUsage.OPERATION);
     Features.ALL.forEach(feature -> feature.registerRemoteOperations(registry));
     registry.remote(BrokerReports.CORRUPT);
     registry.remote(BrokerReports.MISSING_LOGS);

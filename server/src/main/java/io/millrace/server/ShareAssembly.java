@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.coordination.share.StateMessages;
 import io.millrace.network.management.OperationRegistry;
@@ -105,6 +106,12 @@ final class ShareAssembly implements FeatureInstance {
 
   @Override
   public void registerOperations(OperationRegistry registry) {
+    registry.perBroker(
+        ShareLimitUsage.OPERATION,
+        _ ->
+            CompletableFuture.completedFuture(
+                service().map(it -> it.limits().usage()).orElse(List.of())),
+        (_, usage) -> usage);
     registry.perBroker(
         SharePartitionStatus.OPERATION,
         this::status,

@@ -1,5 +1,7 @@
 package io.millrace.sharing;
 
+import io.millrace.admin.report.ShareLimitUsage;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Bounds the memory of share groups on one broker. Thread-safe.
@@ -21,6 +23,14 @@ public record ShareLimits(
         new Limit(bytes / 128),
         new Limit(bytes / 4096),
         new Limit(bytes / 128));
+  }
+
+  public List<ShareLimitUsage> usage() {
+    return List.of(
+        sessions.usage(ShareLimitUsage.SESSIONS),
+        sessionPartitions.usage("session-partitions"),
+        sharePartitions.usage("share-partitions"),
+        ranges.usage("offset-ranges"));
   }
 
   /// A counter with a maximum.
@@ -49,8 +59,8 @@ public record ShareLimits(
       return used.get();
     }
 
-    public long max() {
-      return max;
+    private ShareLimitUsage usage(String name) {
+      return new ShareLimitUsage(name, used(), max);
     }
   }
 }

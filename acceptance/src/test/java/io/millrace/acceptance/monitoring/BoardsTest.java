@@ -141,6 +141,11 @@ class BoardsTest {
     List<String> alerts = new ArrayList<>();
     List<String> faults = new ArrayList<>();
     Map<String, TreeSet<String>> served = served("");
+    // Without a share group, these families have no samples.
+    Pattern.compile("# TYPE (millrace_share_\\w+)")
+        .matcher(scrape(CLUSTER.nodes().getFirst().path("metrics_port").asInt(), ""))
+        .results()
+        .forEach(family -> served.putIfAbsent(family.group(1), new TreeSet<>()));
     for (JsonNode group : prometheus().rules()) {
       for (JsonNode rule : group.path("rules")) {
         String name = rule.path("name").asText();

@@ -15,7 +15,8 @@ import java.util.function.Function;
 public record FeatureCheck<Q, R>(
     String name, Operation<Q, R> operation, Q request, Function<R, List<Problem>> problems) {
   public static final List<FeatureCheck<?, ?>> ALL =
-      List.of(LinkHealth.check(), QueueHealth.check(), ConnectHealth.check());
+      List.of(
+          LinkHealth.check(), QueueHealth.check(), QueueHealth.limitCheck(), ConnectHealth.check());
 
   /// Calls a management operation.
   public interface Reader {

@@ -1,12 +1,14 @@
 package io.millrace.admin.health;
 
 import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds share-partitions that cannot make progress.
+/// Finds share-partitions that cannot make progress, and brokers at a limit on share groups.
 public final class QueueHealth {
   /// A busy queue has a full window, too, but its start offset keeps moving.
   private static final long STALLED_MS = 20_000;
@@ -21,6 +23,34 @@ public final class QueueHealth {
         SharePartitionStatus.OPERATION,
         new SharePartitionStatus.Request(List.of()),
         QueueHealth::problems);
+  }
+
+  static FeatureCheck<?, ?> limitCheck() {
+    return new FeatureCheck<>(
+        "share limits",
+        ShareLimitUsage.OPERATION,
+        new Operation.NoParameters(),
+        QueueHealth::reachedLimits);
+  }
+
+  private static List<Problem> reachedLimits(ClusterReport<List<ShareLimitUsage>> report) {
+    return report.brokers().entrySet().stream()
+        .flatMap(broker ->
+            broker.getValue().stream()
+                .filter(ShareLimitUsage::reached)
+                .map(usage -> reachedLimit(broker.getKey(), usage)))
+        .toList();
+  }
+
+  private static Problem reachedLimit(int broker, ShareLimitUsage usage) {
+    return Problem.of(
+            ProblemKind.SHARE_LIMIT_REACHED,
+            "broker %s has reached its limit of %s %s, so share consumers may get no records"
+                .formatted(broker, usage.max(), usage.limit()),
+            usage.limit().equals(ShareLimitUsage.SESSIONS)
+                ? "Raise group.share.max.share.sessions."
+                : "Give it a larger heap, or move leaders to other brokers.")
+        .at(List.of(broker));
   }
 
   /// Other checks report the brokers that did not respond.

@@ -96,6 +96,14 @@ final class QueueMutants {
             "theLagOperationCountsUnfinishedRecords",
             in("server.management.ShareOffsets", "add").takes("lag", -1L)),
         scene(
+            "reports a negative lag",
+            "aStartOffsetBeyondTheEndHasNoLag",
+            in("coordination.share.ShareLag", "clamp").doesNotCall("forEach")),
+        scene(
+            "accepts any dead-letter topic",
+            "anIllegalDeadLetterTopicIsRefused",
+            in("metadata.controller.ConfigurationRules", "checkDeadLetterTopic").isEmpty()),
+        scene(
             "leaks sessions",
             "aSessionBeyondTheLimitWaitsForAFreeOne",
             in("sharing.session.SessionTable", "close").doesNotCall("add")),

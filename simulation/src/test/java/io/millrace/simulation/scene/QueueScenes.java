@@ -194,14 +194,37 @@ public final class QueueScenes {
         .containsExactly(new LagReport.Partition(JOBS, 0, 1L, 6L, 3L, 0L));
   }
 
+  public static void aStartOffsetBeyondTheEndHasNoLag() {
+    QueueStage queue = new QueueStage().produce(2);
+    for (long start : new long[] {3, 9}) {
+      queue.reset(start);
+      assertThat(queue.lag()).isZero();
+    }
+    assertThat(queue.produce(8).lag()).isEqualTo(1);
+    assertThat(queue.member("a").fetch(9)).containsExactly(9L);
+  }
+
+  public static void anIllegalDeadLetterTopicIsRefused() {
+    QueueStage queue = new QueueStage();
+    String key = "errors.deadletterqueue.topic.name=";
+    assertThat(List.of("dlq.a b", "dlq.a,dlq.b", "..", "__dlq", "dlq." + "x".repeat(246)))
+        .map(name -> queue.configureGroup(key + name))
+        .containsOnly(Errors.INVALID_CONFIG);
+    assertThat(List.of("dlq.later", " dlq.padded ", ""))
+        .map(name -> queue.configureGroup(key + name))
+        .containsOnly(Errors.NONE);
+  }
+
   public static void aSessionBeyondTheLimitWaitsForAFreeOne() {
     QueueStage queue = new QueueStage().produce(4);
     var members = Stream.of("a", "b", "c").map(queue::member).toList();
     members.forEach(member -> member.fetch(1));
     assertThat(queue.member("d").start(_ -> {}).get().errorCode())
         .isEqualTo(Errors.SHARE_SESSION_LIMIT_REACHED.code());
+    assertThat(queue.health()).contains("share_limit_reached", "its limit of 3 sessions");
     members.getFirst().acknowledge(ACCEPT, 0);
     members.getLast().crash();
+    assertThat(queue.health()).doesNotContain("share_limit_reached");
     assertThat(queue.member("d").fetch(9)).containsExactly(2L, 3L);
   }
 

@@ -5,6 +5,9 @@ import static io.millrace.simulation.queue.ShareRequests.JOBS;
 import static io.millrace.simulation.queue.ShareRequests.LETTERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.admin.api.KafkaTransport;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.health.HealthReport;
 import io.millrace.runtime.World;
 import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.client.ClientProcess;
@@ -30,13 +33,16 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// One node with a share group at offset 0 of one partition. Each call runs the simulation until
@@ -125,6 +131,19 @@ final class QueueStage {
                 .setTopicName(JOBS)
                 .setPartitions(List.of(partition)));
     assertThat(((AlterShareGroupOffsetsResponseData) call(request)).errorCode()).isZero();
+  }
+
+  Errors configureGroup(String setting) {
+    var response =
+        (IncrementalAlterConfigsResponseData)
+            call(ShareRequests.configure(ConfigResource.Type.GROUP, GROUP, setting));
+    return Errors.forCode(response.responses().getFirst().errorCode());
+  }
+
+  String health() {
+    var response = call(KafkaTransport.read(HealthReport.OPERATION, new Operation.NoParameters()));
+    return KafkaTransport.response(HealthReport.OPERATION, (DescribeConfigsResponseData) response)
+        .toString();
   }
 
   void configureLetters(String setting) {

@@ -77,11 +77,10 @@ public final class ShareMetrics implements MetricSource {
         Kind.GAUGE,
         "Open share sessions.",
         service.get().map(it -> it.limits().sessions().used()).orElse(0L));
-    out.single(
-        "millrace_share_partition_limit_reached",
-        Kind.GAUGE,
-        "1 if the broker cannot load another share-partition.",
-        service.get().filter(it -> it.limits().sharePartitions().isReached()).isPresent() ? 1 : 0);
+    out.family("millrace_share_limit_reached", Kind.GAUGE, "1 if the broker is at this limit.");
+    for (var usage : service.get().map(it -> it.limits().usage()).orElse(List.of())) {
+      out.sampleAt(Labels.of("limit", usage.limit()), usage.reached() ? 1 : 0);
+    }
     out.family("millrace_share_lag", Kind.GAUGE, "Unfinished records of a share group.");
     lags.forEach(lag -> out.sampleAt(lag.labels, lag.records));
     write(out, "start_offset", "The first unfinished record.", SharePartitionStatus::startOffset);
