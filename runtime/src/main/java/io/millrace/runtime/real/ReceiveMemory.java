@@ -130,7 +130,15 @@ final class ReceiveMemory implements RecvByteBufAllocator {
     if (room >= Math.max(missing, LEAST_ROOM) || (endsHere && room >= missing)) {
       return into.netty;
     }
+    // Until the whole frame may be allocated, growing at each read would take quadratic time.
+    if (room >= LEAST_ROOM && needed > maxCapacity(unfinished)) {
+      return into.netty;
+    }
     return move(into, unfinished, missing);
+  }
+
+  private static long maxCapacity(int unfinished) {
+    return Math.max(4L * unfinished, LoopMemory.STANDARD_BYTES);
   }
 
   /// Makes room at the end: the frame moves to the front, of larger memory if need be. Memory grows
@@ -138,7 +146,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
   /// it has announced.
   private ByteBuf move(Block from, int unfinished, int missing) {
     long enough = (long) unfinished + Math.max(missing, LEAST_ROOM);
-    int capacity = (int) Math.min(enough, Math.max(4L * unfinished, LoopMemory.STANDARD_BYTES));
+    int capacity = (int) Math.min(enough, maxCapacity(unfinished));
     sendsLongFrames |= capacity > LoopMemory.STANDARD_BYTES;
     return moveTo(capacity <= from.capacity() ? from : memory.take(capacity), from, unfinished);
   }

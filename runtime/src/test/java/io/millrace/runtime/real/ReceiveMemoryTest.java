@@ -9,6 +9,8 @@ import io.netty.channel.RecvByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -114,6 +116,21 @@ class ReceiveMemoryTest {
   void aLargeFrameTakesWhatItIsLong() {
     assertThat(receiveLarge(new Receiver(), LARGE)).isEqualTo(LARGE);
     assertThat(memory.bytesLent()).isZero();
+  }
+
+  @Test
+  void aLargeResponseInTlsRecordsMovesOnlyAFewTimes() {
+    int length = 8 << 20;
+    byte[] read = bytes(0, 16 << 10);
+    Receiver receiver = new Receiver();
+    Set<Integer> capacities = new TreeSet<>();
+    for (int have = 0; have < length; have += read.length) {
+      receiver.receive(read, 0, length);
+      capacities.add(receiver.held.heldBytes());
+    }
+
+    assertThat(capacities).hasSize(4).endsWith(length);
+    assertThat(receiver.unfinished()).isEqualTo(bytes(0, length));
   }
 
   @Test
