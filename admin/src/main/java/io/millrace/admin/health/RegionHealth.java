@@ -98,11 +98,23 @@ final class RegionHealth {
               "losing region "
                   + String.join(" or ", needed)
                   + " would leave the quorum without a majority",
-              neededForMajority(voters, voters.size()).isEmpty()
-                  ? "restore the missing voters first: millrace quorum describe"
-                  : "keep fewer than half of the voters in each region: millrace quorum add, millrace quorum remove"));
+              quorumRemedy(voters, running)));
     }
     return needed;
+  }
+
+  private String quorumRemedy(List<Integer> voters, List<Integer> running) {
+    if (neededForMajority(voters, voters.size()).isEmpty()) {
+      return "restore the missing voters first: millrace quorum describe";
+    }
+    String rule = "keep fewer than half of the voters in each region: ";
+    for (int surplus : voters.reversed()) {
+      List<Integer> others = running.stream().filter(id -> id != surplus).toList();
+      if (unknowns.isEmpty() && neededForMajority(others, voters.size() - 1).isEmpty()) {
+        return rule + "millrace quorum remove " + surplus;
+      }
+    }
+    return rule + "millrace quorum add, millrace quorum remove";
   }
 
   private @Nullable String regionOfVoter(int id) {

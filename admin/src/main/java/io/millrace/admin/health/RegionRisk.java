@@ -22,7 +22,9 @@ enum RegionRisk {
       "restore those replicas first: millrace partition status"),
   SINGLE_REGION_ACKS(
       "one region alone can acknowledge a write",
-      "once the replicas span three regions: millrace config set topic TOPIC min.insync.racks=2");
+      "millrace config set topic TOPIC min.insync.racks=2");
+
+  private static final int MAX_TOPICS_IN_REMEDY = 10;
 
   private final String cause;
   private final String remedy;
@@ -39,7 +41,22 @@ enum RegionRisk {
     return Problem.of(
             losesRecords ? ProblemKind.REGION_DURABILITY : ProblemKind.REGION_AVAILABILITY,
             "losing region " + String.join(" or ", regions) + effect + ", because " + cause,
-            topics.size() == 1 ? remedy.replace("TOPIC", topics.getFirst()) : remedy)
+            remedyFor(topics))
         .on(partitions);
+  }
+
+  private String remedyFor(List<String> topics) {
+    if (!remedy.contains("TOPIC")) {
+      return remedy;
+    }
+    List<String> named = topics.stream().limit(MAX_TOPICS_IN_REMEDY).toList();
+    String command =
+        this == TOO_FEW_REPLICAS
+            ? remedy.replace("TOPIC", String.join(" ", named))
+            : String.join(" && ", named.stream().map(it -> remedy.replace("TOPIC", it)).toList());
+    int omitted = topics.size() - named.size();
+    return (this == SINGLE_REGION_ACKS ? "once the replicas span three regions: " : "")
+        + command
+        + (omitted == 0 ? "" : "  # and " + omitted + " more: run health again");
   }
 }

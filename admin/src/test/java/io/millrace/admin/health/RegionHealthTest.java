@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,8 @@ class RegionHealthTest {
           123    | 12     | 2 | 2 | 123 | yes no no   | out of sync
           1234   | 14     | 2 | 2 | 123 | no no no    | 1 cannot be written
           123    | 123    | 2 | 2 | 124 | yes no yes  | quorum add
+          123    | 123    | 2 | 2 | 1234 | yes no yes | quorum remove 4
+          123    | 123    | 2 | 2 | 0123 | no no no   | quorum remove 0
           123    | 123    | 2 | 2 | 789 | unknown unknown unknown | voters [9]
           123    | 123    | 2 | 2 | 178 | yes yes yes | healthy
           123    | 123    | 2 | 2 | 278 | yes yes no  | quorum add
@@ -54,6 +58,24 @@ class RegionHealthTest {
         .extracting(RegionLoss::survivable)
         .containsExactly(answers.split(" "));
     assertThat(diagnosis.lines()).anyMatch(line -> line.contains(advice));
+  }
+
+  @Test
+  void aRemedyForSeveralTopicsIsACompleteCommand() {
+    assertThat(remedy(RegionRisk.MIN_RACKS_TOO_HIGH, 2))
+        .isEqualTo(
+            "millrace config set topic t0 min.insync.racks=2"
+                + " && millrace config set topic t1 min.insync.racks=2");
+    assertThat(remedy(RegionRisk.TOO_FEW_REPLICAS, 12))
+        .startsWith("millrace partition reassign t0 t1 ")
+        .endsWith(" t9 --replication-factor 3 --execute  # and 2 more: run health again");
+    assertThat(remedy(RegionRisk.UNEVEN_PLACEMENT, 12))
+        .isEqualTo("millrace partition balance --execute");
+  }
+
+  private static String remedy(RegionRisk risk, int topics) {
+    var partitions = IntStream.range(0, topics).mapToObj(i -> new TopicPartition("t" + i, 0));
+    return risk.toProblem(List.of("eu"), partitions.toList()).remedy();
   }
 
   @Test
