@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -45,10 +44,7 @@ class RegionsTest {
     String bootstrap = new ObjectMapper().readTree(started).path("bootstrap").asText();
     try (Admin admin =
         Admin.create(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", 2_000))) {
-      admin
-          .createTopics(List.of(new NewTopic(PaymentLoad.TOPIC, PaymentLoad.PARTITIONS, (short) 3)))
-          .all()
-          .get();
+      createTopic(admin);
       try (var load = new PaymentLoad(bootstrap, "ap")) {
         load.awaitProgress("at the start");
         awaitLeadersInEu(admin);
@@ -61,8 +57,8 @@ class RegionsTest {
                     .out())
             .contains("can lose a region: ap yes, eu yes, us yes");
 
-        assertRoundTripMetric(
-            new ObjectMapper().readTree(started).at("/nodes/2/metrics_port").asInt());
+        int metricsPort = new ObjectMapper().readTree(started).at("/nodes/2/metrics_port").asInt();
+        Await.untilAsserted("the round trip is measured", () -> assertRoundTripMetric(metricsPort));
 
         survive(admin, load, "kill --region eu", "restart --region eu");
         survive(admin, load, "pause --region eu", "resume --region eu");
@@ -80,8 +76,24 @@ class RegionsTest {
     survive(admin, load, "cut --between eu," + (controller(admin) == AP ? "ap" : "us"), "heal");
   }
 
+  /// After a request timeout, the client's retry finds the topic of its first attempt.
+  private static void createTopic(Admin admin) {
+    var topic = new NewTopic(PaymentLoad.TOPIC, PaymentLoad.PARTITIONS, (short) 3);
+    Await.untilAsserted(
+        "the topic exists",
+        () -> {
+          if (!admin.listTopics().names().get().contains(topic.name())) {
+            admin.createTopics(List.of(topic)).all().get();
+          }
+        });
+  }
+
+  /// The request fails during an election.
   private static int controller(Admin admin) {
-    return Clients.get(admin.describeMetadataQuorum().quorumInfo()).leaderId();
+    return Await.until(
+        "the quorum has a leader",
+        () -> admin.describeMetadataQuorum().quorumInfo().get().leaderId(),
+        id -> id > 0);
   }
 
   /// The proxy's delay is a lower bound on any machine. The upper bound checks only the unit.
