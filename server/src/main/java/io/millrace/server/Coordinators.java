@@ -92,6 +92,7 @@ record Coordinators(
             configs.node().values(),
             brokers,
             routes,
+            partitions::mayBeReplaced,
             world.loops(),
             logs,
             producerIds,

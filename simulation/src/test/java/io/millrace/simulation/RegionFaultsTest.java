@@ -35,6 +35,7 @@ class RegionFaultsTest {
         "transactionsResumeWhenARegionIsCutOff",
         "theLastBrokerKeepsItsClientsWhenTheOthersCrash",
         "theLastBrokerKeepsServingWhenTheOthersFreeze",
+        "aReplacedCoordinatorGivesNoFinalResponse",
         "anOvertakenMarkerIsRejected"
       })
   void clientsReachEveryBrokerDuringAFailure(String scene) {

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -75,6 +76,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final ShardHosting hosting;
   private final ShardLeadership leadership;
   private final LongSupplier producerIds;
+  private final StaleStateGuard guard;
   private final CoordinatorRuntime<TransactionShard, CoordinatorRecord> runtime;
   private final EventLoop loop;
   private final RoutedConnections links;
@@ -89,6 +91,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   /// @param config the node's, with Kafka's keys
   /// @param peers the way to other brokers
+  /// @param mayBeReplaced whether this node may have missed the election of another coordinator
   /// @param producerIds gives one that no producer has had, −1 while there is none
   /// @param local writes markers to the partitions of this broker
   public TransactionCoordinator(
@@ -97,6 +100,7 @@ public final class TransactionCoordinator implements AutoCloseable {
       AbstractConfig config,
       Peers peers,
       RegionRoutes routes,
+      BooleanSupplier mayBeReplaced,
       List<EventLoop> shardLoops,
       CoordinatorLogs logs,
       LongSupplier producerIds,
@@ -106,6 +110,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.hosting = new ShardHosting(world, shardLoops, logs);
     this.leadership = new ShardLeadership(Topic.TRANSACTION_STATE_TOPIC_NAME, nodeId);
     this.producerIds = producerIds;
+    this.guard = new StaleStateGuard(mayBeReplaced);
     this.loop = shardLoops.getFirst();
     Supplier<MetadataImage> newest = () -> image;
     this.links =
@@ -302,7 +307,10 @@ public final class TransactionCoordinator implements AutoCloseable {
             decide(
                 "begin",
                 shardOf(transactionalId),
-                shard -> shard.begin(transactionalId, timeoutMs, producerId, epoch),
+                shard ->
+                    guard.checkRejection(
+                        shard.begin(transactionalId, timeoutMs, producerId, epoch),
+                        ProducerIdentity::error),
                 (error, _) -> ProducerIdentity.refused(error)),
         TransactionCoordinator::isConcurrent);
   }
@@ -327,7 +335,10 @@ public final class TransactionCoordinator implements AutoCloseable {
             decide(
                 "add",
                 shardOf(transactionalId),
-                shard -> shard.add(transactionalId, producerId, epoch, partitions, version),
+                shard ->
+                    guard.checkRejection(
+                        shard.add(transactionalId, producerId, epoch, partitions, version),
+                        error -> error),
                 (error, _) -> error),
         error -> error == Errors.CONCURRENT_TRANSACTIONS);
   }
@@ -338,7 +349,9 @@ public final class TransactionCoordinator implements AutoCloseable {
     return read(
         "verify",
         shardOf(transactionalId),
-        (shard, offset) -> shard.verify(transactionalId, producerId, epoch, partitions, offset),
+        (shard, offset) ->
+            guard.checkVerification(
+                shard.verify(transactionalId, producerId, epoch, partitions, offset)),
         error -> {
           Map<TopicPartition, Errors> errors = new LinkedHashMap<>();
           partitions.forEach(partition -> errors.put(partition, error));
@@ -362,9 +375,10 @@ public final class TransactionCoordinator implements AutoCloseable {
         "end",
         shardOf(transactionalId),
         shard ->
-            version.supportsEpochBump()
-                ? shard.endAndBump(transactionalId, producerId, epoch, commit)
-                : shard.end(transactionalId, producerId, epoch, commit),
+            guard.checkEnd(
+                version.supportsEpochBump()
+                    ? shard.endAndBump(transactionalId, producerId, epoch, commit)
+                    : shard.end(transactionalId, producerId, epoch, commit)),
         (error, _) -> ProducerIdentity.refused(error));
   }
 

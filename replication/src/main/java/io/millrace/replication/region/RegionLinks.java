@@ -69,11 +69,6 @@ public final class RegionLinks {
     return isolation;
   }
 
-  /// Whether other regions may have replaced this broker's leaders and coordinators. Any thread.
-  public boolean mayBeIsolated() {
-    return active && !receivesMetadata.getAsBoolean();
-  }
-
   public RegionRoutes routes() {
     return routes;
   }

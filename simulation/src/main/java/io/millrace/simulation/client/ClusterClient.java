@@ -91,6 +91,10 @@ public final class ClusterClient {
     return loop;
   }
 
+  public int requestTimeoutMs() {
+    return patienceMs;
+  }
+
   public String name() {
     return name;
   }

@@ -18,7 +18,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
+import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
@@ -26,6 +35,9 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /// Three regions 120 ms apart, whose clients reach every broker during a cut. These scenes need the
 /// simulator's class loader.
@@ -87,6 +99,72 @@ public final class IsolationScenes {
     check(scene.writeMarker(leader, new RouteTag(leader, 9, 2, 1)), "rejected after a restart");
   }
 
+  public static void aReplacedCoordinatorGivesNoFinalResponse() {
+    IsolationScenes scene = new IsolationScenes();
+    var init =
+        new InitProducerIdRequestData().setTransactionalId("t").setTransactionTimeoutMs(60_000);
+    var find =
+        new FindCoordinatorRequestData()
+            .setKeyType(CoordinatorType.TRANSACTION.id())
+            .setCoordinatorKeys(List.of("t"));
+    scene.stage.await("a coordinator", () -> scene.returns(1, find, Errors.NONE));
+    int old =
+        ((FindCoordinatorResponseData) scene.call(1, find)).coordinators().getFirst().nodeId();
+    scene.stage.await("a producer id", () -> scene.returns(old, init, Errors.NONE));
+    long producerId = ((InitProducerIdResponseData) scene.call(old, init)).producerId();
+    // An epoch that only a successor could have assigned.
+    short epoch = 7;
+    var topic = new AddPartitionsToTxnTopic().setName(TOPIC).setPartitions(List.of(0));
+    var transaction =
+        new AddPartitionsToTxnTransaction()
+            .setTransactionalId("t")
+            .setProducerId(producerId)
+            .setProducerEpoch(epoch)
+            .setVerifyOnly(true);
+    transaction.topics().add(topic);
+    var verify = new AddPartitionsToTxnRequestData();
+    verify.transactions().add(transaction);
+    List<ApiMessage> requests =
+        List.of(
+            verify,
+            init.setProducerId(producerId).setProducerEpoch(epoch),
+            new AddOffsetsToTxnRequestData()
+                .setTransactionalId("t")
+                .setProducerId(producerId)
+                .setProducerEpoch(epoch)
+                .setGroupId("g"),
+            new EndTxnRequestData()
+                .setTransactionalId("t")
+                .setProducerId(producerId)
+                .setProducerEpoch(epoch));
+    for (ApiMessage request : requests) {
+      scene.stage.await(
+          "PRODUCER_FENCED for " + request,
+          () -> scene.returns(old, request, Errors.PRODUCER_FENCED));
+    }
+
+    scene.cut(old, old % 3 + 1, (old + 1) % 3 + 1);
+    scene.stage.world.runFor(5 * SECOND);
+    for (ApiMessage request : requests) {
+      scene.stage.await(
+          "NOT_COORDINATOR for " + request,
+          () -> scene.returns(old, request, Errors.NOT_COORDINATOR));
+    }
+  }
+
+  private boolean returns(int broker, ApiMessage request, Errors error) {
+    ApiMessage response = call(broker, request);
+    if (response == null) {
+      return false;
+    }
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    short version = api.latestVersion(false);
+    return AbstractResponse.parseResponse(
+            api, MessageUtil.toByteBufferAccessor(response, version), version)
+        .errorCounts()
+        .containsKey(error);
+  }
+
   /// One producer for each pair of coordinator and partition leader.
   private IsolationScenes withTransactions() {
     for (int i = 0; i < 9; i++) {
@@ -102,12 +180,16 @@ public final class IsolationScenes {
     return this;
   }
 
-  private void survivesCut(int node, int... others) {
-    load.forEach(SteadyTransactions::takeLongestPauseNanos);
+  private void cut(int node, int... others) {
     for (int other : others) {
       stage.world.network().link(stage.cluster.host(node), stage.cluster.host(other)).cut();
       stage.world.network().link(stage.cluster.host(other), stage.cluster.host(node)).cut();
     }
+  }
+
+  private void survivesCut(int node, int... others) {
+    load.forEach(SteadyTransactions::takeLongestPauseNanos);
+    cut(node, others);
     stage.world.runFor(9 * SECOND);
     for (SteadyTransactions it : load) {
       long pauseMs = it.takeLongestPauseNanos() / 1_000_000;

@@ -160,6 +160,9 @@ public final class ProduceHandler implements WireHandler {
         openings.begin(connection, progress, answer, result.opening(), in.bytes(), at, length);
         return false;
       }
+      if (partition != null && progress.isTransactional()) {
+        progress.retries().onResult(partition.topicPartition(), result);
+      }
       answer.add(index, partition, result);
       connection.throttle().demand(result.waitNanos());
     }
@@ -222,6 +225,7 @@ public final class ProduceHandler implements WireHandler {
       result.refuse(absent(answer, index), null);
     } else if (opened != null) {
       ProduceOpenings.finish(opened, partition, answer, result);
+      ProduceRefusals.afterAppend(bytes, at, result);
     } else {
       String fault = batchFault(bytes, at, length, answer.version());
       if (fault != null) {
@@ -236,7 +240,7 @@ public final class ProduceHandler implements WireHandler {
         } else if (!progress.refusals().apply(partition, result)) {
           partition.append(
               bytes, at, length, answer.acks(), AppendOrigin.CLIENT, answer.version(), -1, result);
-          progress.refusals().afterAppend(partition, result);
+          ProduceRefusals.afterAppend(bytes, at, result);
         }
       }
     }

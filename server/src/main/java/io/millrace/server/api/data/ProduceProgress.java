@@ -28,6 +28,8 @@ final class ProduceProgress {
     OPENED
   }
 
+  private final PendingRetries retries = new PendingRetries();
+
   private State state = State.NEW;
 
   /// What stands against the request, or against partitions of it.
@@ -60,6 +62,14 @@ final class ProduceProgress {
 
   ProduceRefusals refusals() {
     return refusals;
+  }
+
+  boolean isTransactional() {
+    return refusals != ProduceRefusals.NONE;
+  }
+
+  PendingRetries retries() {
+    return retries;
   }
 
   void awaitOpening(ProduceAnswer soFar) {

@@ -4,9 +4,7 @@ import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.partition.AppendAnswer;
 import io.millrace.replication.partition.Partition;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -26,7 +24,6 @@ final class ProduceRefusals {
   private final short version;
   private final Errors ofAll;
   private final Map<Partition, Errors> errors = new IdentityHashMap<>();
-  private final List<Partition> unverified = new ArrayList<>();
 
   ProduceRefusals(short version) {
     this(version, Errors.NONE);
@@ -52,15 +49,11 @@ final class ProduceRefusals {
     errors.put(partition, error);
   }
 
-  /// The verification could not begin, usually because this broker was not the leader.
-  void addUnverified(Partition partition) {
-    unverified.add(partition);
-  }
-
-  /// If this broker has become the leader since, the log rejects the unverified batch. The client
-  /// must retry it, not abort its transaction.
-  void afterAppend(Partition partition, AppendAnswer result) {
-    if (result.error() == Errors.INVALID_TXN_STATE && unverified.contains(partition)) {
+  /// The log rejects a transactional batch that lacks a verification. The coordinator has not
+  /// rejected this one, so the partition has changed meanwhile: this broker has become its leader,
+  /// or a truncation or a marker has discarded the verification. A retry is verified again.
+  static void afterAppend(ByteBuffer bytes, int at, AppendAnswer result) {
+    if (result.error() == Errors.INVALID_TXN_STATE && BatchHeader.isTransactional(bytes, at)) {
       later(Errors.NOT_LEADER_OR_FOLLOWER, result);
     }
   }

@@ -94,22 +94,21 @@ public final class ProduceVerification {
                   if (errors.containsValue(Errors.COORDINATOR_NOT_AVAILABLE)) {
                     onNoCoordinator.accept(connection);
                   }
-                  finish(found, errors, topics.regionLinks().mayBeIsolated(), refusals);
+                  finish(found, errors, refusals);
                   progress.verified(refusals);
                   connection.pauses().release(Pause.COORDINATOR);
                 }));
     return true;
   }
 
-  /// @param stale the errors may come from a former coordinator, so none may be fatal to the client
   private static void finish(
-      Found found, Map<TopicPartition, Errors> errors, boolean stale, ProduceRefusals refusals) {
+      Found found, Map<TopicPartition, Errors> errors, ProduceRefusals refusals) {
     found.tokens.forEach((partition, token) -> {
       Errors error = errors.getOrDefault(partition.topicPartition(), Errors.NONE);
       if (error == Errors.NONE) {
         partition.confirm(found.producerId, token);
       } else {
-        refusals.add(partition, stale ? Errors.NOT_COORDINATOR : error);
+        refusals.add(partition, error);
       }
     });
   }
@@ -179,8 +178,6 @@ public final class ProduceVerification {
     Object token = verification.token();
     if (token != null) {
       found.tokens.put(partition, token);
-    } else if (verification.error() != Errors.NONE) {
-      refusals.addUnverified(partition);
     }
   }
 }

@@ -2,19 +2,9 @@ package io.millrace.network.request.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.LogEnvironment;
-import io.millrace.log.LogReports;
-import io.millrace.log.config.LogConfig;
-import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.directory.LogDirectoriesConfig;
-import io.millrace.metadata.peer.Peers;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.replication.Partitions;
-import io.millrace.replication.limits.ReplicationSettings;
-import io.millrace.replication.report.ControllerReports;
 import io.millrace.replication.session.FetchSessions;
-import io.millrace.replication.state.TopicSettings;
-import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.security.Authorization;
 import io.millrace.security.Rights;
@@ -30,13 +20,10 @@ import io.millrace.server.api.data.ProduceHandler;
 import io.millrace.server.api.data.ProduceVerification;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
@@ -93,29 +80,7 @@ class RecordRightsTest {
   }
 
   private ApiTable table(VirtualNode node) throws IOException {
-    Path directory = Path.of("/data");
-    node.disk().createDirectories(directory);
-    node.disk()
-        .replace(
-            directory.resolve("meta.properties"),
-            ("version=1\nnode.id=1\ndirectory.id=" + new Uuid(3, 4) + "\n")
-                .getBytes(StandardCharsets.UTF_8));
-    EventLoop loop = node.loops().getFirst();
-    Partitions partitions =
-        new Partitions(
-            1,
-            LogDirectories.open(
-                node, new LogDirectoriesConfig(List.of(directory), 1), (_, _) -> {}),
-            new LogEnvironment(node, LogReports.NONE),
-            (_, _) -> new TopicSettings(LogConfig.DEFAULTS, 1),
-            ReplicationSettings.DEFAULTS,
-            new Peers(node, "PLAINTEXT"),
-            () -> 1,
-            new ControllerReports(1, () -> 1, (_, _, _, _) -> {}, loop),
-            loop,
-            loop,
-            _ -> {},
-            List.of());
+    Partitions partitions = EmptyBroker.partitions(node);
     ClusterTopics topics = new ClusterTopics(partitions, () -> MetadataImage.EMPTY);
     FetchSessions sessions =
         new FetchSessions(node.clock(), 10, 10, 1, node.entropy().stream("fetch-sessions"));

@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// until it is acknowledged.
 public final class BatchWriter {
 
-  private static final int REQUEST_TIMEOUT_MS = 2_000;
-
   /// Who writes.
   ///
   /// @param transactionalId null outside of transactions
@@ -166,7 +164,7 @@ public final class BatchWriter {
     return new ProduceRequestData()
         .setTransactionalId(identity.transactionalId())
         .setAcks((short) -1)
-        .setTimeoutMs(REQUEST_TIMEOUT_MS)
+        .setTimeoutMs(cluster.requestTimeoutMs() * 2 / 3)
         .setTopicData(topics);
   }
 

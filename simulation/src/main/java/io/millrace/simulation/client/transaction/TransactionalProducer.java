@@ -45,7 +45,6 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 public final class TransactionalProducer {
 
   static final int TRANSACTION_TIMEOUT_MS = 6_000;
-  private static final long REQUEST_NANOS = 3_000_000_000L;
 
   /// Who the producer belongs to.
   ///
@@ -147,7 +146,7 @@ public final class TransactionalProducer {
     coordinator.send(
         api,
         request,
-        REQUEST_NANOS,
+        cluster.requestTimeoutMs() * 1_000_000L,
         answer -> {
           T data = type.isInstance(answer) ? type.cast(answer) : null;
           Errors found = data == null ? Errors.NETWORK_EXCEPTION : error.apply(data);

@@ -14,6 +14,9 @@ import org.apache.kafka.common.TopicPartition;
 /// Writes transactions of one record to one partition, aborts every other one, and reads them with
 /// `read_committed`. The reader refreshes its metadata only after an error.
 public final class SteadyTransactions {
+  /// The default of Kafka's producer, so that no client timeout hides a broker's.
+  private static final int REQUEST_TIMEOUT_MS = 30_000;
+
   private final ClientProcess process;
   private final String id;
   private final TopicPartition partition;
@@ -35,7 +38,7 @@ public final class SteadyTransactions {
     this.partition = partition;
     this.ledger = new TransactionLedger(id);
     var loop = process.loops().getFirst();
-    var cluster = new ClusterClient(process, loop, id, bootstrap);
+    var cluster = new ClusterClient(process, loop, id, bootstrap, REQUEST_TIMEOUT_MS);
     var owner =
         new TransactionalProducer.Owner(ledger, new FencedWritesNothing(id), () -> {}, this::fail);
     producer = new TransactionalProducer(process, cluster, id, partition.topic(), owner);
