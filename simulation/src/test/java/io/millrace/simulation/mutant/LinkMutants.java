@@ -13,6 +13,8 @@ final class LinkMutants {
 
   private static final String HALF_MIRRORED =
       "ClosedCutScenes.aHalfMirroredTransactionIsNeitherReadNorCompactedNorKept";
+  private static final String DEPENDENT =
+      "ClosedCutScenes.transactionsThatDependOnAHalfMirroredOneAreUndoneToo";
   private static final String OFFSETS = "MirrorScenes.topicsPartitionsSettingsAndOffsetsFollow";
   private static final String RULES = "linking.cut.CutRules";
   private static final String LIMITS = "replication.partition.LinkLimits";
@@ -86,6 +88,14 @@ final class LinkMutants {
             "the cut does not wait for all markers",
             HALF_MIRRORED,
             in(RULES, "hasAllMarkers").returns(true)),
+        scene(
+            "the cut keeps a commit without its records",
+            DEPENDENT,
+            in(RULES, "hasRecords").returns(true)),
+        scene(
+            "the cut keeps a commit without its input",
+            DEPENDENT,
+            in(RULES, "hasInput").returns(true)),
         scene(
             "a commit becomes visible without the lease",
             "LeaseScenes.commitsWithoutTheLeaseNeverReachTheNewPrimaryAndAreHealed",

@@ -23,6 +23,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -38,8 +43,8 @@ public final class ClosedCutScenes {
     pair.east.createTopic("orders", 3, COMPACTED);
     pair.west.apply(LinkOperations.CREATE, SPEC);
     awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
-    TopicPartition current = ledBy(pair.west, 2);
-    TopicPartition lagging = ledBy(pair.west, 3);
+    TopicPartition current = ledBy(pair.west, "orders", 2);
+    TopicPartition lagging = ledBy(pair.west, "orders", 3);
     commit(pair, "old", current, lagging);
     pair.await(() -> pair.west.values(current).contains("old"));
 
@@ -76,6 +81,34 @@ public final class ClosedCutScenes {
         .map(LinkReport.SavedTail::records)
         .containsExactlyInAnyOrder(3L, 3L, 1L);
     assertThat(report.records()).isEqualTo(4);
+  }
+
+  /// Each producer has its own coordinator, so only the partitions order the transactions.
+  public static void transactionsThatDependOnAHalfMirroredOneAreUndoneToo() {
+    var pair = new LinkPair(3);
+    pair.east.createTopic("orders", 3, Map.of());
+    pair.east.createTopic("copies", 3, Map.of());
+    pair.east.send(new FindCoordinatorRequestData().setCoordinatorKeys(List.of("copier")));
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
+    TopicPartition other = ledBy(pair.west, "orders", 1);
+    TopicPartition shared = ledBy(pair.west, "orders", 2);
+    TopicPartition lagging = ledBy(pair.west, "orders", 3);
+    TopicPartition output = ledBy(pair.west, "copies", 1);
+    commit(pair, "old", other, shared, output);
+    pair.await(() -> pair.west.values(output).contains("old"));
+
+    linksFromSource(pair, "west3").forEach(Link::cut);
+    commit(pair, "half", shared, lagging);
+    pair.await(() -> pair.east.values(shared).contains("half"));
+    end(pair, write(pair, "writer-1", "behind", shared, other));
+    EndTxnRequestData copier = write(pair, "writer-2", "copy of half", output);
+    commitEndOffset(pair, copier, shared);
+    end(pair, copier);
+    pair.runSeconds(2);
+    pair.failOver();
+
+    assertThat(List.of(other, shared, output)).map(pair.west::values).containsOnly(List.of("old"));
   }
 
   public static void statusNamesATopicOutsideTheLinkBeforeAnyFailover() {
@@ -138,9 +171,9 @@ public final class ClosedCutScenes {
         .map(node -> pair.clusters.world.network().link(node.name(), host));
   }
 
-  private static TopicPartition ledBy(Site site, int broker) {
+  private static TopicPartition ledBy(Site site, String topic, int broker) {
     return IntStream.range(0, 3)
-        .mapToObj(index -> new TopicPartition("orders", index))
+        .mapToObj(index -> new TopicPartition(topic, index))
         .filter(id -> site.leader(id).id() == broker)
         .findFirst()
         .orElseThrow();
@@ -148,7 +181,13 @@ public final class ClosedCutScenes {
 
   /// Writes the value under one key to each partition at the source, in one transaction.
   private static void commit(LinkPair pair, String value, TopicPartition... partitions) {
-    var producer = new SiteAdmin(pair.clusters, pair.east).initProducer("writer");
+    end(pair, write(pair, "writer-0", value, partitions));
+  }
+
+  /// @return the request that commits the transaction
+  private static EndTxnRequestData write(
+      LinkPair pair, String transactionalId, String value, TopicPartition... partitions) {
+    var producer = new SiteAdmin(pair.clusters, pair.east).initProducer(transactionalId);
     for (TopicPartition partition : partitions) {
       var batch =
           MemoryRecords.withTransactionalRecords(
@@ -157,14 +196,39 @@ public final class ClosedCutScenes {
               producer.producerEpoch(),
               0,
               pair.record("key", value));
-      pair.await(() -> pair.east.produce(partition, batch, "writer") == Errors.NONE);
+      pair.await(() -> pair.east.produce(partition, batch, transactionalId) == Errors.NONE);
     }
-    var end =
-        new EndTxnRequestData()
-            .setTransactionalId("writer")
-            .setProducerId(producer.producerId())
-            .setProducerEpoch(producer.producerEpoch())
-            .setCommitted(true);
+    return new EndTxnRequestData()
+        .setTransactionalId(transactionalId)
+        .setProducerId(producer.producerId())
+        .setProducerEpoch(producer.producerEpoch())
+        .setCommitted(true);
+  }
+
+  private static void commitEndOffset(
+      LinkPair pair, EndTxnRequestData transaction, TopicPartition input) {
+    var partition =
+        new TxnOffsetCommitRequestPartition()
+            .setPartitionIndex(input.partition())
+            .setCommittedOffset(pair.east.leaderReplica(input).lastStableOffset());
+    var topic =
+        new TxnOffsetCommitRequestTopic()
+            .setName(input.topic())
+            .setTopicId(pair.east.topicId(input.topic()))
+            .setPartitions(List.of(partition));
+    var request =
+        new TxnOffsetCommitRequestData()
+            .setGroupId("copier")
+            .setTransactionalId(transaction.transactionalId())
+            .setProducerId(transaction.producerId())
+            .setProducerEpoch(transaction.producerEpoch())
+            .setTopics(List.of(topic));
+    pair.await(() ->
+        pair.east.send(request) instanceof TxnOffsetCommitResponseData response
+            && response.topics().getFirst().partitions().getFirst().errorCode() == 0);
+  }
+
+  private static void end(LinkPair pair, EndTxnRequestData end) {
     pair.await(() -> ((EndTxnResponseData) pair.east.send(end)).errorCode() == Errors.NONE.code());
   }
 }
