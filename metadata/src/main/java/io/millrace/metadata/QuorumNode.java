@@ -6,6 +6,7 @@ import io.millrace.metadata.balance.LeaderRegions;
 import io.millrace.metadata.broker.BrokerIdentity;
 import io.millrace.metadata.broker.BrokerLifecycle;
 import io.millrace.metadata.broker.ProducerIds;
+import io.millrace.metadata.broker.RegionStartCheck;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumEndpoints;
@@ -273,6 +274,12 @@ public final class QuorumNode {
                 unstable(config)),
             config.getInt(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG),
             () -> hasRegion && isControllerSilent());
+    // Before all other listeners, so that a broker that fails the check loads no partition.
+    images.add(
+        new RegionStartCheck(
+            config.originals(),
+            lifecycle::isRegisteredIn,
+            id -> id != nodeId && locator.isVoter(id)));
     return new BrokerRole(
         lifecycle,
         new ProducerIds(controlLoop, channel, identity.nodeId(), lifecycle::brokerEpoch));

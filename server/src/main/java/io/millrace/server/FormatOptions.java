@@ -1,9 +1,7 @@
 package io.millrace.server;
 
-import io.millrace.metadata.format.DirectoryChecks;
 import io.millrace.metadata.format.FormatRequest;
 import io.millrace.metadata.format.InitialControllers;
-import io.millrace.runtime.Disk;
 import io.millrace.server.config.NodeConfig;
 import java.util.List;
 import java.util.Map;
@@ -40,11 +38,6 @@ public record FormatOptions(
       Map<String, Short> features,
       @Nullable String releaseVersion) {
     this(clusterId, initialControllers, noInitialControllers, features, releaseVersion, List.of());
-  }
-
-  /// Why the configured directories do not belong to this node and cluster; empty if they do.
-  public List<String> identityProblems(NodeConfig config, Disk disk) {
-    return DirectoryChecks.identityProblems(disk, request(config, List.of()));
   }
 
   /// What formatting the directories of this node takes.

@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import io.millrace.metadata.broker.RegionStartCheck;
+import io.millrace.metadata.format.DirectoryChecks;
 import io.millrace.network.http.HttpServer;
 import io.millrace.network.http.Limits;
 import io.millrace.runtime.DiskFullException;
@@ -7,6 +9,7 @@ import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.metrics.MetricSource;
+import io.millrace.runtime.real.LocalFiles;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.server.config.MetricsAddress;
 import io.millrace.server.config.MetricsSecurity;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.network.ListenerName;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,6 +92,16 @@ public final class Node implements AutoCloseable {
       node.world.close();
       throw e;
     }
+  }
+
+  /// Why a start would reject the directories or the format options; empty if it would not.
+  public static List<String> checkDirectories(NodeConfig config, FormatOptions format) {
+    var controllers = config.listeners().advertisedController(Map.of(), hostName(config));
+    return DirectoryChecks.dryRun(
+        LocalFiles.disk(),
+        format.request(config, controllers),
+        !format.equals(FormatOptions.NONE),
+        Uuid::randomUuid);
   }
 
   private void serveMetrics(NodeConfig config) throws NodeStartException {
@@ -182,11 +196,13 @@ public final class Node implements AutoCloseable {
     if (aborted) {
       return;
     }
-    @Nullable DiskFullException full = fullDisk(cause);
+    @Nullable DiskFullException full = causeOfType(cause, DiskFullException.class);
     if (full != null) {
       LOG.error(
           "the node must stop: {}. Free some megabytes there, and start it again",
           full.getMessage());
+    } else if (causeOfType(cause, RegionStartCheck.Failure.class) instanceof Exception refused) {
+      LOG.error("the node cannot start: {}", refused.getMessage());
     } else {
       LOG.error("the node must stop: {}", what, cause);
     }
@@ -197,12 +213,12 @@ public final class Node implements AutoCloseable {
     readyOrEnded.countDown();
   }
 
-  private static @Nullable DiskFullException fullDisk(Throwable thrown) {
+  private static <T> @Nullable T causeOfType(Throwable thrown, Class<T> type) {
     @Nullable Throwable cause = thrown;
-    while (cause != null && !(cause instanceof DiskFullException)) {
+    while (cause != null && !type.isInstance(cause)) {
       cause = cause.getCause();
     }
-    return (DiskFullException) cause;
+    return type.cast(cause);
   }
 
   /// Waits until clients are served, or the node has ended.

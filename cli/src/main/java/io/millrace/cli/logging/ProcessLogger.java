@@ -33,7 +33,12 @@ final class ProcessLogger extends LegacyAbstractLogger {
   }
 
   void write(LogLevel level, String message, @Nullable Throwable thrown) {
-    owner.write(level, name, message, thrown);
+    // Kafka logs a missing provider file or class before it throws. Only the cause is of use.
+    if (thrown != null && name.startsWith("org.apache.kafka.common.config.")) {
+      owner.write(level, name, message + ": " + thrown, null);
+    } else {
+      owner.write(level, name, message, thrown);
+    }
   }
 
   @Override

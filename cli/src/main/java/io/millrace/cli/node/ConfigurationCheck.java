@@ -8,6 +8,7 @@ import io.millrace.console.WebConsole;
 import io.millrace.runtime.real.LocalFiles;
 import io.millrace.server.FormatOptions;
 import io.millrace.server.ListenerSecurity;
+import io.millrace.server.Node;
 import io.millrace.server.NodeStartException;
 import io.millrace.server.config.AuditSettings;
 import io.millrace.server.config.InvalidConfiguration;
@@ -49,7 +50,7 @@ final class ConfigurationCheck {
     directories.add(config.metadataLogDir());
     boolean usable = directories.stream().allMatch(directory -> obstacle(directory) == null);
     if (usable) {
-      checkIdentity(config, format);
+      checkDirectories(config, format);
     }
     console.line("The configuration is valid: node " + config.nodeId() + ", " + config.roles());
     console.line("  listeners " + config.properties().getOrDefault("listeners", "by default"));
@@ -71,8 +72,8 @@ final class ConfigurationCheck {
     }
   }
 
-  private static void checkIdentity(NodeConfig config, FormatOptions format) {
-    List<String> problems = format.identityProblems(config, LocalFiles.disk());
+  private static void checkDirectories(NodeConfig config, FormatOptions format) {
+    List<String> problems = Node.checkDirectories(config, format);
     if (!problems.isEmpty()) {
       throw CommandFailure.failed("the node cannot start: " + String.join("\n", problems), "");
     }

@@ -104,10 +104,58 @@ class ConfigurationCheckTest {
   void storedIdsAndPasswordFilesAreChecked(String option, int status, String message)
       throws IOException {
     Files.writeString(directory.resolve("meta.properties"), "version=1\nnode.id=7\ncluster.id=one");
+    Files.createDirectory(directory.resolve("__cluster_metadata-0"));
     CommandRun run = check("log.dirs=" + directory, option);
 
     assertThat(run.status()).isEqualTo(status);
     assertThat(run.out() + run.err()).contains(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--release-version=4.3, 0, is valid",
+    "--set=controller.quorum.bootstrap.servers=127.0.0.1:1, 0, is valid",
+    "--release-version=9.9, 1, the newest is",
+    "--feature=group.version=9, 1, group.version=9",
+    "--feature=absent=1, 1, no such feature",
+    "--cluster-id=a;b, 1, is not a cluster id",
+    "--cluster-id=one --initial-controllers=7@127.0.0.1, 1, id@host:port:directory-id"
+  })
+  void formatOptionsAreChecked(String options, int status, String message) throws IOException {
+    CommandRun run = check("log.dirs=" + directory.resolve("data"), options.split(" "));
+
+    assertThat(run.out() + run.err()).contains(message);
+    assertThat(run.status()).isEqualTo(status);
+    assertThat(directory.resolve("data")).doesNotExist();
+  }
+
+  @Test
+  void anUnmountedDiskIsReported() throws IOException {
+    Path used = Files.createDirectories(directory.resolve("a/orders-0")).getParent();
+    Files.writeString(used.resolve("meta.properties"), "version=1\nnode.id=7\ncluster.id=one");
+    CommandRun run = check("log.dirs=" + used + "," + directory.resolve("b"));
+
+    assertThat(run.status()).isEqualTo(1);
+    assertThat(run.err()).contains("If a disk is not mounted");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "FileConfigProvider, NoSuchFileException: absent.properties",
+    "AbsentProvider, ClassNotFoundException"
+  })
+  void aFailingConfigProviderPrintsNoStackTrace(String provider, String cause) throws IOException {
+    CommandRun run =
+        check(
+            """
+            config.providers=file
+            config.providers.file.class=org.apache.kafka.common.config.provider.%s
+            num.partitions=${file:absent.properties:partitions}
+            """
+                .formatted(provider));
+
+    assertThat(run.status()).isEqualTo(2);
+    assertThat(run.err()).contains(cause).doesNotContain("\tat ");
   }
 
   @ParameterizedTest

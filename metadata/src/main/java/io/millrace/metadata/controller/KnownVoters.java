@@ -35,9 +35,11 @@ public final class KnownVoters implements ControllerLocator {
 
   /// Whether a node is a voter. True for every node while the voters are unknown.
   public boolean mayBeVoter(int nodeId) {
-    ListenerName listener = ListenerName.normalised(listenerName);
-    int leader = raft.client().leaderAndEpoch().leaderId().orElse(-1);
-    return raft.client().voterNode(nodeId, listener).isPresent()
-        || raft.client().voterNode(leader, listener).isEmpty();
+    return isVoter(nodeId) || !isVoter(raft.client().leaderAndEpoch().leaderId().orElse(-1));
+  }
+
+  /// Whether a node is known to be a voter.
+  public boolean isVoter(int nodeId) {
+    return raft.client().voterNode(nodeId, ListenerName.normalised(listenerName)).isPresent();
   }
 }

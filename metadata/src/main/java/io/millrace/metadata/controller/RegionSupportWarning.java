@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Warns if region settings are in effect while some nodes ignore them. The controller cannot
-/// reject the two causes: a static setting, and a node that was rolled back.
+/// reject the two causes: its own static setting, and a node that was rolled back.
 public final class RegionSupportWarning implements ImageListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(RegionSupportWarning.class);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -75,10 +76,18 @@ public final class DirectoryChecks {
     return checks.problems;
   }
 
-  /// Violations of rules 1 and 2. Reads no log, so a node may be running on the directories.
-  public static List<String> identityProblems(Disk disk, FormatRequest request) {
+  /// The problems that a start finds without reading a log. A node may run on the directories.
+  ///
+  /// @param hasOptions whether any format option is given. If not, an unformatted node passes,
+  ///   because its first start may still add them.
+  public static List<String> dryRun(
+      Disk disk, FormatRequest request, boolean hasOptions, Supplier<Uuid> newId) {
     DirectoryChecks checks = new DirectoryChecks(disk, request);
     checks.owners();
+    if (checks.problems.isEmpty()
+        && (hasOptions || checks.scans.stream().anyMatch(DirectoryScan::isFormatted))) {
+      FormatPlan.decide(request, checks.scans, checks.problems, newId);
+    }
     return checks.problems;
   }
 
