@@ -36,14 +36,16 @@ public record KafkaEnvironment(
           "KAFKA_GC_LOG_OPTS",
           "KAFKA_ENABLE_KRAFT");
 
-  /// A warning for a node that was started without `--from-env`; empty if no variable is set.
+  /// Warnings for a node that was started without `--from-env`; empty if no variable is set.
   public static List<String> unusedWarning(Map<String, String> environment) {
-    Set<String> names = new Variables(environment).remaining().keySet();
-    return names.isEmpty()
-        ? List.of()
-        : List.of(
-            "These environment variables are ignored without `start --from-env`: "
-                + String.join(", ", names));
+    Variables variables = new Variables(environment);
+    List<String> warnings = new ArrayList<>(variables.warnings());
+    if (!variables.remaining().isEmpty()) {
+      warnings.add(
+          "These environment variables are ignored without `start --from-env`: "
+              + String.join(", ", variables.remaining().keySet()));
+    }
+    return warnings;
   }
 
   /// @param file the settings of the configuration file, which variables override
@@ -54,9 +56,6 @@ public record KafkaEnvironment(
     Set<String> names = variables.remaining().keySet();
     boolean bitnami =
         names.stream().anyMatch(name -> name.startsWith(SettingVariables.BITNAMI_PREFIX));
-    List<String> unsupported =
-        names.stream().filter(name -> name.matches("KAFKA_(JMX|LOG4J|TOOLS_LOG4J)_.*")).toList();
-    unsupported.forEach(names::remove);
     names.removeAll(HANDLED);
 
     String clusterId = null;
@@ -76,14 +75,7 @@ public record KafkaEnvironment(
       tls.apply(properties);
     }
     List<ScramUser> users = sasl.apply(properties);
-
-    List<String> warnings = new ArrayList<>();
-    if (!unsupported.isEmpty()) {
-      warnings.add(
-          "These variables configure JMX or Log4j, and have no effect: "
-              + String.join(", ", unsupported));
-    }
-    return new KafkaEnvironment(properties, clusterId, controllers, users, warnings);
+    return new KafkaEnvironment(properties, clusterId, controllers, users, variables.warnings());
   }
 
   /// The cluster id for a node without one; empty if it has data, since that may have another id.

@@ -5,22 +5,48 @@ import io.millrace.cli.input.TextFile;
 import io.millrace.cli.input.TextInput;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /// The `KAFKA_*` variables and `CLUSTER_ID`. Variables with a special meaning are taken out one by
 /// one; those that remain are broker settings.
 final class Variables {
+  /// Options of Kafka's start scripts and images that have no equivalent.
+  private static final Pattern UNSUPPORTED =
+      Pattern.compile(
+          "KAFKA_(JMX|LOG4J|TOOLS_LOG4J)_.*|JMX_(PORT|HOSTNAME|OPTS)|LOG_DIR|GC_LOG_ENABLED"
+              + "|EXTRA_ARGS|KAFKA_DEBUG|JAVA_DEBUG_(PORT|OPTS)|DEBUG_SUSPEND_FLAG"
+              + "|(BROKER_ID|HOSTNAME|PORT|RACK)_COMMAND");
+
   private final SortedMap<String, String> remaining = new TreeMap<>();
+  private final SortedSet<String> unsupported = new TreeSet<>();
 
   Variables(Map<String, String> environment) {
     environment.forEach((name, value) -> {
-      if (name.equals("CLUSTER_ID") || (name.startsWith("KAFKA_") && !isUnrelated(name, value))) {
+      if (UNSUPPORTED.matcher(name).matches()) {
+        if (!value.isBlank() && !isUnrelated(name, value)) {
+          unsupported.add(name);
+        }
+      } else if (name.equals("CLUSTER_ID")
+          || (name.startsWith("KAFKA_") && !isUnrelated(name, value))) {
         remaining.put(name, value);
       }
     });
+  }
+
+  /// Names the unsupported variables; empty if none is set.
+  List<String> warnings() {
+    return unsupported.isEmpty()
+        ? List.of()
+        : List.of(
+            "These variables of Kafka's scripts have no effect (see docs/containers.md): "
+                + String.join(", ", unsupported));
   }
 
   /// Kubernetes injects variables for each service, such as `kafka` or `kafka-ui`.

@@ -80,6 +80,17 @@ class KafkaEnvironmentTest {
     assertThat(environment.warnings()).singleElement().asString().endsWith(": KAFKA_JMX_PORT");
   }
 
+  @ParameterizedTest
+  @CsvSource({"JMX_PORT", "KAFKA_JMX_OPTS", "LOG_DIR", "EXTRA_ARGS", "BROKER_ID_COMMAND"})
+  void anUnsupportedVariableIsNamedWithAndWithoutFromEnv(String name) {
+    assertThat(read(name + "=1").warnings())
+        .isEqualTo(KafkaEnvironment.unusedWarning(Map.of(name, "1")))
+        .singleElement()
+        .asString()
+        .endsWith(": " + name);
+    assertThat(read(name + "=").warnings()).isEmpty();
+  }
+
   @Test
   void theWarningHasNamesButNoValues() {
     assertThat(KafkaEnvironment.unusedWarning(Map.of("KAFKA_HOME", "/opt", "PATH", "/bin")))
