@@ -21,7 +21,7 @@ final class Prices {
   @Option(names = "--transfer-price", paramLabel = "N", description = "Per GB between zones.")
   @Nullable Double transfer;
 
-  /// The monthly cost of each item that has a price, and the total if all have one.
+  /// The monthly cost of each item that has a price, and the total if all used items have one.
   Map<String, Double> monthly(Sizing sizing) {
     double diskTb = sizing.nodes() * sizing.hardware().capacity(Resource.DISK_SPACE) / 1e12;
     Map<String, Double> costs = new LinkedHashMap<>();
@@ -29,7 +29,10 @@ final class Prices {
     add(costs, "disks", disk, diskTb);
     add(costs, "store", store, sizing.storeBytes() / 1e12);
     add(costs, "transfer", transfer, sizing.crossZoneBytesPerSecond() * SECONDS_PER_MONTH / 1e9);
-    if (node != null && disk != null && store != null && transfer != null) {
+    if (node != null
+        && disk != null
+        && (store != null || sizing.storeBytes() == 0)
+        && (transfer != null || sizing.crossZoneBytesPerSecond() == 0)) {
       costs.put("total", costs.values().stream().mapToDouble(Double::doubleValue).sum());
     }
     return costs;

@@ -45,10 +45,11 @@ class SizeCommandTest {
   }
 
   @Test
-  void aTotalNeedsEveryPrice() throws IOException {
+  void aTotalNeedsThePriceOfEachUsedItem() throws IOException {
     assertThat(untiered("--node-price 100").path("monthly_cost")).hasToString("{\"nodes\":7800.0}");
-    assertThat(size("--node-price 100 --disk-price 10 --store-price 20 --transfer-price 0").out())
-        .contains("total: 31,200");
+    assertThat(size("--node-price 100 --disk-price 10 --transfer-price 0").out())
+        .contains("total: 31,200")
+        .containsOnlyOnce("total: ");
   }
 
   @ParameterizedTest
