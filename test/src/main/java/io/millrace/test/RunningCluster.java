@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
 final class RunningCluster implements AutoCloseable {
   private static final Pattern BOOTSTRAP = Pattern.compile("\"bootstrap\":\"([^\"]+)\"");
 
+  /// The defaults suit a terminal, and are too short for a busy build machine.
+  private static final String TIMEOUT = "--timeout=180";
+
   /// Waits for the end of its input, so it also cleans up after this JVM has been killed.
   private static final String CLEANUP =
       """
@@ -45,7 +48,7 @@ final class RunningCluster implements AutoCloseable {
 
   void start(List<String> options) {
     List<String> arguments = new ArrayList<>(List.of("cluster", "start", "--dir", directory));
-    arguments.add("--json");
+    arguments.addAll(List.of("--json", TIMEOUT));
     arguments.addAll(options);
     String output = run(arguments);
     Matcher bootstrap = BOOTSTRAP.matcher(output);
@@ -62,7 +65,14 @@ final class RunningCluster implements AutoCloseable {
   void createTopic(String name, int partitions) {
     run(
         List.of(
-            "topic", "create", "-b", bootstrapServers, "--partitions=" + partitions, "--", name));
+            "topic",
+            "create",
+            TIMEOUT,
+            "-b",
+            bootstrapServers,
+            "--partitions=" + partitions,
+            "--",
+            name));
   }
 
   void control(String action, int node) {
@@ -79,7 +89,7 @@ final class RunningCluster implements AutoCloseable {
     cleanup.onExit().join();
   }
 
-  /// Every command ends within its default timeout.
+  /// Every command ends within its timeout.
   private String run(List<String> arguments) {
     List<String> command = new ArrayList<>(arguments);
     command.add(0, launcher);
