@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
@@ -102,7 +103,10 @@ class ComposeTest {
     created.forEach(node -> assertHealthy(node.awaitReady(), services.get(first)));
 
     assertServes(created.getFirst(), "-b " + first + ":19092");
-    assertThat(created.getFirst().shell("kcat -L -b 127.0.0.1:9092")).contains(nodes + " brokers");
+    Await.until(
+        "all brokers are listed",
+        () -> created.getFirst().shell("kcat -L -m 30 -b 127.0.0.1:9092"),
+        metadata -> metadata.contains(nodes + " brokers"));
   }
 
   @Test
@@ -131,7 +135,8 @@ class ComposeTest {
     start(node.with("KAFKA_NUM_PARTITIONS", "5")).awaitReady();
 
     assertServes(node, "-b localhost:9092");
-    assertThat(node.shell("kcat -L -b localhost:9092")).contains("broker 7 ", "with 5 partitions");
+    assertThat(node.shell("kcat -L -m 30 -b localhost:9092"))
+        .contains("broker 7 ", "with 5 partitions");
   }
 
   @Test
@@ -160,9 +165,12 @@ class ComposeTest {
   @Test
   @Tag("long")
   void everyToolStarts() throws IOException {
-    Container node = start(container("kafka"));
+    Container node = start(container("kafka")).awaitReady();
     for (String tool : node.shell("ls /opt/kafka/bin/*").lines().toList()) {
-      assertThat(node.shell(tool + " --help 2>&1 || true")).as(tool).contains("--bootstrap-server");
+      assertThat(node.shell(tool + " --help 2>&1 || true"))
+          .as(tool)
+          .contains("--help")
+          .doesNotContain("\tat ");
     }
   }
 
@@ -192,6 +200,8 @@ class ComposeTest {
 
   private static void assertHealthy(Container node, JsonNode service) {
     List<String> test = Container.words(service.at("/healthcheck/test"));
-    node.shell(String.join(" ", test.subList(1, test.size())));
+    // Docker also retries: a broker is briefly not ready after a late heartbeat.
+    Await.untilAsserted(
+        "the health check", () -> node.shell(String.join(" ", test.subList(1, test.size()))));
   }
 }

@@ -68,6 +68,7 @@ final class ControlPlane implements AutoCloseable {
     return host.inside(Program.ofSystem(name, packageName, arguments.toArray(String[]::new)))
         .in(directory)
         .with("HOME", directory.toString())
+        .with("GOGC", "400")
         .with("KUBECONFIG", "kubeconfig")
         .with("no_proxy", "*")
         .with("NO_PROXY", "*");

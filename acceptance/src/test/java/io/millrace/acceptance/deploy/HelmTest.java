@@ -33,6 +33,7 @@ class HelmTest {
   private final Kubelet kubelet = new Kubelet(api, image, network);
   private String release = "kafka";
   private String client = "-b localhost";
+  private boolean installed;
 
   @BeforeAll
   static void startControlPlane() throws IOException {
@@ -49,6 +50,9 @@ class HelmTest {
 
   @AfterEach
   void removeRelease() {
+    if (!installed) {
+      return;
+    }
     kubelet.close();
     api.helm("uninstall", release, "--ignore-not-found").expectSuccess();
     Await.untilTrue(
@@ -71,12 +75,13 @@ class HelmTest {
   void aClusterKeepsItsRecordsThroughARollAndAScaleOut() {
     installWithRecords(
         "racks.enabled=true,external.enabled=true,external.allowUnauthenticated=true");
-    assertThat(broker(1).shell("kcat -L -b localhost:9094")).contains(Network.GATEWAY + ":30094");
+    assertThat(broker(1).shell("kcat -L -m 30 -b localhost:9094"))
+        .contains(Network.GATEWAY + ":30094");
 
     List<String> stopped = new ArrayList<>();
     kubelet.beforeStop =
         pod -> {
-          assertThat(kubelet.container(pod).shell("kcat -L -b localhost -t orders"))
+          assertThat(kubelet.container(pod).shell("kcat -L -m 30 -b localhost -t orders"))
               .containsPattern("(?s)(isrs: \\d,\\d,\\d.*){3}");
           stopped.add(pod);
         };
@@ -121,7 +126,7 @@ class HelmTest {
     kubelet.until(
         "the hook refuses",
         () -> waiting.shell("cat /tmp/pre-stop.log || true").contains("orders"));
-    waiting.shell("echo more | kcat -P -b localhost -t orders -X acks=all");
+    waiting.shell("echo more | kcat -P -m 30 -b localhost -t orders -X acks=all");
 
     api.helm("uninstall", release).expectSuccess();
     network.resolve("wait-nodes.streams.svc.cluster.local", null);
@@ -200,14 +205,17 @@ class HelmTest {
   }
 
   private Program.Ended upgrade(String values) {
-    return api.helm(
-        "upgrade",
-        "--install",
-        "--reuse-values",
-        release,
-        CHART,
-        "--set",
-        "image.repository=millrace," + values);
+    Program.Ended ended =
+        api.helm(
+            "upgrade",
+            "--install",
+            "--reuse-values",
+            release,
+            CHART,
+            "--set",
+            "image.repository=millrace," + values);
+    installed |= ended.exitCode() == 0;
+    return ended;
   }
 
   private void apply(String values) {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /// Takes the place of the scheduler and the kubelets. It works only while a test waits in [#until].
 final class Kubelet implements AutoCloseable {
   private static final String PODS = ControlPlane.NAMESPACE + "/pods/";
-  private static final Duration PERIOD = Duration.ofMillis(700);
+  private static final Duration PERIOD = Duration.ofSeconds(1);
 
   /// Pods that are not started for now.
   final Set<String> pending = new HashSet<>();
@@ -30,7 +30,6 @@ final class Kubelet implements AutoCloseable {
   private final Network network;
   private final Map<String, Pod> running = new TreeMap<>();
   private final Map<String, Path> claims = new HashMap<>();
-  private long nextSyncNanos = System.nanoTime();
 
   Kubelet(ControlPlane api, Image image, Network network) {
     this.api = api;
@@ -75,24 +74,22 @@ final class Kubelet implements AutoCloseable {
         });
   }
 
+  /// A roll restarts the pods one by one, so the deadline grows with their number.
   void until(String what, Callable<Boolean> condition) {
+    Duration patience = Duration.ofMinutes(3 + running.size());
     try {
-      Await.until(what, Duration.ofMinutes(3), () -> syncIfDue() && condition.call(), held -> held);
+      Await.until(what, patience, PERIOD, () -> syncAndTest(condition), held -> held);
     } catch (AssertionError e) {
       running.forEach((name, pod) -> System.err.println(name + ":\n" + pod.container().log()));
       throw e;
     }
   }
 
-  private boolean syncIfDue() throws IOException {
-    if (System.nanoTime() - nextSyncNanos < 0) {
-      return false;
-    }
+  private boolean syncAndTest(Callable<Boolean> condition) throws Exception {
     for (JsonNode manifest : api.get(PODS).get("items")) {
       sync(manifest.at("/metadata/name").asText(), manifest);
     }
-    nextSyncNanos = System.nanoTime() + PERIOD.toNanos();
-    return true;
+    return condition.call();
   }
 
   private void sync(String name, JsonNode manifest) throws IOException {

@@ -105,11 +105,10 @@ class LauncherTest {
         .with("KAFKA_LISTENERS", "PLAINTEXT://127.0.0.1:" + port + ",CONTROLLER://127.0.0.1:0");
   }
 
-  /// Needs an x86-64 machine.
+  /// Needs an x86-64 machine, and the cache that the build makes.
   @Test
   @Tag("long")
   void theAotCacheWorksOnAnOlderProcessor() throws IOException {
-    Millrace.command("aot-cache").with("MILLRACE_AOT", "on").run().expectSuccess();
     Program.ofSystem("qemu-x86_64-static", "qemu-user-static", "--version").run().expectSuccess();
     Path jdk = Path.of(System.getProperty("java.home"));
     Path emulated = Files.createDirectories(directory.resolve("jdk/bin")).getParent();
@@ -134,6 +133,8 @@ class LauncherTest {
           Duration.ofMinutes(3),
           node::err,
           log -> log.contains("ready on") || !node.isAlive());
+      assertThat(node.err()).contains("ready on");
+      assertThat(node.handle().info().commandLine().orElseThrow()).contains("-XX:AOTCache=");
       node.terminate().awaitEnd(Await.PATIENCE).expectSuccess();
     }
   }

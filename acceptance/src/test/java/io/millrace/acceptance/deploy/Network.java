@@ -19,7 +19,7 @@ final class Network implements AutoCloseable {
   static final String GATEWAY = "10.77.0.1";
 
   /// Namespaces that a killed test run leaves behind expire.
-  private static final String HOLD = "ip link set lo up && echo up && exec sleep 1200";
+  private static final String HOLD = "ip link set lo up && echo up && exec sleep 3600";
 
   private final Path directory = Suite.scratchDirectory("network");
   private final Map<String, String> addresses = new TreeMap<>();

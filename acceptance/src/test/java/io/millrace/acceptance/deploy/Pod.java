@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /// Runs the command, variables, volumes, probes and stop hook of a pod's specification.
 final class Pod implements AutoCloseable {
@@ -20,6 +21,7 @@ final class Pod implements AutoCloseable {
   private final Container container;
   private Program.Running preStop;
   private boolean started;
+  private long readyUntilNanos = System.nanoTime();
 
   /// @param claim the directory of its persistent volume
   Pod(ControlPlane api, Image image, Network network, JsonNode manifest, Path claim)
@@ -33,7 +35,8 @@ final class Pod implements AutoCloseable {
     String domain = service + ".streams.svc.cluster.local";
     host = network.add(manifest.at("/spec/hostname").asText() + "." + domain);
     network.resolve(domain, host.address());
-    container = new Container(image, network, host);
+    // Mount points would otherwise remain in the shared root, where the next pod finds them.
+    container = new Container(image, network, host).mount(image.newVolume(), "/mnt");
     setVariables();
     Map<JsonNode, Path> volumes = new HashMap<>();
     for (JsonNode volume : manifest.at("/spec/volumes")) {
@@ -100,7 +103,15 @@ final class Pod implements AutoCloseable {
       started = true;
       assertThat(probe("livenessProbe")).isTrue();
     }
-    return started && probe("readinessProbe");
+    if (System.nanoTime() - readyUntilNanos < 0) {
+      return true;
+    }
+    boolean ready = started && probe("readinessProbe");
+    if (ready) {
+      long period = spec.at("/readinessProbe/periodSeconds").asLong();
+      readyUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(period);
+    }
+    return ready;
   }
 
   private boolean probe(String name) {
