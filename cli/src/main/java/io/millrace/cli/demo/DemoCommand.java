@@ -1,6 +1,5 @@
 package io.millrace.cli.demo;
 
-import io.millrace.admin.plot.Page;
 import io.millrace.cli.cluster.LocalCluster;
 import io.millrace.cli.cluster.NodeFigures;
 import io.millrace.cli.command.CommandFailure;
@@ -62,12 +61,7 @@ public final class DemoCommand implements Callable<Integer> {
       description = "A property of every node. Repeatable.")
   List<String> assignments = List.of();
 
-  @Option(
-      names = "--html",
-      paramLabel = "FILE",
-      description = "Also write a self-contained HTML page with plots.")
-  @Nullable Path html;
-
+  @Mixin HtmlOption html = new HtmlOption();
   @Mixin JsonOption json = new JsonOption();
 
   public DemoCommand(Console console) {
@@ -80,10 +74,7 @@ public final class DemoCommand implements Callable<Integer> {
     if (ordersPerSecond < 1) {
       throw CommandFailure.usage("--orders-per-second " + ordersPerSecond, "allowed: 1 or more");
     }
-    String refusal = html == null ? "" : Page.refusal(html);
-    if (!refusal.isEmpty()) {
-      throw CommandFailure.usage("--html " + html + ": " + refusal, "name another file");
-    }
+    html.validate();
     Path at =
         directory == null
             ? Files.createTempDirectory("millrace-demo")
@@ -128,9 +119,8 @@ public final class DemoCommand implements Callable<Integer> {
       boolean sound = judge(cluster.figures());
       report(outcomes, ledger);
       boolean clean = sound && ledger.verdict().isClean();
-      if (html != null) {
-        DemoPage.of(account(ledger.verdict()), clean, outcomes, story.timeline()).write(html);
-      }
+      html.maybeWrite(
+          () -> DemoPage.of(account(ledger.verdict()), clean, outcomes, story.timeline()));
       return clean;
     } finally {
       topic.close();

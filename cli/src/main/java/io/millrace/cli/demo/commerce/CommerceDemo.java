@@ -1,12 +1,12 @@
 package io.millrace.cli.demo.commerce;
 
-import io.millrace.admin.plot.Page;
 import io.millrace.admin.text.ShellWords;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
+import io.millrace.cli.demo.HtmlOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,12 +60,7 @@ public final class CommerceDemo implements Callable<Integer> {
   @Option(names = "--stop", description = "Stop the processes that --keep has left in --dir.")
   boolean stop;
 
-  @Option(
-      names = "--html",
-      paramLabel = "FILE",
-      description = "Also write a self-contained HTML page with plots.")
-  @Nullable Path html;
-
+  @Mixin HtmlOption html = new HtmlOption();
   @Mixin JsonOption json = new JsonOption();
 
   public CommerceDemo(Console console) {
@@ -78,10 +73,7 @@ public final class CommerceDemo implements Callable<Integer> {
     if (seconds < 1 || ordersPerSecond < 1) {
       throw CommandFailure.usage("--seconds and --orders-per-second must be 1 or more", "");
     }
-    String refusal = html == null ? "" : Page.refusal(html);
-    if (!refusal.isEmpty()) {
-      throw CommandFailure.usage("--html " + html + ": " + refusal, "name another file");
-    }
+    html.validate();
     try {
       return stop ? stopKept() : run();
     } catch (IOException e) {
@@ -114,9 +106,7 @@ public final class CommerceDemo implements Callable<Integer> {
     } else {
       result.lines().forEach(console::line);
     }
-    if (html != null) {
-      result.page().write(html);
-    }
+    html.maybeWrite(result::page);
 
     if (keep) {
       deployment.startCheckout();
