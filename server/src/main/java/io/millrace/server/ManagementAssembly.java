@@ -4,7 +4,7 @@ import io.millrace.admin.api.OpenApi;
 import io.millrace.admin.group.LagReport;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
-import io.millrace.admin.report.ConnectFailure;
+import io.millrace.admin.report.ConnectReport;
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.metadata.QuorumNode;
@@ -134,7 +134,7 @@ final class ManagementAssembly {
     Features.ALL.forEach(feature -> feature.registerRemoteOperations(registry));
     registry.remote(BrokerReports.CORRUPT);
     registry.remote(BrokerReports.MISSING_LOGS);
-    registry.remote(ConnectFailure.OPERATION);
+    registry.remote(ConnectReport.OPERATION);
     registry.remote(BrokerReports.AUDIT_CHANGES);
     var hot = new HotPartitions(world, nodeId, peers, () -> TopicTable.EMPTY, image, loop);
     new HotKeyOperations(hot, fanOut(HOT_TOPICS_TIMEOUT_MS), image).register(registry);
@@ -148,9 +148,10 @@ final class ManagementAssembly {
     traffic.register(registry);
     health.register(registry);
     access.register(registry);
-    new ConnectReports(partitions, image, world.workers()).register(registry);
     new PartitionReports(partitions, sessions, image).register(registry);
-    new GroupReports(partitions, broker.coordinators().groups()::groups, loop).register(registry);
+    var groups = new GroupReports(partitions, broker.coordinators().groups()::groups, loop);
+    groups.register(registry);
+    new ConnectReports(partitions, groups, image, world.workers()).register(registry);
     broker.features().forEach(feature -> feature.registerOperations(registry));
     new AuditReports(world, nodeId, AuditSettings.of(configs.node().values().originals()).file())
         .register(registry);

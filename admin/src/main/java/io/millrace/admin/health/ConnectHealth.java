@@ -3,35 +3,59 @@ package io.millrace.admin.health;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.report.ConnectFailure;
+import io.millrace.admin.report.ConnectReport;
 import io.millrace.admin.text.ShellWords;
+import java.util.Collection;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 
-/// Reports failed Kafka Connect connectors and tasks. Connect never restarts them by itself.
+/// Reports failed Kafka Connect connectors and tasks, which Connect never restarts by itself, and
+/// connectors without workers.
 final class ConnectHealth {
   private ConnectHealth() {}
 
   static FeatureCheck<?, ?> check() {
     return new FeatureCheck<>(
-        "connect", ConnectFailure.OPERATION, new Operation.NoParameters(), ConnectHealth::problems);
+        "connect", ConnectReport.OPERATION, new Operation.NoParameters(), ConnectHealth::problems);
   }
 
-  private static List<Problem> problems(ClusterReport<List<ConnectFailure>> report) {
-    List<Problem> problems =
-        report.brokers().values().stream()
-            .flatMap(List::stream)
-            .map(ConnectHealth::problem)
-            .toList();
-    report
-        .unavailable()
-        .forEach((broker, reason) -> {
-          // A fenced broker leads no partition. Any other missing report marks the check as
-          // skipped.
-          if (problems.isEmpty() && !reason.contains("fenced")) {
-            throw new BrokerNotAvailableException("broker " + broker + ": " + reason);
-          }
-        });
-    return problems;
+  static List<Problem> problems(ClusterReport<ConnectReport> report) {
+    Collection<ConnectReport> reports = report.brokers().values();
+    List<Problem> failures =
+        reports.stream().flatMap(it -> it.failures().stream()).map(ConnectHealth::problem).toList();
+    for (var missing : report.unavailable().entrySet()) {
+      // A fenced broker leads no partition. Any other might know of failures, or of workers.
+      if (!missing.getValue().contains("fenced")) {
+        if (failures.isEmpty()) {
+          throw new BrokerNotAvailableException(
+              "broker " + missing.getKey() + ": " + missing.getValue());
+        }
+        return failures;
+      }
+    }
+    return Stream.concat(withoutWorkers(reports), failures.stream()).toList();
+  }
+
+  private static Stream<Problem> withoutWorkers(Collection<ConnectReport> reports) {
+    return reports.stream()
+        .flatMap(it -> it.activePartitions().stream())
+        .filter(partition ->
+            reports.stream()
+                .noneMatch(
+                    it -> it.otherWorkers() || it.topicsWithWorkers().contains(partition.topic())))
+        .collect(Collectors.groupingBy(TopicPartition::topic, TreeMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .map(partitions ->
+            Problem.of(
+                    ProblemKind.CONNECT_NO_WORKERS,
+                    "no Connect worker is running for the connectors in a status topic",
+                    "start one: millrace connect start")
+                .on(partitions));
   }
 
   private static Problem problem(ConnectFailure failure) {

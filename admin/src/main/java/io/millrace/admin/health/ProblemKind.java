@@ -21,6 +21,7 @@ public enum ProblemKind {
   REGION_DURABILITY(Impact.ADVISORY, Visibility.PUBLIC),
   REGION_NAME(Impact.ADVISORY, Visibility.PUBLIC),
   CONNECT_FAILED(Impact.ADVISORY, Visibility.CLUSTER),
+  CONNECT_NO_WORKERS(Impact.ADVISORY, Visibility.CLUSTER),
   DISK_FAILED(Impact.DEGRADED, Visibility.CLUSTER),
   LOG_MISSING(Impact.OUTAGE, Visibility.CLUSTER),
   DISK_FULL(Impact.OUTAGE, Visibility.CLUSTER),

@@ -42,7 +42,8 @@ class ConnectHealthTest {
         {"status-task-malformed-0", "{"},
         {"status-connector-broken", FAILED},
         {"status-task-restarted-0", "{\"state\": \"RUNNING\"}"},
-        {"status-connector-deleted", null}
+        {"status-connector-deleted", null},
+        {"status-connector-restarted", "{\"state\": \"RUNNING\"}"}
       };
       for (String[] record : records) {
         producer.send(new ProducerRecord<>(TOPIC, record[0], record[1])).get();
@@ -52,7 +53,8 @@ class ConnectHealthTest {
         assertThat(report.toString())
             .contains(
                 "12 of connector eu-1 failed on w:8083 (Root: no Detail: why)",
-                "connect restart broken --failed")
+                "connect restart broken --failed",
+                "Connect worker is running for")
             .doesNotContain("restarted", "deleted", "malformed");
       }
     }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -34,9 +35,13 @@ public record GroupReports(
     registry.perBroker(BrokerReports.GROUPS, _ -> report(), GroupReports::visible);
   }
 
-  /// Reads one shard at a time, so that their loops serve clients in between.
   private CompletionStage<List<CoordinatedGroup>> report() {
-    List<CoordinatedGroup> groups = new ArrayList<>();
+    return collect(GroupReports::add);
+  }
+
+  /// Reads one shard at a time, so that their loops serve clients in between.
+  <T> CompletionStage<List<T>> collect(BiConsumer<List<T>, GroupView> add) {
+    List<T> groups = new ArrayList<>();
     CompletionStage<?> read = CompletableFuture.completedFuture(groups);
     HostedTopic offsets = partitions.table().topic(Topic.GROUP_METADATA_TOPIC_NAME);
     for (int i = 0; offsets != null && i < offsets.bound(); i++) {
@@ -44,7 +49,7 @@ public record GroupReports(
       if (partition != null && partition.isLeader()) {
         read =
             read.thenCompose(_ -> shard.apply(partition.topicPartition()))
-                .thenAcceptAsync(views -> views.forEach(view -> add(groups, view)), loop);
+                .thenAcceptAsync(views -> views.forEach(view -> add.accept(groups, view)), loop);
       }
     }
     return read.thenApply(_ -> groups);

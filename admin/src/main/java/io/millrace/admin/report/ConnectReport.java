@@ -1,0 +1,42 @@
+package io.millrace.admin.report;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.Operation;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+
+/// The state of Kafka Connect, from the status partitions and the groups of one broker.
+///
+/// @param activePartitions status partitions with a connector that should be running
+/// @param topicsWithWorkers the status topics of worker groups that have members
+/// @param otherWorkers whether there is also such a group whose status topic is unknown
+public record ConnectReport(
+    List<ConnectFailure> failures,
+    List<TopicPartition> activePartitions,
+    List<String> topicsWithWorkers,
+    boolean otherWorkers) {
+  public static final ConnectReport EMPTY =
+      new ConnectReport(List.of(), List.of(), List.of(), false);
+
+  public static final Operation<Operation.NoParameters, ClusterReport<ConnectReport>> OPERATION =
+      Operation.status(
+          "connect-status",
+          "Failed Kafka Connect connectors and tasks, and whether workers are running.",
+          Operation.NoParameters.class,
+          new TypeReference<>() {});
+
+  /// The prefix that `millrace connect start` gives to the internal topics of a worker group.
+  public static String topicPrefix(String group) {
+    return ConnectFailure.isStatusTopic(group + "-status") ? group : group + "-connect";
+  }
+
+  public ConnectReport restrictedTo(Predicate<String> topics) {
+    return new ConnectReport(
+        failures.stream().filter(it -> topics.test(it.statusPartition().topic())).toList(),
+        activePartitions.stream().filter(it -> topics.test(it.topic())).toList(),
+        topicsWithWorkers.stream().filter(topics).toList(),
+        otherWorkers);
+  }
+}

@@ -1,0 +1,37 @@
+package io.millrace.admin.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.report.ConnectReport;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+/// Broker 1 leads the status topics of two Connect clusters, and broker 2 coordinates their groups.
+class ConnectWorkersTest {
+  private static final TopicPartition A = new TopicPartition("a-connect-status", 0);
+  private static final TopicPartition B = new TopicPartition("b-connect-status", 0);
+
+  private final ClusterReport<ConnectReport> report =
+      ClusterReport.of(1, new ConnectReport(List.of(), List.of(A, B), List.of(), false));
+
+  @Test
+  void reportsOnlyTheClusterWithoutWorkers() {
+    report.brokers().put(2, new ConnectReport(List.of(), List.of(), List.of(A.topic()), false));
+    assertThat(ConnectHealth.problems(report)).flatMap(Problem::partitions).containsExactly(B);
+  }
+
+  @Test
+  void workersWithAnUnknownTopicMayServeAnyCluster() {
+    report.brokers().put(2, new ConnectReport(List.of(), List.of(), List.of(), true));
+    assertThat(ConnectHealth.problems(report)).isEmpty();
+  }
+
+  @Test
+  void isSkippedWithoutTheCoordinator() {
+    report.unavailable().put(2, "timed out");
+    assertThatThrownBy(() -> ConnectHealth.problems(report)).hasMessage("broker 2: timed out");
+  }
+}
