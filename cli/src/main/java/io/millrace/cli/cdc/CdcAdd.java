@@ -80,15 +80,11 @@ final class CdcAdd extends RestCommand {
   List<String> assignments = List.of();
 
   @Option(
-      names = "--resume",
-      description = "Continue from the slot that `cdc remove --keep-slot` has left.")
-  boolean resume;
-
-  @Option(
       names = {"--check", "--dry-run"},
       description = "Only run the preflight.")
   boolean checkOnly;
 
+  @Mixin StartPosition position = new StartPosition();
   @Mixin DatabaseOptions source = new DatabaseOptions();
   @Mixin ClientOptions client = new ClientOptions();
 
@@ -109,12 +105,13 @@ final class CdcAdd extends RestCommand {
     if (partitions < 1 && partitions != -1) {
       throw CommandFailure.usage("--partitions " + partitions, "allowed: 1 or more");
     }
+    position.validate();
     DatabaseUrl url = source.withPassword(console, DatabaseUrl.parse(address));
     String connector = connectorName(url);
     try (Database database = source.open(console, url, timeout())) {
       var selected =
           new TableSelector(database.tables()).select(outbox == null ? tables : List.of(outbox));
-      var capture = new Capture(connector, selected, outbox != null, resume);
+      var capture = new Capture(connector, selected, outbox != null, position.resume);
       List<Finding> findings = database.preflight(capture);
       findings.forEach(finding -> print(ApiJson.toMap(finding), finding.lines()));
       if (findings.stream().anyMatch(Finding::isError)) {
@@ -174,7 +171,8 @@ final class CdcAdd extends RestCommand {
       store.write(secrets);
     }
     try {
-      connect.create(capture.name(), config);
+      connect.createStopped(capture.name(), config);
+      position.apply(console, connect, capture.name());
     } catch (CommandFailure e) {
       // After any other failure, such as a time-out, the connector may exist.
       if (e.exitCode() == ExitCode.USAGE) {
@@ -185,6 +183,7 @@ final class CdcAdd extends RestCommand {
       }
       throw e;
     }
+    connect.send("PUT", ConnectClient.path(capture.name()) + "/resume", null);
     ConnectorStatus status = connect.await(capture.name(), ConnectorStatus.RUNNING);
     if (status.failed()) {
       // The offsets of an earlier capture with this name may refer to a log that is gone.

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -52,11 +53,13 @@ final class DatabaseOptions {
         : url;
   }
 
-  /// The database of an existing connector, with the stored password if the connector refers to it.
+  /// The database of an existing connector, with the stored passwords that it refers to.
   DatabaseUrl ofConnector(Console console, Map<String, String> config, SecretStore secrets)
       throws IOException {
+    Map<String, String> resolved = new TreeMap<>(config);
+    secrets.read().forEach((key, value) -> resolved.replace(key, secrets.reference(key), value));
     DatabaseUrl url =
-        DatabaseUrl.ofConnector(config)
+        DatabaseUrl.ofConnector(resolved)
             .orElseThrow(() ->
                 CommandFailure.usage(
                     config.get("name") + " does not capture PostgreSQL or MariaDB",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.cli.cdc.database.DatabaseUrl;
 import io.millrace.cli.cdc.database.Table;
 import io.millrace.cli.command.CommandFailure;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -65,6 +66,16 @@ class CdcInputTest {
     var config = new TreeMap<>(Map.of("topic.creation.default.cleanup.policy", policy));
     DebeziumConfig.captureTruncate(config);
     assertThat(config).containsEntry("skipped.operations", skipped);
+  }
+
+  @Test
+  void theWorkerGetsAbsolutePathsAndNoTrustStorePassword() {
+    var config =
+        DatabaseUrl.parse("mariadb://a@db/x?trustStore=ca.p12&trustStorePassword=p")
+            .connectorProperties();
+    assertThat(config)
+        .containsEntry("database.ssl.truststore", Path.of("ca.p12").toAbsolutePath().toString());
+    assertThat(DebeziumConfig.secrets(config)).containsOnlyKeys("database.ssl.truststore.password");
   }
 
   @Test

@@ -1,12 +1,14 @@
 package io.millrace.cli.cdc.database;
 
 import io.millrace.cli.command.CommandFailure;
+import java.io.File;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -28,6 +30,9 @@ public record DatabaseUrl(
       Pattern.compile(
           "(?:jdbc:)?(?<scheme>postgres|postgresql|mariadb)://(?:(?<user>[^:/?]*)(?::(?<password>.*))?@)?"
               + "(?<host>[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(?<port>\\d{1,5}))?/(?<database>[^/?]+)(?:\\?(?<query>.+))?");
+
+  private static final Set<String> FILE_PARAMETERS =
+      Set.of("sslrootcert", "sslcert", "sslkey", "trustStore");
 
   public static DatabaseUrl parse(String text) {
     Matcher url = SYNTAX.matcher(text.strip());
@@ -54,6 +59,11 @@ public record DatabaseUrl(
           "supported: user, password, "
               + String.join(", ", new TreeSet<>(engine.parameters.keySet())));
     }
+    // The worker has another working directory.
+    parameters.replaceAll((name, value) ->
+        FILE_PARAMETERS.contains(name) && !value.isEmpty()
+            ? new File(value).getAbsolutePath()
+            : value);
     int port = url.group("port") == null ? engine.defaultPort : Integer.parseInt(url.group("port"));
     if (port < 1 || port > 0xFFFF) {
       throw invalid("the port must be between 1 and 65535");

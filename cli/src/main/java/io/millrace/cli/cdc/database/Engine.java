@@ -22,7 +22,13 @@ public enum Engine {
       "io.debezium.connector.mariadb.MariaDbConnector",
       3306,
       "MYSQL_PWD",
-      Map.of("sslMode", "database.ssl.mode"));
+      Map.of(
+          "sslMode",
+          "database.ssl.mode",
+          "trustStore",
+          "database.ssl.truststore",
+          "trustStorePassword",
+          "database.ssl.truststore.password"));
 
   final String connectorClass;
   final int defaultPort;

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -53,6 +54,14 @@ record MariaDb(Sql sql, String database) implements Database {
     checkVariable("binlog_format", "ROW", findings);
     checkVariable("binlog_row_image", "FULL", findings);
     checkVariable("log_bin_compress", "OFF", findings);
+    checkFilter().ifPresent(findings::add);
+    if (!variable("gtid_slave_pos").isEmpty() && !variable("log_slave_updates").equals("ON")) {
+      findings.add(
+          Finding.warning(
+              "log_slave_updates",
+              "this server is or was a replica, and its binary log omits replicated changes",
+              "-- Add log_slave_updates under [mariadbd] in my.cnf, then restart MariaDB."));
+    }
     checkPrivileges(findings);
     for (Table table : capture.tables()) {
       table.checkName(QUOTE).ifPresent(findings::add);
@@ -74,6 +83,16 @@ record MariaDb(Sql sql, String database) implements Database {
       }
     }
     return findings;
+  }
+
+  /// A disabled log and a missing privilege have their own checks.
+  private Optional<Finding> checkFilter() {
+    String query = "SHOW MASTER STATUS";
+    return sql.isPermitted(query)
+        ? sql.rows(query).stream()
+            .findFirst()
+            .flatMap(row -> new BinlogFilter(row.text(2), row.text(3)).check(database))
+        : Optional.empty();
   }
 
   private void checkVariable(String name, String required, List<Finding> findings) {
@@ -133,6 +152,10 @@ record MariaDb(Sql sql, String database) implements Database {
 
   @Override
   public Lag lag(Map<String, String> config, JsonNode offset) {
+    Optional<Finding> excluded = checkFilter().filter(Finding::isError);
+    if (!database.isEmpty() && excluded.isPresent()) {
+      return Lag.unknown(excluded.get().text());
+    }
     if (offset.isEmpty()) {
       return Lag.unknown(null);
     }

@@ -110,6 +110,17 @@ public final class ConnectClient {
     send("POST", "/connectors", Map.of("name", connector, "config", config));
   }
 
+  /// Creates a connector without tasks, so that its offsets can be inspected first. Needs Connect
+  /// 3.7.
+  public void createStopped(String connector, Map<String, String> config)
+      throws IOException, InterruptedException {
+    send(
+        "POST",
+        "/connectors",
+        Map.of("name", connector, "config", config, "initial_state", ConnectorStatus.STOPPED));
+    await(connector, ConnectorStatus.STOPPED);
+  }
+
   /// Connect applies changes asynchronously. Waits until the connector and its tasks have reached
   /// `state`, or one has failed.
   public ConnectorStatus await(String connector, String state)

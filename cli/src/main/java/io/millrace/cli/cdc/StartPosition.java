@@ -1,0 +1,48 @@
+package io.millrace.cli.cdc;
+
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.connect.rest.ConnectClient;
+import picocli.CommandLine.Option;
+
+/// Where a new capture starts. Connect keeps offsets by name after a connector is deleted, and
+/// Debezium takes no snapshot if it finds some, even those of another database.
+final class StartPosition {
+  @Option(
+      names = "--resume",
+      description = "Continue from the slot and offsets that `cdc remove` has kept.")
+  boolean resume;
+
+  @Option(
+      names = "--drop-offsets",
+      description =
+          "Discard the offsets of an earlier capture with this name, and take a snapshot.")
+  boolean drop;
+
+  void validate() {
+    if (resume && drop) {
+      throw CommandFailure.usage("--resume and --drop-offsets exclude each other", "");
+    }
+  }
+
+  /// Deletes the connector and fails if it has offsets that no option accounts for.
+  ///
+  /// @param connector is stopped, and has never run
+  void apply(Console console, ConnectClient connect, String connector) throws InterruptedException {
+    if (connect.firstOffset(connector).isEmpty()) {
+      if (resume) {
+        console.note("There are no offsets to resume from. Starting with a snapshot.");
+      }
+    } else if (resume) {
+      console.note("Resuming. Tables that the earlier capture did not include get no snapshot.");
+    } else if (drop) {
+      connect.send("DELETE", ConnectClient.path(connector) + "/offsets", null);
+      console.note("Dropped the earlier offsets. Rows that were deleted since then get no event.");
+    } else {
+      connect.send("DELETE", ConnectClient.path(connector), null);
+      throw CommandFailure.usage(
+          "an earlier capture named " + connector + " has left offsets",
+          "continue it with --resume, take a new snapshot with --drop-offsets, or choose another --name");
+    }
+  }
+}
