@@ -62,9 +62,14 @@ public record Jars(Path directory) {
   }
 
   /// A class loader that sees only these jars and the JDK.
-  public ClassLoader newClassLoader() throws IOException {
+  public URLClassLoader newClassLoader() throws IOException {
+    return newClassLoader(List.of());
+  }
+
+  /// @param others are searched after these jars
+  public URLClassLoader newClassLoader(List<Path> others) throws IOException {
     List<URL> urls = new ArrayList<>();
-    for (Path file : files()) {
+    for (Path file : Stream.concat(files().stream(), others.stream()).toList()) {
       urls.add(file.toUri().toURL());
     }
     return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());

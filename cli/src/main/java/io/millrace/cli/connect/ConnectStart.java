@@ -87,6 +87,7 @@ final class ConnectStart extends WorkerCommand {
       var worker =
           ConnectRuntime.start(
               ConnectRuntime.locate(console, runtime),
+              installed,
               WorkerProperties.of(connection, brokers, home, installed, overrides));
       if (!Poll.until(JOIN_TIMEOUT, worker::isReady)) {
         throw CommandFailure.failed(

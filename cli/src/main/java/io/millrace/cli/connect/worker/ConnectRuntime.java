@@ -42,12 +42,13 @@ public final class ConnectRuntime {
   }
 
   /// Starts the worker, which registers its own shutdown hook.
-  public static ConnectRuntime start(Jars jars, Map<String, String> properties) throws IOException {
+  public static ConnectRuntime start(Jars jars, Plugins plugins, Map<String, String> properties)
+      throws IOException {
     System.getProperties()
         .putIfAbsent(
             LOG_CONFIG, String.valueOf(ConnectRuntime.class.getResource("log4j2.properties")));
     System.clearProperty("slf4j.provider");
-    ClassLoader loader = jars.newClassLoader();
+    ClassLoader loader = jars.newClassLoader(plugins.classPath());
     Thread.currentThread().setContextClassLoader(loader);
     try {
       Class<?> main = loader.loadClass(MAIN_CLASS);

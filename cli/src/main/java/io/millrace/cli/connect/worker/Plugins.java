@@ -4,9 +4,11 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Jars;
 import java.io.IOException;
+import java.net.URLClassLoader;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -14,7 +16,9 @@ import java.util.Map;
 ///
 /// @param haveManifests whether all plug-ins are known to have `ServiceLoader` manifests, which
 ///   saves a scan of their classes
-public record Plugins(Path path, boolean haveManifests) {
+/// @param classPath the jars of downloaded REST extensions. In an isolated class loader, they would
+///   have their own copy of JAX-RS, and JAAS would not find their login modules
+public record Plugins(Path path, boolean haveManifests, List<Path> classPath) {
   private static final String DEBEZIUM_VERSION = "3.7.1.Final";
   private static final Map<String, String> ALIASES =
       Map.of(
@@ -51,10 +55,23 @@ public record Plugins(Path path, boolean haveManifests) {
         }
       }
     }
+    List<Path> classPath = new ArrayList<>();
     for (int i = 0; i < plugins.size(); i++) {
       Path target = locate(console, plugins.get(i));
-      Files.createSymbolicLink(path.resolve(i + "-" + target.getFileName()), target);
+      if (Jars.isCoordinates(plugins.get(i)) && isRestExtension(new Jars(target))) {
+        classPath.addAll(new Jars(target).files());
+      } else {
+        Files.createSymbolicLink(path.resolve(i + "-" + target.getFileName()), target);
+      }
     }
-    return new Plugins(path, haveManifests);
+    return new Plugins(path, haveManifests, classPath);
+  }
+
+  private static boolean isRestExtension(Jars jars) throws IOException {
+    try (URLClassLoader loader = jars.newClassLoader()) {
+      return loader.findResource(
+              "META-INF/services/org.apache.kafka.connect.rest.ConnectRestExtension")
+          != null;
+    }
   }
 }

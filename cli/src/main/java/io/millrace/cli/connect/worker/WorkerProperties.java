@@ -1,6 +1,6 @@
 package io.millrace.cli.connect.worker;
 
-import io.millrace.admin.report.ConnectFailure;
+import io.millrace.admin.report.ConnectReport;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,8 +55,7 @@ public final class WorkerProperties {
         prefix -> connection.forEach((key, value) -> worker.put(prefix + key, value)));
     String group = overrides.getOrDefault("group.id", DEFAULT_GROUP);
     worker.put("group.id", group);
-    String topicPrefix =
-        ConnectFailure.isStatusTopic(group + "-status") ? group : group + "-connect";
+    String topicPrefix = ConnectReport.topicPrefix(group);
     for (String store : List.of("config", "offset", "status")) {
       worker.put(store + ".storage.topic", topicPrefix + "-" + store);
       worker.put(
@@ -67,6 +66,9 @@ public final class WorkerProperties {
     worker.put("offset.storage.partitions", "5");
     worker.put("exactly.once.source.support", "enabled");
     worker.put("producer.max.request.size", String.valueOf(MAX_RECORD_BYTES));
+    // Connect reports a failure only after it has closed the task's producer. After aborting an
+    // empty transaction, the producer sleeps until its next metadata refresh, or for 30 s.
+    worker.putIfAbsent("producer.metadata.max.age.ms", "3000");
     worker.put("consumer.isolation.level", "read_committed");
     for (String part : List.of("key", "value")) {
       if (!overrides.containsKey(part + ".converter")) {
