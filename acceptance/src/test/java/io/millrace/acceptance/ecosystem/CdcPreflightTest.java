@@ -54,7 +54,10 @@ class CdcPreflightTest {
         GRANT SELECT ON shop.t TO `Cdc User`;
         """);
     repair(mariaDb, "--tables=t", "log_bin", "binlog_format", "permissions");
-    mariaDb.restart("--log-bin=binlog", "--binlog-format=ROW");
+    mariaDb.restart("--log-bin=binlog", "--binlog-format=ROW", "--binlog-ignore-db=shop");
+    mariaDb.sql("SET GLOBAL gtid_slave_pos = '7-7-7'");
+    repair(mariaDb, "--tables=t", "binlog_ignore_db", "log_slave_updates");
+    mariaDb.restart("--log-slave-updates", "--log-bin=binlog", "--binlog-format=ROW");
   }
 
   @AfterAll

@@ -15,14 +15,18 @@ import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `millrace cdc` with real databases, on a node with TLS, SCRAM and ACLs. The first `cdc add`
@@ -93,6 +97,7 @@ class CdcTest {
                     "add",
                     postgresUrl(),
                     "--name=pg",
+                    "--set=status.update.interval.ms=500",
                     "--tables=Order Items",
                     "--tables=it's \"new\", 5%")
                 .out())
@@ -115,15 +120,14 @@ class CdcTest {
 
     String lsn =
         postgres.sql("INSERT INTO \"order items\" VALUES (2); SELECT pg_current_wal_lsn()");
-    Await.untilTrue(
+    await(
         "the slot passes changes of other tables",
         () ->
-            postgres
-                .sql(
-                    "SELECT confirmed_flush_lsn >= '"
-                        + lsn
-                        + "' FROM pg_replication_slots WHERE slot_name = 'millrace_pg'")
-                .equals("t"));
+            postgres.sql(
+                "SELECT confirmed_flush_lsn >= '"
+                    + lsn
+                    + "' FROM pg_replication_slots WHERE slot_name = 'millrace_pg'"),
+        "t"::equals);
     JsonNode status = status("pg");
     assertThat(status.path("phase").asText()).isEqualTo("streaming");
     assertThat(status.path("delay_ms").isNumber()).isTrue();
@@ -162,22 +166,16 @@ class CdcTest {
           "--set=snapshot.select.statement.overrides=public.big",
           "--set=snapshot.select.statement.overrides.public.big=SELECT id FROM big WHERE pg_advisory_xact_lock(id / 51) IS NOT NULL");
       JsonNode status =
-          Await.until(
+          await(
               "rows are copied",
               () -> status("slow"),
               json -> json.at("/snapshot/records").asInt() >= 40);
       assertThat(status.at("/snapshot/estimated_rows").asInt()).isEqualTo(100);
     }
-    Await.until(
-        "the snapshot ends", () -> status("slow").path("phase").asText(), "streaming"::equals);
+    await("the snapshot ends", () -> status("slow").path("phase").asText(), "streaming"::equals);
 
     run("cdc", "remove", "slow", "--keep-slot").expectSuccess();
-    Await.untilTrue(
-        "the slot is free",
-        () ->
-            postgres
-                .sql("SELECT active FROM pg_replication_slots WHERE slot_name = 'millrace_slow'")
-                .equals("f"));
+    awaitFreeSlot("millrace_slow");
     postgres.sql("INSERT INTO big VALUES (101)");
     withCluster("cdc", "add", postgresUrl(), "--name=slow", "--tables=big", "--resume");
     awaitChanges(
@@ -185,6 +183,7 @@ class CdcTest {
         IntStream.rangeClosed(1, 101)
             .mapToObj(id -> (id <= 100 ? "r" : "c") + " {id:" + id + "}")
             .toArray(String[]::new));
+    run("cdc", "remove", "slow", "--keep-slot").expectSuccess();
   }
 
   @Test
@@ -200,6 +199,24 @@ class CdcTest {
     withCluster("cdc", "add", postgresUrl(), "--name=events", "--outbox");
     awaitChanges("events.unroutable", "first null");
     awaitChanges("events.order", "second null");
+    run("cdc", "remove", "events", "--keep-slot").expectSuccess();
+  }
+
+  @Test
+  @Tag("long")
+  void offsetsOfAnEarlierCaptureDoNotSuppressTheSnapshot() throws Exception {
+    postgres.sql("SET ROLE cdc; CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
+    withCluster("cdc", "add", postgresUrl(), "--name=again", "--tables=t");
+    awaitChanges("again.public.t", "r {id:1}");
+    run("cdc", "remove", "again", "--keep-slot").expectSuccess();
+    awaitFreeSlot("millrace_again");
+    postgres.sql("SELECT pg_drop_replication_slot('millrace_again'); UPDATE t SET id = 2");
+
+    assertThat(run(cluster("cdc", "add", postgresUrl(), "--name=again", "--tables=t")).err())
+        .contains("has left offsets");
+    withCluster("cdc", "add", postgresUrl(), "--name=again", "--tables=t", "--drop-offsets");
+    awaitChanges("again.public.t", "r {id:1}", "r {id:2}");
+    run("cdc", "remove", "again", "--keep-slot").expectSuccess();
   }
 
   @Test
@@ -232,7 +249,7 @@ class CdcTest {
           """
               .formatted(table));
       awaitChanges(topic, "r {id:1,old:7}", "c {id:2,old:8}", "c {note:new,id:3}");
-      Await.until(
+      await(
           "there is no delay", () -> status("shop"), json -> json.path("delay_ms").asLong(-1) == 0);
       assertNoPasswordLeaks();
       run("cdc", "remove", "shop", "--drop-offsets").expectSuccess();
@@ -253,9 +270,11 @@ class CdcTest {
   }
 
   private static void awaitChanges(String topic, String... expected) {
-    Await.untilTrue(
-        topic + " exists", () -> clients.admin().listTopics().names().get().contains(topic));
-    Await.until(
+    await(
+        topic + " exists",
+        () -> clients.admin().listTopics().names().get(),
+        topics -> topics.contains(topic));
+    await(
         "the changes arrive in " + topic,
         () -> {
           List<String> changes = new ArrayList<>();
@@ -269,6 +288,21 @@ class CdcTest {
           return changes;
         },
         List.of(expected)::equals);
+  }
+
+  private static void awaitFreeSlot(String slot) {
+    await(
+        "the slot is free",
+        () ->
+            postgres.sql(
+                "SELECT active FROM pg_replication_slots WHERE slot_name = '" + slot + "'"),
+        "f"::equals);
+  }
+
+  /// A probe starts a process or authenticates a new client. Frequent probes would starve the
+  /// worker.
+  private static <T> T await(String what, Callable<T> probe, Predicate<? super T> condition) {
+    return Await.until(what, Await.PATIENCE, Duration.ofMillis(300), probe, condition);
   }
 
   private static String postgresUrl() {

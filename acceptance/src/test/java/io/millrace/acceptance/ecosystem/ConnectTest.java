@@ -103,7 +103,7 @@ class ConnectTest {
           offset.flush.interval.ms=500
           heartbeat.interval.ms=500
           scheduled.rebalance.max.delay.ms=0
-          plugin.discovery=hybrid_warn
+          plugin.discovery=service_load
           """
               .formatted(broker.bootstrap(), port));
       Program.Running process =

@@ -22,6 +22,7 @@ final class DatabaseServer implements AutoCloseable {
   private final Path home = Files.createTempDirectory("millrace-database");
 
   private Program.Running server;
+  private String postgresBin;
 
   private DatabaseServer(boolean postgres) throws IOException {
     this.postgres = postgres;
@@ -77,9 +78,15 @@ final class DatabaseServer implements AutoCloseable {
   }
 
   private Program postgresProgram(String name, String... arguments) {
-    String bin =
-        Program.ofSystem("pg_config", "postgresql", "--bindir").run().expectSuccess().out().strip();
-    return Program.ofSystem(bin + "/" + name, "postgresql", arguments)
+    if (postgresBin == null) {
+      postgresBin =
+          Program.ofSystem("pg_config", "postgresql", "--bindir")
+              .run()
+              .expectSuccess()
+              .out()
+              .strip();
+    }
+    return Program.ofSystem(postgresBin + "/" + name, "postgresql", arguments)
         .in(home)
         .with("PGDATA", home.resolve("data").toString())
         .behind(

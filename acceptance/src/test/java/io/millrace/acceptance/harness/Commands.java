@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// pipes use [Millrace#command].
 public final class Commands implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration PATIENCE = Duration.ofSeconds(180);
+
+  /// The first `cdc add` on a machine downloads Connect and Debezium.
+  private static final Duration PATIENCE = Duration.ofMinutes(6);
+
   private static @Nullable Commands shared;
 
   private final Process process;
