@@ -39,6 +39,9 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
         return;
       }
       if (replica.linkLimits.lacksLease()) {
+        if (origin.isClient() && replica.leader() instanceof LeaderReplica leader) {
+          leader.refusedProducers().add(bytes, position, length, replica.host.nanos());
+        }
         replica.traffic.onProduce(origin, Errors.NOT_ENOUGH_REPLICAS);
         answer.refuse(
             Errors.NOT_ENOUGH_REPLICAS,

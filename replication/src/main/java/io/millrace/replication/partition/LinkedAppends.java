@@ -48,6 +48,10 @@ record LinkedAppends(Replica replica, LinkedTopic topic) {
         && replica.leader() instanceof LeaderReplica leader) {
       error = new PromotedProducers(replica).beforeAppend(leader, bytes, position, length);
     }
+    if (topic.mode() == Mode.FENCED && replica.leader() instanceof LeaderReplica leader) {
+      // A cancelled switch reopens the partition in the same leader epoch.
+      leader.refusedProducers().add(bytes, position, length, replica.host.nanos());
+    }
     if (error != Errors.NONE) {
       replica.traffic.onProduce(origin, error);
       answer.refuse(

@@ -43,8 +43,12 @@ public final class LeaseScenes {
         .singleElement()
         .asString()
         .contains("Brokers [1] refuse writes");
-    pair.east.apply(LinkOperations.DROP_LEASE, LINK);
-    awaitWrite(pair, pair.east);
+    SwitchScenes.assertKeepsOrder(
+        pair,
+        () -> {
+          pair.east.apply(LinkOperations.DROP_LEASE, LINK);
+          awaitWrite(pair, pair.east);
+        });
     assertThat(pair.status(pair.east)).isNull();
   }
 

@@ -150,6 +150,18 @@ public final class SwitchScenes {
     assertThat(pair.west.values(SIDE)).containsExactly("west");
   }
 
+  /// A batch in flight must not overtake one that the east refused before it was reopened.
+  static void assertKeepsOrder(LinkPair pair, Runnable reopen) {
+    pair.await(() -> pair.east.produce(ORDERS, "probe") == Errors.NOT_ENOUGH_REPLICAS);
+    MemoryRecords first = idempotent(pair, 7, 0, "first");
+    MemoryRecords second = idempotent(pair, 7, 1, "second");
+    assertThat(pair.east.produce(ORDERS, first)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+    reopen.run();
+    assertThat(List.of(second, first, second))
+        .map(batch -> pair.east.produce(ORDERS, batch))
+        .containsExactly(Errors.NOT_ENOUGH_REPLICAS, Errors.NONE, Errors.NONE);
+  }
+
   static LinkPair withShareGroups() {
     var settings =
         Map.of(
@@ -219,9 +231,13 @@ public final class SwitchScenes {
     pair.west.apply(LinkOperations.REVERSE, LINK);
     pair.await(pair.east, LinkState.FENCED);
 
-    pair.west.apply(LinkOperations.RESUME, LINK);
+    assertKeepsOrder(
+        pair,
+        () -> {
+          pair.west.apply(LinkOperations.RESUME, LINK);
 
-    pair.await(pair.east, LinkState.PRIMARY);
+          pair.await(pair.east, LinkState.PRIMARY);
+        });
     pair.await(pair.west, LinkState.MIRRORING);
     pair.write(pair.east, "b");
     pair.awaitEqual(ORDERS);
