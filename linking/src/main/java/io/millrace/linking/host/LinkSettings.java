@@ -54,7 +54,7 @@ public record LinkSettings(
         broker.getInt(GroupCoordinatorConfig.OFFSETS_RETENTION_MINUTES_CONFIG) * 60_000L);
   }
 
-  public static String hashOfStore(String store) {
+  private static String hashOfStore(String store) {
     return UUID.nameUUIDFromBytes(Utils.utf8((store + "/").replaceAll("/+", "/"))).toString();
   }
 }

@@ -103,7 +103,9 @@ record Preflight(LinkHost host, LinkSpec spec) {
     var plain = new Link(spec, clusterId, false, LinkState.MIRRORING, 0, 0);
     return host.handshake(plain)
         .thenApply(info -> {
-          require(!info.sharesTierStore(), TierStoreCheck.SHARED);
+          require(
+              !info.sharesTierStore(),
+              "Both clusters have the same tier.store. A mirror has its source's topic id, so give each cluster its own bucket, prefix or folder.");
           require(
               !info.nameInUse(),
               "The remote cluster has its own link named '"

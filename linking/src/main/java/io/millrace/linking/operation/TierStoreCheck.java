@@ -10,21 +10,24 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
-/// Refuses a `tier.store` that is shared with a source of an earlier release, which has no
-/// handshake.
+/// Keeps mirrors out of a `tier.store` that may be shared. A source of an earlier release has no
+/// handshake, and describes only whether the setting is present.
 record TierStoreCheck(LinkHost host, Link link) {
-  static final String SHARED =
-      "Both clusters have the same tier.store. A mirror has its source's topic id, so give each cluster its own bucket, prefix or folder.";
 
   /// @return the warnings
   CompletableFuture<List<String>> run(RemoteMetadata source) {
     String own = host.settings().tierStore();
-    if (link.remoteSupportsLinks() || own.isEmpty()) {
+    if (link.remoteSupportsLinks()
+        || own.isEmpty()
+        || Link.matches(
+            link.spec().settingsExclude(), TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
       return completedFuture(List.of());
     }
     Preflight.require(!source.brokers().isEmpty(), "The source has no available broker.");
@@ -40,9 +43,8 @@ record TierStoreCheck(LinkHost host, Link link) {
           var result = ((DescribeConfigsResponseData) response).results().getFirst();
           Preflight.require(
               result.configs().stream()
-                  .noneMatch(
-                      it -> it.value() != null && LinkSettings.hashOfStore(it.value()).equals(own)),
-              SHARED);
+                  .allMatch(it -> it.configSource() == ConfigSource.DEFAULT_CONFIG.id()),
+              "The source runs an earlier release, so the link cannot rule out that both clusters have the same tier.store. Upgrade the source, or add --exclude-settings remote.storage.enable.");
           return result.errorCode() == Errors.NONE.code()
               ? List.of()
               : List.of(
