@@ -87,7 +87,7 @@ public final class NodeInPlace implements AutoCloseable {
     return this;
   }
 
-  /// Options of the JVM, for Millrace.
+  /// Options of the JVM.
   public NodeInPlace withJvmOptions(String options) {
     jvmOptions = options;
     return this;
@@ -182,7 +182,7 @@ public final class NodeInPlace implements AutoCloseable {
         switch (software) {
           case KAFKA, KAFKA_4_3 ->
               Program.ofJava(
-                      List.of("-Xmx512m"),
+                      List.of(("-Xmx512m " + jvmOptions).strip().split(" ")),
                       software.kafkasClassPath(),
                       "kafka.Kafka",
                       properties.toString())

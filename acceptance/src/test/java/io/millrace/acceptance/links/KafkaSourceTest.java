@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KafkaSourceTest {
   private static final int MEGABYTES = Integer.getInteger("acceptance.link.megabytes", 10);
   private static final int PARTITIONS = 4;
+  private static final Duration COPY_TIMEOUT = Await.PATIENCE.plusMillis(100L * MEGABYTES);
   private static final String LOGIN =
       "org.apache.kafka.common.security.plain.PlainLoginModule required ";
 
@@ -78,20 +80,22 @@ class KafkaSourceTest {
       for (String group : List.of("classic", "consumer")) {
         Await.until(
             group + " is copied",
+            COPY_TIMEOUT,
             () -> Topics.committed(mirror, group),
             Topics.committed(source, group)::equals);
       }
     }
+    Await.until(
+        "the lag is 0",
+        COPY_TIMEOUT,
+        Duration.ofMillis(Math.max(50, MEGABYTES)),
+        () -> millrace.json("link status kafka"),
+        it -> it.path("lag").asLong(-1) == 0);
     String added = source.topic("added", 1);
     millrace.awaitOutput("link status kafka", added);
     get(source.admin().createPartitions(Map.of(added, NewPartitions.increaseTo(3))).all());
     Topics.write(source, added, "added", 20);
     List<String> unread = new ArrayList<>(Topics.write(source, orders, "unread", 5));
-    Await.until(
-        "the lag is 0",
-        Await.PATIENCE.plusMillis(100L * MEGABYTES),
-        () -> millrace.json("link status kafka"),
-        it -> it.path("lag").asLong(-1) == 0);
 
     assertThat(millrace.run("link reverse kafka --execute").exitCode()).isEqualTo(1);
     assertThat(millrace.execute("promote kafka")).contains("is STOPPED");
@@ -110,6 +114,11 @@ class KafkaSourceTest {
   }
 
   private void start(Authority authority) {
+    if (MEGABYTES > 100) {
+      // Only the optimizing compiler has the intrinsics for TLS.
+      kafka.withJvmOptions("-XX:TieredStopAtLevel=4");
+      millrace.node.withJvmOptions("-XX:TieredStopAtLevel=4");
+    }
     String secure = "127.0.0.1:" + FreePorts.chooseOne();
     String listeners = "PLAINTEXT://" + kafka.bootstrap() + ",SASL_SSL://" + secure;
     kafka
