@@ -113,8 +113,9 @@ final class HeapWatch {
       fullLooks++;
       return fullLooks >= LOOKS && now - collectionsBefore >= COLLECTIONS;
     } catch (OutOfMemoryError _) {
+      // The error itself follows a collection that freed nothing.
       fullLooks++;
-      return false;
+      return fullLooks >= LOOKS;
     }
   }
 

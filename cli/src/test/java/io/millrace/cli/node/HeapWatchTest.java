@@ -54,6 +54,20 @@ class HeapWatchTest {
   }
 
   @Test
+  void aHeapThatIsTooFullToInspectIsExhausted() {
+    var starved =
+        new HeapWatch(
+            () -> {
+              throw new OutOfMemoryError();
+            },
+            () -> 0);
+    for (int i = 1; i < HeapWatch.LOOKS; i++) {
+      assertThat(starved.looksExhausted()).isFalse();
+    }
+    assertThat(starved.looksExhausted()).isTrue();
+  }
+
+  @Test
   @Timeout(60)
   void aProcessThatFillsItsHeapIsEnded() throws Exception {
     assertThat(exitStatus("fill")).isEqualTo(ENDED_BY_THE_WATCH);
@@ -95,9 +109,13 @@ class HeapWatchTest {
 
     public static void main(String[] arguments) throws InterruptedException {
       HeapWatch watch = HeapWatch.ofThisProcess();
-      Thread.ofPlatform()
-          .daemon()
-          .start(() -> watch.run(STEP_MS, () -> Runtime.getRuntime().halt(ENDED_BY_THE_WATCH)));
+      // Linking needs memory. A node has long linked the code that sleeps and halts.
+      Runnable halt = () -> Runtime.getRuntime().halt(ENDED_BY_THE_WATCH);
+      Runtime.getRuntime().addShutdownHook(new Thread());
+      Thread watching = Thread.ofPlatform().daemon().start(() -> watch.run(STEP_MS, halt));
+      do {
+        Thread.sleep(1);
+      } while (watching.getState() != Thread.State.TIMED_WAITING);
       switch (arguments[0]) {
         case "fill" -> fill();
         case "ask" -> ask();
