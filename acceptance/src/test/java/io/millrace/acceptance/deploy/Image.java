@@ -79,6 +79,8 @@ final class Image implements AutoCloseable {
             jdk)) {
       all.addAll(List.of("--ro-bind-try", path, path));
     }
+    // As in a container runtime. Without it, a node treats every kill as a power failure.
+    all.addAll(List.of("--ro-bind", "/sys", "/sys"));
     all.addAll(List.of("--ro-bind", DISTRIBUTION.toString(), "/opt/millrace"));
     all.addAll(arguments);
     return Program.ofSystem("bwrap", "bubblewrap", all.toArray(String[]::new));
