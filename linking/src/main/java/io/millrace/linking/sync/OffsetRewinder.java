@@ -124,8 +124,11 @@ public final class OffsetRewinder {
         var id = new TopicPartition(topic.topicName(), partition.partitionIndex());
         if (limits.get(id) instanceof Long limit) {
           Requests.check(partition.errorCode(), action);
-          if (partition.startOffset() > limit) {
-            starts.put(id, limit);
+          // A group that starts below the limit may have finished records above it, which the reset
+          // discards. A failover removes only records that share groups have not received.
+          long start = partition.startOffset();
+          if (start > limit || (start >= 0 && !isFailingOver(id))) {
+            starts.put(id, Math.min(start, limit));
           }
         }
       }

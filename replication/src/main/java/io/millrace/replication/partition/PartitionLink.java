@@ -69,6 +69,13 @@ public final class PartitionLink {
     }
   }
 
+  /// Constant within a leader epoch.
+  public boolean isMirror() {
+    synchronized (replica) {
+      return replica.isMirror();
+    }
+  }
+
   /// Appends batches that the source has read from `fetchOffset`.
   public FetchedOutcome append(
       int leaderEpoch, long fetchOffset, ByteBuffer bytes, int position, int length) {

@@ -25,8 +25,9 @@ final class InitialOffset {
     if (end.error() != Errors.NONE || end.highWatermark() < end.leaderEpochStart()) {
       return -1;
     }
+    long latest = partition.link().isMirror() ? end.lastStableOffset() : end.highWatermark();
     if (!strategy.startsWith(BY_DURATION)) {
-      return end.highWatermark();
+      return latest;
     }
     long ageMs = MILLISECONDS.convert(Duration.parse(strategy.substring(BY_DURATION.length())));
     TimestampSearch search = TimestampSearch.firstAtOrAfter(Math.max(0, nowMs - ageMs));
@@ -45,6 +46,6 @@ final class InitialOffset {
     if (found == null) {
       return -1;
     }
-    return found.offset() < 0 ? end.highWatermark() : Math.min(found.offset(), end.highWatermark());
+    return found.offset() < 0 ? latest : Math.min(found.offset(), latest);
   }
 }

@@ -30,6 +30,7 @@ final class RecordAcquirer {
 
   private final ShareLoop loop;
   private final Partition partition;
+  private final boolean mirror;
   private final Supplier<ShareSettings> settings;
   private final LongConsumer retryAfterMs;
   private final Prefetcher prefetcher;
@@ -48,6 +49,7 @@ final class RecordAcquirer {
       LongConsumer retryAfterMs) {
     this.loop = loop;
     this.partition = partition;
+    this.mirror = partition.link().isMirror();
     this.settings = settings;
     this.retryAfterMs = retryAfterMs;
     this.prefetcher = new Prefetcher(loop, () -> retryAfterMs.accept(0));
@@ -154,7 +156,9 @@ final class RecordAcquirer {
         offset == window.ranges().end()
             && window.ranges().size() >= ShareLimits.GUARANTEED_RANGES
             && loop.context().limits().ranges().isReached();
-    return overLimit || offset >= partition.highWatermark() ? STOP : offset;
+    // A failover may replace a mirror's unstable records, but not their acknowledgements.
+    long end = mirror ? partition.lastStableOffset() : partition.highWatermark();
+    return overLimit || offset >= end ? STOP : offset;
   }
 
   /// A timestamp in the future must not block the queue, so a batch is also due when this leader

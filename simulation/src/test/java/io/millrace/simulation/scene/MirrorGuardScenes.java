@@ -8,6 +8,7 @@ import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.linking.tail.TailSaver;
+import io.millrace.simulation.queue.ShareRequests;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
@@ -124,6 +125,34 @@ public final class MirrorGuardScenes {
     pair.awaitEqual(ORDERS);
     assertThat(east.shareStart("jobs")).isEqualTo(1);
     pair.await(() -> east.shareStart("moved") == 2);
+  }
+
+  public static void healingDiscardsTheAcknowledgementsOfTruncatedRecords() {
+    var pair = SwitchScenes.withShareGroups();
+    diverge(pair);
+    new SiteAdmin(pair.clusters, pair.east).setShareStart(ShareRequests.GROUP, ORDERS, 0);
+    var worker = new SiteWorker(pair.east, ORDERS);
+    assertThat(worker.fetch()).containsExactly("a", "x", "y");
+    worker.accept(2);
+
+    pair.heal();
+    pair.reverseTo(pair.east);
+
+    assertThat(new SiteWorker(pair.east, ORDERS).fetch()).containsExactly("a", "b", "c", "d");
+  }
+
+  public static void aShareGroupReceivesOnlyTheStableRecordsOfAMirror() {
+    var pair = SwitchScenes.withShareGroups();
+    new SiteAdmin(pair.clusters, pair.west).setShareStart(ShareRequests.GROUP, ORDERS, 0);
+    Runnable commit = new SiteAdmin(pair.clusters, pair.east).beginTransaction("tx", ORDERS, "b");
+    pair.awaitEqual(ORDERS);
+    var worker = new SiteWorker(pair.west, ORDERS);
+    pair.await(() -> pair.west.values(ORDERS).contains("a"));
+    assertThat(worker.fetch()).containsExactly("a");
+
+    commit.run();
+
+    pair.await(() -> worker.fetch().contains("b"));
   }
 
   public static void aGroupIsStillCopiedAfterTheSourceHasLostRecords() {
