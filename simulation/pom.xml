@@ -37,6 +37,7 @@
       <id>sim-long</id>
       <properties>
         <simulation.args>-Dsimulation.virtual.days=10 -Xmx3g</simulation.args>
+        <tests.excluded>none</tests.excluded>
       </properties>
     </profile>
     <!-- Every planted bug instead of a few: mvn -Pmutants verify -pl simulation -am
@@ -45,6 +46,7 @@
       <id>mutants</id>
       <properties>
         <simulation.args>-Dsimulation.mutants=true</simulation.args>
+        <tests.excluded>none</tests.excluded>
       </properties>
     </profile>
   </profiles>

@@ -10,6 +10,7 @@ import io.millrace.simulation.explore.ScenarioMatrix;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,6 +85,7 @@ class ClusterSimulationTest {
   /// 720004 is what found a follower that came back when all was quiet: it was told where the log
   /// begins, and did not say that it had understood, without which it may not join.
   @Test
+  @Tag("slow")
   void aFollowerAcknowledgesDeletionsWithoutRecords() throws Exception {
     check(
         720004,
@@ -153,6 +155,7 @@ class ClusterSimulationTest {
 
   /// 2065 woke a remote compaction that had failed at a segment. It dropped its file twice.
   @Test
+  @Tag("slow")
   void aRemoteCompactionEndsOnce() throws Exception {
     check(2065, "nodes=3 durability=page-cache faults=all workloads=all");
   }
@@ -162,9 +165,10 @@ class ClusterSimulationTest {
     check(1, "nodes=3 seconds=20 faults=bandwidth");
   }
 
-  /// Drawn from the whole matrix: the same few in each `mvn verify`, which fails for a change
-  /// alone. The profile `sim-long` tries virtual days of fresh ones, saves what fails and goes on.
+  /// Drawn from the whole matrix: the same few in each CI run, which fails for a change alone. The
+  /// profile `sim-long` tries virtual days of fresh ones, saves what fails and goes on.
   @Test
+  @Tag("slow")
   void holdsOverTheWholeMatrix() throws Exception {
     String days = System.getProperty("simulation.virtual.days");
     int threads = days == null ? 1 : Runtime.getRuntime().availableProcessors();

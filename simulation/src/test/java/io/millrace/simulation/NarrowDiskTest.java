@@ -3,10 +3,12 @@ package io.millrace.simulation;
 import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A producer outruns a disk, in virtual time.
+@Tag("slow")
 class NarrowDiskTest {
 
   @ParameterizedTest

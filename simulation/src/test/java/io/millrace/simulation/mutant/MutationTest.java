@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,8 +18,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The simulator bites: every planted bug is caught, by an invariant that is meant for it, within
 /// [Mutant#MOST_SEEDS] seeds; and the seed that catches it passes where no bug is awake.
 ///
-/// `mvn verify` tries a few, the profile `mutants` all of them, `-Dsimulation.mutant=PATTERN` those
+/// CI tries a few. The profile `mutants` tries all, or with `-Dsimulation.mutant=PATTERN` those
 /// whose name has a match of the regular expression.
+@Tag("slow")
 class MutationTest {
 
   private static final List<Mutant> ALL = Mutants.all();
