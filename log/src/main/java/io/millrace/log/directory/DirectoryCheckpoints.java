@@ -197,6 +197,9 @@ final class DirectoryCheckpoints {
         entry.guarded(log -> {
           if (log.logStartOffset() > 0) {
             starts.put(partition, log.logStartOffset());
+          } else {
+            // A truncation can lower the start.
+            starts.remove(partition);
           }
         });
       }
