@@ -113,9 +113,17 @@ final class Switchover {
                   if (host.nanos() - quietSinceNanos < QUIET_NANOS) {
                     return waitFor("5 s without writes at the source; stop its producers");
                   }
-                  return ends.equals(stable)
-                      ? finish(source, ends)
-                      : waitFor("the open transactions at the source");
+                  for (TopicIdPartition id : partitions) {
+                    if (!Objects.equals(ends.get(id), stable.get(id))) {
+                      return waitFor(
+                          "the open transaction at offset "
+                              + stable.get(id)
+                              + " of "
+                              + id.topicPartition()
+                              + "; if it hangs, abort it at the source with kafka-transactions.sh");
+                    }
+                  }
+                  return finish(source, ends);
                 }));
   }
 

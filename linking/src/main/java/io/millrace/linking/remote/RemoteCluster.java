@@ -218,13 +218,18 @@ public final class RemoteCluster {
       return cause;
     }
     String remote = "the remote '" + name() + "' at " + address(broker);
+    String hint =
+        failure.kind() == PeerFailure.Kind.CLOSED
+            ? ". If it is running, check the remote's security.protocol."
+            : "";
     return failure.kind() == PeerFailure.Kind.UNSUPPORTED
         ? new InvalidRequestException(
             "Links need Apache Kafka 3.1 or later, but "
                 + remote
                 + " is older: "
                 + failure.reason())
-        : new BrokerNotAvailableException("Cannot reach " + remote + ": " + failure.reason());
+        : new BrokerNotAvailableException(
+            "Cannot reach " + remote + ": " + failure.reason() + hint);
   }
 
   private static String address(Node broker) {

@@ -2,8 +2,10 @@ package io.millrace.linking.remote;
 
 import io.millrace.metadata.peer.Peers;
 import io.millrace.runtime.Invariant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Node;
@@ -23,7 +25,8 @@ public record RemoteMetadata(
     String clusterId,
     Peers peers,
     Map<Integer, Node> brokers,
-    Map<Uuid, MetadataResponseTopic> topics) {
+    Map<Uuid, MetadataResponseTopic> topics,
+    List<String> topicsWithoutId) {
 
   static RemoteMetadata of(Peers peers, MetadataResponseData response) {
     Map<Integer, Node> brokers = new TreeMap<>();
@@ -31,6 +34,7 @@ public record RemoteMetadata(
         .brokers()
         .forEach(it -> brokers.put(it.nodeId(), new Node(it.nodeId(), it.host(), it.port())));
     Map<Uuid, MetadataResponseTopic> topics = new LinkedHashMap<>();
+    List<String> withoutId = new ArrayList<>();
     response.topics().stream()
         .filter(topic -> !topic.partitions().isEmpty())
         .sorted(Comparator.comparing(MetadataResponseTopic::name))
@@ -38,9 +42,14 @@ public record RemoteMetadata(
           topic
               .partitions()
               .sort(Comparator.comparingInt(MetadataResponsePartition::partitionIndex));
-          topics.put(topic.topicId(), topic);
+          if (Uuid.RESERVED.contains(topic.topicId())) {
+            withoutId.add(topic.name());
+          } else {
+            topics.put(topic.topicId(), topic);
+          }
         });
-    return new RemoteMetadata(String.valueOf(response.clusterId()), peers, brokers, topics);
+    return new RemoteMetadata(
+        String.valueOf(response.clusterId()), peers, brokers, topics, withoutId);
   }
 
   public @Nullable MetadataResponsePartition partition(Uuid topicId, int index) {

@@ -69,13 +69,18 @@ public record TopicSelection(
         selection.added.put(name, topic);
       }
     }
+    for (String name : source.topicsWithoutId()) {
+      if (link.selectsTopic(name)) {
+        selection.skipped.put(
+            name,
+            "it has no topic id; the source needs inter.broker.protocol.version 2.8 or later");
+        selection.unprotected.add(name);
+      }
+    }
     return selection;
   }
 
   private static @Nullable String obstacle(Link link, MetadataImage image, String name, Uuid id) {
-    if (Uuid.RESERVED.contains(id)) {
-      return "it has no topic id; the source needs inter.broker.protocol.version 2.8 or later";
-    }
     if (image.topics().getTopic(id) instanceof TopicImage same) {
       if (!(LinkedTopic.of(image, same.name()) instanceof LinkedTopic linked)
           || linked.mode() == Mode.WRITABLE) {

@@ -8,7 +8,6 @@ import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.SettingsChange;
@@ -33,7 +32,6 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
@@ -44,17 +42,6 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
   /// Copied once, to a new mirror in a cluster with tiered storage.
   private static final List<String> TIER_SETTINGS =
       List.of(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "local.retention.*");
-
-  /// Also copied if only the brokers' defaults differ: a promoted mirror must keep and accept the
-  /// same data.
-  private static final List<String> DATA_SETTINGS =
-      List.of(
-          "retention.*",
-          TopicConfig.CLEANUP_POLICY_CONFIG,
-          TopicConfig.DELETE_RETENTION_MS_CONFIG,
-          TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
-          TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-          TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG);
 
   public CompletableFuture<TopicSelection> select() {
     CompletableFuture<Set<String>> mirrors =
@@ -90,7 +77,8 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
 
   public CompletableFuture<?> copySettings(TopicSelection selection) {
     return withSettings(
-        selection.mirrored(), (name, settings) -> alter(name, copied(settings, this::follows)));
+        selection.mirrored(),
+        (name, settings) -> alter(name, copied(name, settings, this::follows)));
   }
 
   private LinkUpdate addition(
@@ -119,6 +107,7 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
             name,
             replicas,
             copied(
+                name,
                 settings,
                 key ->
                     follows(key)
@@ -142,20 +131,9 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
   }
 
   private Map<String, String> copied(
-      List<DescribeConfigsResourceResult> settings, Predicate<String> selected) {
-    Map<String, String> defaults = host.broker().topicDefaults().get();
-    Map<String, String> copied = new TreeMap<>();
-    for (var setting : settings) {
-      if (setting.value() != null
-          && selected.test(setting.name())
-          && (setting.configSource() == DescribeConfigsResponse.ConfigSource.TOPIC_CONFIG.id()
-              || (Link.matches(DATA_SETTINGS, setting.name())
-                  && !setting.value().equals(defaults.get(setting.name()))))) {
-        copied.put(setting.name(), setting.value());
-      }
-    }
-    copied.keySet().removeAll(OutdatedSettings.of(copied).keySet());
-    return copied;
+      String topic, List<DescribeConfigsResourceResult> settings, Predicate<String> selected) {
+    return new SourceSettings(topic, settings)
+        .overrides(host.broker().topicDefaults().get(), selected);
   }
 
   private CompletableFuture<?> alter(String topic, Map<String, String> wanted) {

@@ -30,6 +30,11 @@ public final class OutdatedSettings {
     return outdated;
   }
 
+  /// Whether topics have a setting of this name today.
+  public static boolean isKnown(String name) {
+    return TOPIC.containsKey(name) || RegionSettings.KEYS.containsKey(name);
+  }
+
   private static boolean isValid(
       ConfigDef.@Nullable ConfigKey key, String name, @Nullable String value) {
     if (key == null) {
