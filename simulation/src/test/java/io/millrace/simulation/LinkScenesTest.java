@@ -8,6 +8,7 @@ import io.millrace.simulation.scene.IncompleteMirrorScenes;
 import io.millrace.simulation.scene.LeaseScenes;
 import io.millrace.simulation.scene.LinkSecurityScenes;
 import io.millrace.simulation.scene.LinkStorageScenes;
+import io.millrace.simulation.scene.LostHistoryScenes;
 import io.millrace.simulation.scene.MirrorGuardScenes;
 import io.millrace.simulation.scene.MirrorScenes;
 import io.millrace.simulation.scene.SeparateClusterScenes;
@@ -38,6 +39,7 @@ class LinkScenesTest {
             DeletedLinkScenes.class,
             IncompleteMirrorScenes.class,
             LinkStorageScenes.class,
+            LostHistoryScenes.class,
             LinkSecurityScenes.class)
         .flatMap(scenes -> Arrays.stream(scenes.getDeclaredMethods()))
         .filter(method -> Modifier.isPublic(method.getModifiers()))

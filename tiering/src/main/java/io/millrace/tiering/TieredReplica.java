@@ -130,16 +130,27 @@ final class TieredReplica implements RemoteLog {
       leadBehind(null, epoch);
       return;
     }
-    prefixes.toLead(
-        epoch,
-        () -> leadBehind(null, epoch),
-        host.control()
-            .then(
-                prefix -> leadBehind(prefix, epoch),
-                failure -> {
-                  onNoPrefix(failure);
-                  checkAgain(Math.min(host.settings().lookMs(), 20L * failedPrefixes));
-                }));
+    Consumer<IOException> retry =
+        failure -> {
+          onNoPrefix(failure);
+          checkAgain(Math.min(host.settings().lookMs(), 20L * failedPrefixes));
+        };
+    long divergence = partition.tier().discardPoint();
+    if (divergence >= 0) {
+      new MirrorDiscard(
+              host,
+              catalog,
+              partition.id(),
+              epoch,
+              divergence,
+              host.control().then(_ -> leadBehind(null, epoch), retry))
+          .begin();
+    } else {
+      prefixes.toLead(
+          epoch,
+          () -> leadBehind(null, epoch),
+          host.control().then(prefix -> leadBehind(prefix, epoch), retry));
+    }
   }
 
   private void leadBehind(@Nullable LogPrefix prefix, int epoch) {

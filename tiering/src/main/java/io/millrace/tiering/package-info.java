@@ -18,7 +18,7 @@
 ///
 /// 1. A segment leaves the disk only when the catalog has live segments for all its offsets.
 /// 2. A live segment is discarded only where others serve its offsets, or they lie below the log
-///    start of every replica that may be elected.
+///    start of every replica that may be elected, or a link copies them again (`MirrorDiscard`).
 /// 3. The catalog names a segment from before its upload until after its objects are deleted.
 /// 4. A catalog that is not read yet says nothing, and one that is read may have lost records. Only
 ///    [io.millrace.tiering.catalog.CatalogRecovery] shows that a segment is missing.

@@ -156,7 +156,8 @@ final class LinkDriver {
       case FAILING_OVER -> switchover.failOver();
       case FAILED_OVER -> switchover.demoteRemote();
       case DEMOTED -> switchover.becomeMirror();
-      case PAUSED, PRIMARY, STOPPED, FENCED -> completedFuture(null);
+      case PRIMARY -> new OutdatedPrimary(host, link).report();
+      case PAUSED, STOPPED, FENCED -> completedFuture(null);
     };
   }
 

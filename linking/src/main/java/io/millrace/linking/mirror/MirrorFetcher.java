@@ -3,7 +3,6 @@ package io.millrace.linking.mirror;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
-import io.millrace.log.epoch.EpochEnd;
 import io.millrace.metadata.peer.PeerConnection;
 import io.millrace.metadata.peer.PeerFailure;
 import io.millrace.metadata.peer.PeerObserver;
@@ -11,12 +10,13 @@ import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.replication.fetcher.FetchResponseReader;
 import io.millrace.replication.fetcher.FetchWindow;
-import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -35,6 +35,10 @@ final class MirrorFetcher {
   private final PeerConnection connection;
   private final SequencedMap<MirrorPartition.Key, MirrorPartition> partitions =
       new LinkedHashMap<>();
+
+  /// Restarted, and without a usable response since.
+  private final Set<MirrorPartition> unanswered = new LinkedHashSet<>();
+
   private final MirrorSession session = new MirrorSession();
   private final FetchResponseReader reader = new FetchResponseReader();
   private final FetchWindow window = new FetchWindow();
@@ -44,6 +48,7 @@ final class MirrorFetcher {
   private boolean pipelined;
   private boolean pacing;
   private boolean restarted;
+  private long lastResponseWithRecords = -1;
   private volatile long readNanos = Long.MIN_VALUE;
 
   MirrorFetcher(MirrorShard shard, Node broker, RemoteMetadata source) {
@@ -98,6 +103,7 @@ final class MirrorFetcher {
     partition.restartedIn = requests;
     partition.streaming = false;
     session.update(partition);
+    unanswered.add(partition);
     restarted = true;
   }
 
@@ -106,6 +112,7 @@ final class MirrorFetcher {
     partition.freeze();
     partition.fetcher = null;
     session.forget(partition);
+    unanswered.remove(partition);
   }
 
   boolean isEmpty() {
@@ -175,10 +182,16 @@ final class MirrorFetcher {
     reader.read(
         body,
         (fetched, records) -> {
-          if (partitions.get(new MirrorPartition.Key(fetched.topicId, fetched.index))
-                  instanceof MirrorPartition partition
+          var key = new MirrorPartition.Key(fetched.topicId, fetched.index);
+          session.onReported(key, fetched);
+          if (fetched.recordsLength > 0) {
+            lastResponseWithRecords = number;
+          }
+          if (partitions.get(key) instanceof MirrorPartition partition
               && partition.restartedIn <= number) {
-            onFetched(partition, fetched, records, sent.nanos());
+            handle(
+                new PartitionResponse(shard, this, partition, fetched, records, sent.nanos()),
+                true);
           }
         });
     if (reader.error() != Errors.NONE) {
@@ -193,56 +206,33 @@ final class MirrorFetcher {
     // A throttled response is empty even if there are new records.
     if (!throttled) {
       readNanos = sent.nanos() + Math.max(0, reader.heldNanos());
+      handleOmitted(number, sent.nanos());
     }
     fetch();
   }
 
-  private void onFetched(
-      MirrorPartition partition, FetchedPartition fetched, ByteBuffer records, long sentNanos) {
-    boolean outOfRange = fetched.error == Errors.OFFSET_OUT_OF_RANGE;
-    if (partition.streaming && (outOfRange || fetched.divergingEpoch >= 0)) {
-      // Only a response about the current log end may truncate.
-      add(partition);
-    } else if (outOfRange) {
-      shard.repair(partition, Truncation::toSourceStart);
-    } else if (fetched.error != Errors.NONE) {
-      shard.retry(partition, "The source responds with " + fetched.error + ".");
-    } else if (fetched.divergingEpoch >= 0) {
-      long offset =
-          partition.link.divergence(
-              new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset));
-      shard.repair(partition, truncation -> truncation.toDivergence(offset));
-    } else {
-      append(partition, fetched, records, sentNanos);
-    }
-  }
-
-  private void append(
-      MirrorPartition partition, FetchedPartition fetched, ByteBuffer records, long sentNanos) {
-    long offset = fetched.readOffset >= 0 ? fetched.readOffset : partition.sentOffset;
-    if (!partition.uninterrupted
-        && MissedTombstones.arePossible(partition, offset, fetched, records, shard.nanos())) {
-      shard.repair(partition, Truncation::copyAgain);
-      return;
-    }
-    switch (partition.link.append(
-        partition.leaderEpoch, offset, records, fetched.recordsAt, fetched.recordsLength)) {
-      case TAKEN -> onAppended(partition, fetched, sentNanos);
-      case STALE -> shard.delay(partition, 0);
-      case SPANS_START -> {
-        CutPoint within = CutPoint.Within.firstOf(offset, fetched, records);
-        shard.repair(partition, truncation -> truncation.cut(within));
+  /// A partition that restarts within its session is omitted until it changes at the source.
+  private void handleOmitted(long number, long sentNanos) {
+    for (MirrorPartition partition : List.copyOf(unanswered)) {
+      if (partition.restartedIn <= number
+          && session.omitted(partition.key) instanceof FetchedPartition fetched) {
+        handle(
+            new PartitionResponse(
+                shard, this, partition, fetched, ByteBuffer.allocate(0), sentNanos),
+            lastResponseWithRecords == number);
       }
-      case REFUSED, FAILED, REFILLS, UNLIKE ->
-          shard.retry(
-              partition,
-              "Cannot append at offset "
-                  + offset
-                  + ": the disk is full, or a batch is corrupt or older than message format 2.");
     }
   }
 
-  private void onAppended(MirrorPartition partition, FetchedPartition fetched, long sentNanos) {
+  /// @param mayBeFull whether other partitions may have taken the room for this one's records
+  private void handle(PartitionResponse response, boolean mayBeFull) {
+    if (!mayBeFull || !response.lacksOverlap()) {
+      unanswered.remove(response.partition());
+      response.apply();
+    }
+  }
+
+  void onAppended(MirrorPartition partition, FetchedPartition fetched, long sentNanos) {
     long end = partition.partition.logEndOffset();
     partition.onFetched(end, fetched, sentNanos);
     if (fetched.recordsLength == 0) {

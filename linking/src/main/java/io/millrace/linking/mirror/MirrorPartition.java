@@ -37,6 +37,15 @@ final class MirrorPartition {
   /// Whether the log was empty or complete at some time since the last interruption.
   boolean uninterrupted;
 
+  /// Whether the last batch was compared with the source's since the last interruption.
+  boolean compared;
+
+  /// The last batch, while it is being fetched again for that comparison.
+  @Nullable BatchIdentity overlap;
+
+  /// Whether this leader has seen records in the log, whose leader epochs locate a divergence.
+  boolean hadRecords;
+
   volatile boolean verified;
   volatile @Nullable String error;
 
@@ -93,8 +102,14 @@ final class MirrorPartition {
     confirmedBy = null;
   }
 
+  void onInterrupted() {
+    uninterrupted = false;
+    compared = false;
+  }
+
   /// The source's log does not continue this one.
   void onMismatch() {
+    compared = false;
     confirmedBy = null;
     verified = false;
     sourceEnd = -1;

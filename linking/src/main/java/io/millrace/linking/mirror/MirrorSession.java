@@ -1,16 +1,21 @@
 package io.millrace.linking.mirror;
 
+import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.Pipelining;
 import io.millrace.replication.partition.PartitionLink;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.FetchMetadata;
+import org.jspecify.annotations.Nullable;
 
 /// The client side of an incremental fetch session (KIP-227) that offers pipelining.
 final class MirrorSession {
@@ -22,8 +27,11 @@ final class MirrorSession {
   /// Large, because Apache Kafka sends one response per round trip.
   static final int MAX_BYTES = 8 << 20;
 
+  private record Reported(long highWatermark, long logStartOffset) {}
+
   private final Set<MirrorPartition> changed = new LinkedHashSet<>();
   private final Set<MirrorPartition.Key> forgotten = new LinkedHashSet<>();
+  private final Map<MirrorPartition.Key, Reported> reported = new HashMap<>();
   private int id = FetchMetadata.INVALID_SESSION_ID;
   private int epoch = FetchMetadata.INITIAL_EPOCH;
 
@@ -36,6 +44,25 @@ final class MirrorSession {
   void forget(MirrorPartition partition) {
     changed.remove(partition);
     forgotten.add(partition.key);
+  }
+
+  void onReported(MirrorPartition.Key key, FetchedPartition fetched) {
+    if (fetched.error == Errors.NONE && fetched.highWatermark >= 0) {
+      reported.put(key, new Reported(fetched.highWatermark, fetched.logStartOffset));
+    } else {
+      reported.remove(key);
+    }
+  }
+
+  /// The entry that an incremental response has omitted: no records, and unchanged offsets.
+  @Nullable FetchedPartition omitted(MirrorPartition.Key key) {
+    if (!(reported.get(key) instanceof Reported last)) {
+      return null;
+    }
+    var unchanged = new FetchedPartition();
+    unchanged.highWatermark = last.highWatermark;
+    unchanged.logStartOffset = last.logStartOffset;
+    return unchanged;
   }
 
   /// Without a session at the source, the next request names all partitions.
@@ -87,7 +114,9 @@ final class MirrorSession {
             .setFetchOffset(position.endOffset())
             .setLastFetchedEpoch(position.lastEpoch())
             .setPartitionMaxBytes(MAX_BYTES);
-    if (partition.streaming) {
+    if (partition.overlap instanceof BatchIdentity last) {
+      entry.setFetchOffset(last.lastOffset()).setPartitionMaxBytes(last.size());
+    } else if (partition.streaming) {
       entry.unknownTaggedFields().add(PIPELINING);
     }
     if (topics.isEmpty() || !topics.getLast().topicId().equals(partition.key.topicId())) {

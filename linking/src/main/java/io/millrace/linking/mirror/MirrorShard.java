@@ -55,6 +55,11 @@ final class MirrorShard {
     return host.nanos();
   }
 
+  /// The time since the link was created, resumed or switched.
+  long stateAgeMs() {
+    return host.nowMs() - mirror.link().stateSinceMs();
+  }
+
   void onBytes(int bytes) {
     mirror.onBytes(bytes);
   }
@@ -65,7 +70,7 @@ final class MirrorShard {
     for (MirrorPartition partition : assigned) {
       if (!next.contains(partition)) {
         detach(partition);
-        partition.uninterrupted = false;
+        partition.onInterrupted();
         partition.error = null;
       }
     }
@@ -114,9 +119,20 @@ final class MirrorShard {
       retry(partition, "The source has no leader for the partition.");
     } else if (remote.leaderEpoch() > position.leaderEpoch()) {
       raiseEpoch(partition, remote.leaderEpoch() + LeaderEpochSteps.MARGIN);
+    } else if (position.isEmpty()
+        && position.config().compact()
+        && !partition.link.isReplicated(position)) {
+      // A follower that has not seen the empty log would keep its old copy.
+      delay(partition, FIRST_BACKOFF_NANOS);
     } else {
       partition.leaderEpoch = position.leaderEpoch();
       partition.sourceEpoch = remote.leaderEpoch();
+      partition.hadRecords |= !position.isEmpty();
+      partition.overlap =
+          partition.compared || position.isEmpty()
+              ? null
+              : BatchIdentity.read(partition.partition, position.endOffset() - 1);
+      partition.compared = partition.overlap == null;
       fetchers
           .computeIfAbsent(leader, _ -> new MirrorFetcher(this, leader, metadata))
           .add(partition);
@@ -167,7 +183,7 @@ final class MirrorShard {
 
   void retry(MirrorPartition partition, String error) {
     delay(partition, FIRST_BACKOFF_NANOS << Math.min(MAX_DOUBLINGS, partition.failures++));
-    partition.uninterrupted = false;
+    partition.onInterrupted();
     if (partition.failures >= REPORTED_FAILURES) {
       partition.error = error;
     }

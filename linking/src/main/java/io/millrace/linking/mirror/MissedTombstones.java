@@ -1,7 +1,5 @@
 package io.millrace.linking.mirror;
 
-import io.millrace.log.append.BatchFraming;
-import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionLink;
@@ -14,7 +12,8 @@ final class MissedTombstones {
 
   private MissedTombstones() {}
 
-  static boolean arePossible(
+  /// By how much the interruption exceeded `delete.retention.ms`; 0 if no tombstone was missed.
+  static long overdueMs(
       MirrorPartition mirror,
       long offset,
       FetchedPartition fetched,
@@ -22,19 +21,20 @@ final class MissedTombstones {
       long nowNanos) {
     if (!(mirror.link.position() instanceof PartitionLink.Position log)
         || log.endOffset() != offset) {
-      return false;
+      return 0;
     }
     if (!log.config().compact() || log.startOffset() == offset) {
       mirror.uninterrupted = true;
-      return false;
+      return 0;
     }
-    if (!hasGap(offset, fetched, records)) {
-      return false;
+    if (!fetched.hasGapFrom(offset, records)) {
+      return 0;
     }
     long interruptedMs =
         mirror.interruptedMs(nowNanos) instanceof Long known ? known : ageMs(mirror.partition);
-    mirror.uninterrupted = interruptedMs <= log.config().compaction().tombstoneMs();
-    return !mirror.uninterrupted;
+    long overdueMs = Math.max(0, interruptedMs) - log.config().compaction().tombstoneMs();
+    mirror.uninterrupted = overdueMs <= 0;
+    return Math.max(0, overdueMs);
   }
 
   /// The age of the newest record, which bounds an interruption that this process has not seen.
@@ -42,20 +42,5 @@ final class MissedTombstones {
     AtomicLong age = new AtomicLong();
     partition.query(-1, (log, _) -> age.set(log.nowMs() - log.maxTimestamp().timestampMs()));
     return age.get();
-  }
-
-  private static boolean hasGap(long offset, FetchedPartition fetched, ByteBuffer records) {
-    long expected = offset;
-    int end = fetched.recordsAt + fetched.recordsLength;
-    records.clear();
-    for (int at = fetched.recordsAt;
-        BatchFraming.sizeAt(records, at, end) >= BatchHeader.SIZE;
-        at += BatchHeader.sizeInBytes(records, at)) {
-      expected += BatchHeader.recordCount(records, at);
-      if (BatchHeader.lastOffset(records, at) >= expected) {
-        return true;
-      }
-    }
-    return false;
   }
 }

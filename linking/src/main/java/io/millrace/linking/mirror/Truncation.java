@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -35,7 +34,12 @@ record Truncation(
   private static final Logger LOG = LoggerFactory.getLogger(Truncation.class);
 
   /// The source has other records from this offset on: after a failover or an unclean election.
-  CompletableFuture<?> toDivergence(long offset) {
+  CompletableFuture<?> toDivergence(long divergence) {
+    // A batch that spans the offset is removed whole, so it must be saved whole.
+    long offset =
+        BatchIdentity.read(partition, divergence) instanceof BatchIdentity batch
+            ? Math.min(divergence, batch.baseOffset())
+            : divergence;
     return sourceStart()
         .thenCompose(start -> {
           if (offset <= start && start > 0 && endsWithLocalWrites()) {
@@ -44,15 +48,23 @@ record Truncation(
           }
           return abortedAcross(Math.max(offset, start))
               .thenCompose(aborted -> tails.save(partition, log, offset, aborted))
-              .thenCompose(_ -> tails.rewindGroups(partition, log, Math.max(offset, start)))
+              .thenCompose(
+                  _ -> tails.rewindGroups(partition, log, Math.max(endAfterCut(offset), start)))
               .thenCompose(_ -> cutAt(offset));
         });
   }
 
-  /// The source has refused the log end as out of range.
-  CompletableFuture<?> toSourceStart() {
+  /// The log end is out of range at the source, or continuing there would skip its records.
+  ///
+  /// @param groupsRewound whether an earlier truncation has located the divergence
+  CompletableFuture<?> toSourceStart(boolean groupsRewound) {
     return sourceStart()
         .thenCompose(start -> {
+          if (log.skipsRecordsFrom(start)) {
+            return groupsRewound
+                ? cutAt(start)
+                : tails.rewindGroups(partition, log, start).thenCompose(_ -> cutAt(start));
+          }
           if (start <= log.endOffset()) {
             throw new OffsetOutOfRangeException(
                 "The mirror has records that the source does not know, and keeps them.");
@@ -70,26 +82,28 @@ record Truncation(
     return tails
         .save(partition, log, log.startOffset(), Map.of())
         .thenCompose(_ -> tails.rewindGroups(partition, log, sourceStart))
-        .thenCompose(_ -> cut(new CutPoint.LeaderEndsBelow(log.endOffset(), log.startOffset())));
+        .thenCompose(_ -> cutAt(log.startOffset()));
   }
 
   CompletableFuture<?> copyAgain() {
-    return cutAt(log.startOffset())
+    return tails
+        .rewindGroups(partition, log, log.startOffset())
+        .thenCompose(_ -> cutAt(log.startOffset()))
         .thenRun(() ->
             LOG.warn(
                 "{} is copied again, because mirroring was interrupted for longer than delete.retention.ms",
                 partition));
   }
 
-  /// A compacted log is copied again, but its remote segments would still be served.
-  private CompletableFuture<Void> cutAt(long offset) {
+  /// A compacted log that is truncated below its active segment is copied again.
+  private long endAfterCut(long offset) {
     AtomicBoolean sealed = new AtomicBoolean();
     partition.query(
         log.leaderEpoch(), (stored, _) -> sealed.set(offset < stored.activeSegmentBaseOffset()));
-    if (sealed.get() && log.config().compact() && log.config().tier().enabled()) {
-      throw new InvalidRequestException(
-          "This compacted, tiered mirror needs a new copy. In this cluster, delete the topic and the link, then create the link again.");
-    }
+    return log.config().compact() && sealed.get() ? Math.min(offset, log.startOffset()) : offset;
+  }
+
+  private CompletableFuture<Void> cutAt(long offset) {
     return cut(new CutPoint.LeaderEndsBelow(log.endOffset(), offset));
   }
 
@@ -98,7 +112,7 @@ record Truncation(
   }
 
   private boolean endsWithLocalWrites() {
-    return log.endOffset() > log.startOffset()
+    return !log.isEmpty()
         && log.topic().isFormerPrimary()
         && log.lastEpoch() < log.topic().sinceLeaderEpoch();
   }

@@ -10,6 +10,7 @@ import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.linking.atomicity.Atomicity;
 import io.millrace.linking.atomicity.CutStore;
+import io.millrace.linking.coordinator.OutdatedPrimary;
 import io.millrace.linking.coordinator.TopicModes;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.Lease;
@@ -79,7 +80,10 @@ public record LinkChanges(LinkHost host) {
     }
     require(link.state() == LinkState.PAUSED, wrongState(link, "resumed"));
     return plan(
-        link, LinkState.MIRRORING, List.of("Continue at the end of each mirror."), List.of());
+        link,
+        LinkState.MIRRORING,
+        List.of("Continue at the end of each mirror."),
+        new SwitchWarnings(host, link).compactedTopics());
   }
 
   public CompletableFuture<LinkPlan> delete(Link link) {
@@ -128,8 +132,12 @@ public record LinkChanges(LinkHost host) {
         link.remoteSupportsLinks(),
         "The source cannot become a mirror: it runs Apache Kafka or an earlier release. Use promote.");
     if (link.state() == LinkState.STOPPED) {
-      return plan(
-          link, LinkState.FAILED_OVER, List.of("Make the former primary the mirror."), List.of());
+      return planDemotion(link);
+    }
+    if (link.state() == LinkState.PRIMARY) {
+      return new OutdatedPrimary(host, link)
+          .exists()
+          .thenCompose(exists -> exists ? planDemotion(link) : unchanged(link));
     }
     return planSwitch(link, LinkState.REVERSING)
         .exceptionallyCompose(failure ->
@@ -138,6 +146,11 @@ public record LinkChanges(LinkHost host) {
                     ? new InvalidRequestException(
                         "The link lacks permissions at the source: ALTER on the cluster.")
                     : failure));
+  }
+
+  private CompletableFuture<LinkPlan> planDemotion(Link link) {
+    return plan(
+        link, LinkState.FAILED_OVER, List.of("Make the former primary the mirror."), List.of());
   }
 
   private CompletableFuture<LinkPlan> planSwitch(Link link, LinkState to) {

@@ -199,16 +199,17 @@ public record PeerHandler(LinkHost host) {
     return updates;
   }
 
-  /// Either cluster may have deleted an earlier link of this name, which had other topics.
+  /// Either cluster may have deleted an earlier link of this name, which had other topics. A
+  /// writable topic that the new primary lacks also leaves the link, and stays writable.
   private List<LinkUpdate> detachments(@Nullable Link current, Notice notice) {
     Link remote = notice.link();
     Set<String> ids = Set.copyOf(notice.topicIds());
     return new DeletedLink(host.image(), remote.name())
-        .retain((name, topic) ->
+        .retain((_, topic) ->
             ids.contains(topic.topicId().toString())
                 || (current != null
                     && topic.link().equals(current.name())
-                    && (topic.mode() != Mode.WRITABLE || remote.selectsTopic(name))));
+                    && topic.mode() != Mode.WRITABLE));
   }
 
   private CompletableFuture<?> checkReverse(Notice notice) {

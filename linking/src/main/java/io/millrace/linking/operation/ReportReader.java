@@ -187,14 +187,18 @@ public record ReportReader(LinkHost host) {
             });
   }
 
-  /// The topics of a former primary that match the link's filter, and that no link has switched.
+  /// The topics of a former primary that match the link's filter, and that no link controls.
   private List<String> unmirrored(Link link) {
     MetadataImage image = host.image();
     if (!link.isFormerPrimary(image)) {
       return List.of();
     }
     return image.topics().topicsByName().keySet().stream()
-        .filter(name -> link.selectsTopic(name) && LinkedTopic.of(image, name) == null)
+        .filter(link::selectsTopic)
+        .filter(name ->
+            !(LinkedTopic.of(image, name) instanceof LinkedTopic topic)
+                || (topic.mode() == LinkedTopic.Mode.WRITABLE
+                    && Link.find(image, topic.link()) == null))
         .sorted()
         .toList();
   }

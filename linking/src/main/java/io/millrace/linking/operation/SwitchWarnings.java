@@ -3,6 +3,9 @@ package io.millrace.linking.operation;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.host.BrokerCalls;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.BrokerOperations;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
@@ -13,22 +16,53 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidRequestException;
 
-/// The warnings in the plan of `promote` and `reverse`.
+/// The warnings in the plans of `resume`, `promote` and `reverse`.
 record SwitchWarnings(LinkHost host, Link link) {
 
+  /// For a paused link.
+  List<String> compactedTopics() {
+    String defaultPolicy =
+        host.broker().topicDefaults().get().getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
+    List<String> compacted =
+        link.topics(host.image()).keySet().stream()
+            .filter(topic ->
+                host.image()
+                    .configs()
+                    .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                    .getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, defaultPolicy)
+                    .contains(TopicConfig.CLEANUP_POLICY_COMPACT))
+            .toList();
+    return compacted.isEmpty()
+        ? List.of()
+        : List.of(
+            "After an interruption longer than their delete.retention.ms, these topics may be emptied and copied again: "
+                + Preflight.abbreviate(compacted)
+                + ". Until their lag is 0, a failover would lack records that the mirror has now.");
+  }
+
+  /// Fails if the switch could not finish.
   CompletableFuture<List<String>> collect(TopicSelection selection) {
     return host.brokers()
         .collect(BrokerOperations.STATUS, new LinkName(link.name()))
         .thenCombine(
             deniedWriters(),
             (report, denied) -> {
+              BrokerCalls.partitions(report)
+                  .forEach((id, log) -> requireMirrored(selection, id, log));
               Set<String> warnings = new LinkedHashSet<>(selection.describeSkipped());
               for (var broker : report.brokers().values()) {
                 if (broker.progress() instanceof LinkProgress progress) {
                   warnings.addAll(progress.skipped());
                   warnings.addAll(progress.problems());
                 }
+              }
+              if (link.state() == LinkState.PAUSED) {
+                warnings.addAll(compactedTopics());
               }
               if (!link.controlsRemote()) {
                 warnings.add(
@@ -42,6 +76,16 @@ record SwitchWarnings(LinkHost host, Link link) {
               }
               return List.copyOf(warnings);
             });
+  }
+
+  /// The switch would fence the source, and then wait for this partition indefinitely.
+  private static void requireMirrored(
+      TopicSelection selection, TopicPartition id, LinkedPartitionStatus log) {
+    var source = selection.mirrored().get(id.topic());
+    boolean atSource = source != null && id.partition() < source.partitions().size();
+    if (atSource && !log.verified() && log.error() != null) {
+      throw new InvalidRequestException(id + " is not being mirrored. " + log.error());
+    }
   }
 
   /// An operator may have fenced the source with ACLs that the link then copies.

@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.StreamSupport;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -74,12 +75,21 @@ final class Tail {
             onMarker(batch, ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT));
       } else if (batch.isTransactional()) {
         open.computeIfAbsent(batch.producerId(), _ -> new TreeMap<>())
-            .merge(batch.partitionLeaderEpoch(), (long) batch.countOrNull(), Long::sum);
+            .merge(batch.partitionLeaderEpoch(), countFrom(offset, batch), Long::sum);
       } else {
-        countCommitted(batch.producerId(), batch.partitionLeaderEpoch(), batch.countOrNull());
+        countCommitted(batch.producerId(), batch.partitionLeaderEpoch(), countFrom(offset, batch));
       }
     }
     return next;
+  }
+
+  /// The log may start within its first batch.
+  private static long countFrom(long offset, RecordBatch batch) {
+    return batch.baseOffset() >= offset
+        ? batch.countOrNull()
+        : StreamSupport.stream(batch.spliterator(), false)
+            .filter(it -> it.offset() >= offset)
+            .count();
   }
 
   private void onMarker(RecordBatch batch, boolean commit) {

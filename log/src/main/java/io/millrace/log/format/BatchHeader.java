@@ -121,6 +121,10 @@ public final class BatchHeader {
     return (attributes(bytes, at) & CONTROL) != 0;
   }
 
+  public static boolean hasDeleteHorizon(ByteBuffer bytes, int at) {
+    return (attributes(bytes, at) & DELETE_HORIZON) != 0;
+  }
+
   public static long baseTimestamp(ByteBuffer bytes, int at) {
     return bytes.getLong(at + BASE_TIMESTAMP);
   }

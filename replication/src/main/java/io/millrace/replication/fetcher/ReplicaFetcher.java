@@ -438,6 +438,7 @@ final class ReplicaFetcher {
       case TAKEN -> onAppended(one, fetched);
       case STALE -> restart(one);
       case SPANS_START -> cut(one, CutPoint.Within.firstOf(offset, fetched, response));
+      case COPY_AGAIN -> cut(one, new CutPoint.LeaderEndsBelow(offset, fetched.logStartOffset));
       case REFILLS -> cut(one, CutPoint.Refill.of(offset, fetched, response));
       case UNLIKE -> cut(one, new CutPoint.Unlike(offset));
       case REFUSED -> retryLater(one);

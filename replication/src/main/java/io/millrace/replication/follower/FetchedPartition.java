@@ -1,5 +1,8 @@
 package io.millrace.replication.follower;
 
+import io.millrace.log.append.BatchFraming;
+import io.millrace.log.format.BatchHeader;
+import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -28,4 +31,19 @@ public final class FetchedPartition {
   public int recordsAt;
 
   public int recordsLength;
+
+  /// Whether compaction has removed any record between this offset and the last one fetched.
+  public boolean hasGapFrom(long offset, ByteBuffer response) {
+    ByteBuffer bytes = response.duplicate().clear();
+    long expected = offset;
+    for (int at = recordsAt;
+        BatchFraming.sizeAt(bytes, at, recordsAt + recordsLength) >= BatchHeader.SIZE;
+        at += BatchHeader.sizeInBytes(bytes, at)) {
+      expected += BatchHeader.recordCount(bytes, at);
+      if (BatchHeader.lastOffset(bytes, at) >= expected) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

@@ -1,11 +1,13 @@
 package io.millrace.replication.partition;
 
+import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,9 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
 
   /// As it said last.
   private long leaderHighWatermark;
+
+  /// One check per leader epoch suffices, because the follower then reads without interruption.
+  private boolean tombstonesChecked;
 
   FollowerReplica(Replica replica) {
     this.replica = replica;
@@ -74,6 +79,33 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
     return corrupt == null
         ? replica.log.latestEpoch()
         : replica.log.epochs().epochForOffset(corrupt.firstOffset() - 1);
+  }
+
+  /// Whether the leader of a mirror may have copied its source again without this replica. Leader
+  /// epochs do not show that, because the new copy has the same ones.
+  boolean mustCopyAgain(FetchedPartition fetched, ByteBuffer bytes) {
+    PartitionLog log = replica.log;
+    if (fetched.logStartOffset < 0) {
+      return false;
+    }
+    if (log.logStartOffset() == log.logEndOffset()) {
+      tombstonesChecked = true;
+      return fetched.logStartOffset < log.logStartOffset();
+    }
+    if (tombstonesChecked
+        || !log.config().compact()
+        || replica.state.isInSync(replica.brokerId)
+        || !fetched.hasGapFrom(fetchOffset(), bytes)) {
+      return false;
+    }
+    tombstonesChecked = true;
+    try {
+      return log.nowMs() - log.maxTimestamp().timestampMs()
+          > log.config().compaction().tombstoneMs();
+    } catch (IOException e) {
+      LOG.warn("{}: is copied again, because its newest record cannot be read", replica, e);
+      return true;
+    }
   }
 
   /// Appends what was fetched. The response must belong to this epoch and to the log's end.

@@ -69,6 +69,9 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       if (follower == null || follower.fetchOffset() != fetchOffset) {
         return FetchedOutcome.STALE;
       }
+      if (replica.isMirror() && follower.mustCopyAgain(fetched, bytes)) {
+        return FetchedOutcome.COPY_AGAIN;
+      }
       effects = replica.begin();
       outcome = fetched.recordsLength == 0 ? FetchedOutcome.TAKEN : take(follower, fetched, bytes);
       if (outcome == FetchedOutcome.TAKEN) {
@@ -153,6 +156,7 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
   void rewrite(long target, LogDirectories.DiskStep change) {
     IOException failure = null;
     boolean damaged = false;
+    long formerStart = partition.logStartOffset();
     try {
       replica.host.maintain(partition, change);
     } catch (DamagedBatchException e) {
@@ -172,6 +176,11 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
         replica.raiseHighWatermark(replica.log.localStartOffset());
         // Producers may have been made anew.
         replica.log.producers().onHighWatermark(replica.highWatermark());
+        if (replica.log.logStartOffset() < formerStart) {
+          // After a restart, the checkpointed offset would delete the new records below it.
+          replica.forgetStoredLogStart();
+          effects.storeLogStart();
+        }
       }
       replica.cutting = false;
       next = postponed;

@@ -38,7 +38,18 @@ public final class PartitionLink {
       int lastEpoch,
       long switchOffset,
       boolean writable,
-      boolean drained) {}
+      boolean drained) {
+
+    public boolean isEmpty() {
+      return startOffset == endOffset;
+    }
+
+    /// Whether a former primary has deleted all its records, up to an offset above the source's log
+    /// start. No leader epoch is left to show which of those offsets the source has reused.
+    public boolean skipsRecordsFrom(long sourceStart) {
+      return topic.isFormerPrimary() && isEmpty() && sourceStart >= 0 && sourceStart < startOffset;
+    }
+  }
 
   PartitionLink(Partition partition, Replica replica, Following following) {
     this.partition = partition;
@@ -137,12 +148,20 @@ public final class PartitionLink {
       if (!mirrors(leaderEpoch, point.asked())) {
         return;
       }
-      target = new FollowerReplica(replica).decideCut(point);
+      var follower = new FollowerReplica(replica);
+      target = follower.decideCut(point);
       effects = replica.begin();
       replica.become(ReplicaRole.None.NONE, "its mirror is truncated", effects);
       effects.fail(replica.acks.takeAll(), Errors.NOT_LEADER_OR_FOLLOWER);
       replica.resignedEpoch = leaderEpoch;
-      partition.tier().skipCheck(leaderEpoch + 1);
+      if (replica.log.config().compact()
+          && !replica.linkLimits.cutIsFinal()
+          && target <= replica.log.logStartOffset()
+          && target < replica.log.logEndOffset()) {
+        partition.tier().requireDiscard(point.target(follower));
+      } else {
+        partition.tier().skipCheck(leaderEpoch + 1);
+      }
       replica.cutting = true;
       replica.lowerHighWatermark(target);
       effects.end(replica);

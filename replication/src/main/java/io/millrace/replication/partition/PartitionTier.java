@@ -33,6 +33,9 @@ public final class PartitionTier {
   /// guard.
   private int checkedEpoch;
 
+  /// See [#discardPoint]. Under the guard.
+  private long discardPoint = -1;
+
   PartitionTier(Partition partition, Replica replica, Following following) {
     this.partition = partition;
     this.replica = replica;
@@ -63,6 +66,24 @@ public final class PartitionTier {
   /// A truncated mirror must not get its records back from remote storage. Under the guard.
   void skipCheck(int leaderEpoch) {
     checkedEpoch = leaderEpoch;
+  }
+
+  /// A compacted mirror is copied again, so its remote segments are outdated. Under the guard.
+  void requireDiscard(long divergence) {
+    discardPoint = divergence;
+  }
+
+  /// Remote segments may be valid again once any replica has led. Under the guard.
+  void cancelDiscard() {
+    discardPoint = -1;
+  }
+
+  /// If all remote segments must be discarded before [#leadBehind], the offset at which the mirror
+  /// diverged from its source; otherwise -1.
+  public long discardPoint() {
+    synchronized (replica) {
+      return replica.isMirror() ? discardPoint : -1;
+    }
   }
 
   /// The leader epoch in which this replica waits for [#leadBehind]; -1 where it does not.

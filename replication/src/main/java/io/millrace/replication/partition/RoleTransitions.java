@@ -100,6 +100,7 @@ final class RoleTransitions {
       if (replica.hasResigned() || (!replica.isLeading() && partition.tier().mustCheck())) {
         return ReplicaRole.None.NONE;
       }
+      partition.tier().cancelDiscard();
       LeaderReplica leader = same != null ? same : new LeaderReplica(replica, replica.host);
       leader.onState(same == null);
       return leader;
@@ -107,6 +108,7 @@ final class RoleTransitions {
     if (next.leader() < 0) {
       return ReplicaRole.None.NONE;
     }
+    partition.tier().cancelDiscard();
     FollowerReplica same = replica.follower(next.leaderEpoch());
     if (same != null) {
       return same;

@@ -58,6 +58,22 @@ final class LinkMutants {
             "LinkStorageScenes.remoteSegmentsAreMirroredAndATieredTailIsSaved",
             in("replication.partition.PartitionTier", "skipCheck").isEmpty()),
         scene(
+            "a new copy reuses compacted remote segments",
+            "LinkStorageScenes.aTieredMirrorThatMissedATombstoneCopiesAgain",
+            in("tiering.MirrorDiscard", "discard").takes("isEmpty", true)),
+        scene(
+            "a restored source is appended to the mirror",
+            "LostHistoryScenes.aRestoredSourceWithOtherRecordsStopsItsMirror",
+            in("linking.mirror.BatchIdentity", "conflictsWith").returns(false)),
+        scene(
+            "the RPO of an idle partition grows",
+            "MirrorGuardScenes.anIdlePartitionStaysCurrentWhenItsLeaderEpochRises",
+            in("linking.mirror.MirrorFetcher", "handleOmitted").isEmpty()),
+        scene(
+            "an offline replica keeps its old copy",
+            "LinkStorageScenes.aReplicaThatWasOfflineAlsoCopiesAgain",
+            in("replication.partition.FollowerReplica", "mustCopyAgain").returns(false)),
+        scene(
             "records that the source lost are truncated without a report",
             "ClosedCutScenes.recordsThatTheSourceLostAreSavedAndTheCutStartsAgain",
             in("linking.tail.TailSaver", "copy").takes("records", 0L)),

@@ -98,6 +98,12 @@ final class LinkPair {
     await(() -> east.batches(partition).equals(west.batches(partition)));
   }
 
+  void restartLeader(Site site) {
+    site.leader(ORDERS).kill();
+    runSeconds(1);
+    clusters.start();
+  }
+
   void reverseTo(Site site) {
     site.apply(LinkOperations.REVERSE, LINK);
     await(site, LinkState.PRIMARY);

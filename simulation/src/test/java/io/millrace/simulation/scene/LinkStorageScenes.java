@@ -11,6 +11,7 @@ import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.bucket.StoreWeather;
 import io.millrace.simulation.bucket.VirtualObjectStore;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.scenario.Scenario;
@@ -24,7 +25,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 
 /// Links of compacted and tiered topics.
@@ -59,6 +62,48 @@ public final class LinkStorageScenes {
     assertThat(pair.west.values(ORDERS)).doesNotContain("a");
   }
 
+  public static void aReplicaThatWasOfflineAlsoCopiesAgain() {
+    var pair = new LinkPair(3).mirroring(COMPACTED);
+    pair.west.apply(LinkOperations.PAUSE, LINK);
+    SimulatedNode offline = pair.west.leader(ORDERS);
+    offline.kill();
+    pair.runSeconds(1);
+    overwrite(pair, null);
+    writeUntil(pair, () -> pair.east.records(ORDERS).stream().allMatch(Record::hasValue));
+    pair.west.apply(LinkOperations.RESUME, LINK);
+    pair.await(() -> pair.west.values(ORDERS).contains("filler"));
+
+    pair.clusters.start();
+
+    pair.await(() -> {
+      pair.runSeconds(3);
+      pair.restartLeader(pair.west);
+      return pair.west.leader(ORDERS) == offline;
+    });
+    assertThat(pair.west.values(ORDERS)).contains("filler").doesNotContain("a");
+  }
+
+  public static void aLongOutageEmptiesACompactedMirrorOnlyOnRequest() {
+    var pair = new LinkPair(1).mirroring(COMPACTED);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    west.commit("local", ORDERS, 1);
+    pair.west.leader(ORDERS).kill();
+    overwrite(pair, null);
+    writeUntil(pair, () -> pair.east.records(ORDERS).stream().allMatch(Record::hasValue));
+    pair.clusters.start();
+
+    pair.await(() -> String.valueOf(pair.status(pair.west)).contains("Pause and resume"));
+    assertThat(pair.west.values(ORDERS)).containsExactly("a");
+    pair.west.apply(LinkOperations.PAUSE, LINK);
+    assertThat(pair.west.read(LinkOperations.RESUME, LINK).warnings())
+        .anyMatch(it -> it.contains("copied again: orders"));
+    pair.west.apply(LinkOperations.RESUME, LINK);
+
+    pair.await(() -> pair.west.values(ORDERS).contains("filler"));
+    assertThat(pair.west.values(ORDERS)).doesNotContain("a");
+    assertThat(west.committed("local")).isZero();
+  }
+
   public static void healingRestoresAValueThatTheTailHadReplaced() {
     var pair = new LinkPair(1).mirroring(COMPACTED);
     pair.write(pair.east, "b");
@@ -74,7 +119,7 @@ public final class LinkStorageScenes {
   }
 
   public static void remoteSegmentsAreMirroredAndATieredTailIsSaved() {
-    var pair = tiered(name -> "file:/" + name);
+    var pair = tiered(1, name -> "file:/" + name);
     pair.east.createTopic(
         "orders",
         1,
@@ -97,46 +142,78 @@ public final class LinkStorageScenes {
     assertThat(values(pair, pair.east)).isEqualTo(kept);
   }
 
-  public static void aCompactedTieredFormerPrimaryAsksForANewCopy() {
-    var pair =
-        tiered(name -> "file:/" + name)
-            .mirroring(
-                Map.of(
-                    "cleanup.policy",
-                    "compact",
-                    "remote.storage.enable",
-                    "true",
-                    "segment.ms",
-                    "500",
-                    "local.retention.ms",
-                    "500"));
+  public static void aCompactedTieredFormerPrimaryIsCopiedAgain() {
+    var pair = compactedAndTiered();
     pair.clusters.isolate(pair.east);
     overwrite(pair, "newer");
-    writeUntil(pair, () -> localStart(pair.east) > 2);
+    writeUntil(pair, () -> isCompactedAway(pair, "a"));
     pair.failOver();
-    pair.clusters.heal();
-    pair.await(() -> String.valueOf(pair.status(pair.east)).contains("needs a new copy"));
+
+    pair.heal();
+
     assertThat(pair.east.values(new TopicPartition("orders.diverged", 0))).contains("newer");
+    pair.reverseTo(pair.east);
+    long end = pair.east.leaderReplica(ORDERS).logEndOffset();
+    writeUntil(pair, () -> localStart(pair.east) > end);
+    pair.restartLeader(pair.east);
+    pair.await(() -> pair.east.values(ORDERS).contains("filler"));
+    assertThat(pair.east.values(ORDERS)).contains("a").doesNotContain("newer");
+  }
 
-    new SiteAdmin(pair.clusters, pair.east).deleteTopic("orders");
-    pair.east.apply(LinkOperations.DELETE, LINK);
-    pair.runSeconds(2);
-    pair.east.apply(LinkOperations.CREATE, SPEC.withRemote("west"));
+  public static void aTieredMirrorThatMissedATombstoneCopiesAgain() {
+    var pair = compactedAndTiered();
+    pair.west.apply(LinkOperations.PAUSE, LINK);
+    pair.runSeconds(1);
+    overwrite(pair, null);
+    writeUntil(
+        pair,
+        () ->
+            isCompactedAway(pair, "a")
+                && pair.east.records(ORDERS).stream().allMatch(Record::hasValue));
+    long end = pair.east.leaderReplica(ORDERS).logEndOffset();
+    // A new upload could hide the outdated segments by covering their offsets.
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    assertThat(west.set("orders", "local.retention.ms", "-2")).isEqualTo(Errors.NONE);
+    assertThat(west.set("orders", "remote.log.copy.disable", "true")).isEqualTo(Errors.NONE);
 
-    pair.await(() -> pair.east.values(ORDERS).equals(List.of("a")));
+    pair.west.apply(LinkOperations.RESUME, LINK);
+
+    pair.await(() -> pair.west.leaderReplica(ORDERS).highWatermark() == end);
+    pair.runSeconds(3);
+    assertThat(pair.west.leaderReplica(ORDERS).tier().remote().lastOffset()).isEqualTo(-1);
+    west.set("orders", "remote.log.copy.disable", "false");
+    west.set("orders", "local.retention.ms", "500");
+    writeUntil(pair, () -> localStart(pair.west) > end);
+    pair.await(() -> pair.west.values(ORDERS).contains("filler"));
+    assertThat(pair.west.values(ORDERS)).doesNotContain("a");
+  }
+
+  /// Both clusters have the value `a` only in remote storage.
+  private static LinkPair compactedAndTiered() {
+    Map<String, String> settings = new TreeMap<>(COMPACTED);
+    settings.putAll(Map.of("remote.storage.enable", "true", "local.retention.ms", "500"));
+    var pair = tiered(3, name -> "file:/" + name).mirroring(settings);
+    writeUntil(pair, () -> localStart(pair.east) > 1 && localStart(pair.west) > 1);
+    return pair;
+  }
+
+  private static boolean isCompactedAway(LinkPair pair, String value) {
+    List<Record> records = new ArrayList<>();
+    pair.await(() -> records.addAll(pair.east.records(ORDERS)));
+    return records.stream().noneMatch(it -> it.hasValue() && Utils.utf8(it.value()).equals(value));
   }
 
   public static void aSharedBucketIsRefused() {
-    var pair = tiered(name -> name.equals("east") ? "file:/shared" : "file:///shared/");
+    var pair = tiered(1, name -> name.equals("east") ? "file:/shared" : "file:///shared/");
     assertThatThrownBy(() -> pair.west.apply(LinkOperations.CREATE, SPEC))
         .hasMessageContaining("same tier.store");
   }
 
-  private static LinkPair tiered(UnaryOperator<String> store) {
+  private static LinkPair tiered(int nodes, UnaryOperator<String> store) {
     var clusters =
         new LinkedClusters(
             2,
-            Scenario.parse("faults=none nodes=1"),
+            Scenario.parse("faults=none nodes=" + nodes),
             name -> {
               Map<String, String> settings = new TreeMap<>(TieredWork.SETTINGS);
               settings.put("tier.store", store.apply(name));
@@ -144,8 +221,10 @@ public final class LinkStorageScenes {
             },
             List.of("east", "west"));
     var weather = new StoreWeather(clusters.world, new Random(1), clusters.timeline, false);
-    clusters.world.objectStores(
-        node -> new VirtualObjectStore(clusters.world, node, new Bucket(_ -> {}), weather));
+    Map<Boolean, Bucket> buckets = Map.of(true, new Bucket(_ -> {}), false, new Bucket(_ -> {}));
+    clusters.world.objectStores(node ->
+        new VirtualObjectStore(
+            clusters.world, node, buckets.get(node.name().startsWith("east")), weather));
     return new LinkPair(clusters);
   }
 

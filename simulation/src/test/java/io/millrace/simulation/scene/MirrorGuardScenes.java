@@ -155,6 +155,30 @@ public final class MirrorGuardScenes {
     pair.await(() -> worker.fetch().contains("b"));
   }
 
+  public static void anIdlePartitionStaysCurrentWhenItsLeaderEpochRises() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    pair.runSeconds(1);
+
+    new SiteAdmin(pair.clusters, pair.west).raiseMirrorEpoch(ORDERS, 100);
+    pair.runSeconds(5);
+
+    assertThat(pair.west.leaderReplica(ORDERS).leaderEpoch()).isEqualTo(100);
+    assertThat(pair.status(pair.west).rpoMs()).isLessThan(2_000);
+  }
+
+  public static void aTopicThatTheNewPrimaryLacksStaysWritable() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    pair.east.createTopic("other", 1, Map.of());
+    pair.reverseTo(pair.west);
+    new SiteAdmin(pair.clusters, pair.east).deleteTopic("orders");
+
+    pair.reverseTo(pair.east);
+
+    pair.write(pair.west, "b");
+    assertThat(pair.west.read(LinkOperations.REPORT, LINK).pending())
+        .anyMatch(it -> it.contains("orders"));
+  }
+
   public static void aGroupIsStillCopiedAfterTheSourceHasLostRecords() {
     var pair = new LinkPair(1).mirroring(Map.of());
     var east = new SiteAdmin(pair.clusters, pair.east);

@@ -111,6 +111,11 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
             .toRequest());
   }
 
+  void raiseMirrorEpoch(TopicPartition id, int epoch) {
+    sendToController(
+        LinkUpdate.of(new LinkUpdate.EpochRaise(id.topic(), id.partition(), epoch)).toRequest());
+  }
+
   private ApiMessage sendToController(ApiMessage request) {
     World machine = clusters.world.node(SimulatedCluster.CLIENTS);
     EventLoop loop = machine.loops().getFirst();

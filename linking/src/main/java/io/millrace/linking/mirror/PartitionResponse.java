@@ -1,0 +1,133 @@
+package io.millrace.linking.mirror;
+
+import io.millrace.log.append.BatchFraming;
+import io.millrace.log.epoch.EpochEnd;
+import io.millrace.log.format.BatchHeader;
+import io.millrace.replication.follower.CutPoint;
+import io.millrace.replication.follower.FetchedPartition;
+import io.millrace.replication.partition.PartitionLink;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/// One partition of a fetch response: appends its records, or starts a repair or a retry.
+record PartitionResponse(
+    MirrorShard shard,
+    MirrorFetcher fetcher,
+    MirrorPartition partition,
+    FetchedPartition fetched,
+    ByteBuffer records,
+    long sentNanos) {
+
+  /// Whether the source has the offsets of the batch to compare, but has not sent them.
+  boolean lacksOverlap() {
+    return partition.overlap instanceof BatchIdentity last
+        && fetched.error == Errors.NONE
+        && fetched.divergingEpoch < 0
+        && fetched.recordsLength == 0
+        && fetched.highWatermark > last.lastOffset();
+  }
+
+  void apply() {
+    boolean outOfRange = fetched.error == Errors.OFFSET_OUT_OF_RANGE;
+    if (partition.overlap instanceof BatchIdentity last) {
+      compare(last);
+    } else if (partition.streaming && (outOfRange || fetched.divergingEpoch >= 0)) {
+      // Only a response about the current log end may truncate.
+      fetcher.add(partition);
+    } else if (outOfRange) {
+      restartAtSourceStart();
+    } else if (fetched.error != Errors.NONE) {
+      retry();
+    } else if (fetched.divergingEpoch >= 0) {
+      long offset =
+          partition.link.divergence(
+              new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset));
+      shard.repair(partition, truncation -> truncation.toDivergence(offset));
+    } else if (!partition.verified
+        && partition.link.position() instanceof PartitionLink.Position log
+        && log.skipsRecordsFrom(fetched.logStartOffset)) {
+      restartAtSourceStart();
+    } else {
+      append();
+    }
+  }
+
+  private void retry() {
+    shard.retry(partition, "The source responds with " + fetched.error + ".");
+  }
+
+  private void restartAtSourceStart() {
+    boolean groupsRewound = partition.hadRecords;
+    shard.repair(partition, truncation -> truncation.toSourceStart(groupsRewound));
+  }
+
+  /// If the source cannot provide the batch, only the leader epochs are compared.
+  private void compare(BatchIdentity last) {
+    if (fetched.error != Errors.NONE
+        && fetched.error != Errors.OFFSET_OUT_OF_RANGE
+        && fetched.error != Errors.CORRUPT_MESSAGE
+        && fetched.error != Errors.UNKNOWN_SERVER_ERROR
+        && fetched.error != Errors.KAFKA_STORAGE_ERROR) {
+      retry();
+    } else if (fetched.recordsLength >= BatchHeader.SIZE
+        && last.conflictsWith(BatchIdentity.of(records.clear(), fetched.recordsAt))) {
+      partition.onMismatch();
+      shard.retry(
+          partition,
+          "The source has other records in the same leader epoch, as after a restore from a backup."
+              + " The mirror keeps its data. To copy again, delete the topic and the link in this cluster, then create the link.");
+    } else {
+      partition.overlap = null;
+      partition.compared = true;
+      fetcher.add(partition);
+    }
+  }
+
+  private void append() {
+    long offset = fetched.readOffset >= 0 ? fetched.readOffset : partition.sentOffset;
+    long overdueMs =
+        partition.uninterrupted
+            ? 0
+            : MissedTombstones.overdueMs(partition, offset, fetched, records, shard.nanos());
+    if (overdueMs > 0) {
+      if (shard.stateAgeMs() <= overdueMs) {
+        shard.repair(partition, Truncation::copyAgain);
+      } else {
+        // A new copy leaves the mirror empty at first, so an operator must request it.
+        partition.onMismatch();
+        shard.retry(
+            partition,
+            "Mirroring was interrupted for longer than delete.retention.ms, so tombstones may be missing."
+                + " Pause and resume the link to empty the partition and copy it again.");
+      }
+      return;
+    }
+    switch (partition.link.append(
+        partition.leaderEpoch, offset, records, fetched.recordsAt, fetched.recordsLength)) {
+      case TAKEN -> fetcher.onAppended(partition, fetched, sentNanos);
+      case STALE -> shard.delay(partition, 0);
+      case SPANS_START -> {
+        CutPoint within = CutPoint.Within.firstOf(offset, fetched, records);
+        shard.repair(partition, truncation -> truncation.cut(within));
+      }
+      case REFUSED, FAILED, REFILLS, UNLIKE, COPY_AGAIN ->
+          shard.retry(partition, describeRefusal(offset));
+    }
+  }
+
+  private String describeRefusal(long offset) {
+    int end = fetched.recordsAt + fetched.recordsLength;
+    records.clear();
+    for (int at = fetched.recordsAt;
+        BatchFraming.sizeAt(records, at, end) > 0;
+        at += BatchHeader.sizeInBytes(records, at)) {
+      if (BatchHeader.magic(records, at) < RecordBatch.MAGIC_VALUE_V2) {
+        return "Offset "
+            + BatchHeader.baseOffset(records, at)
+            + " has a message format older than 2. Exclude the topic and copy it with MirrorMaker 2, or wait until those records expire.";
+      }
+    }
+    return "Cannot append at offset " + offset + ": the disk is full, or a batch is corrupt.";
+  }
+}

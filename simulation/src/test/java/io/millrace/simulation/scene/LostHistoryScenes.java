@@ -1,0 +1,130 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.LinkPair.LINK;
+import static io.millrace.simulation.scene.LinkPair.ORDERS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkState;
+import io.millrace.simulation.cluster.SimulatedNode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+
+/// A linked cluster has deleted the records that show a divergence, or is restored from a backup.
+public final class LostHistoryScenes {
+  private static final TopicPartition SIDE_TOPIC = new TopicPartition("orders.diverged", 0);
+
+  private LostHistoryScenes() {}
+
+  public static void aFormerPrimaryThatDeletedPartOfItsTailCopiesEverything() {
+    healAfterDeletion(3, "a", "b", "c", "d", "e", "f");
+  }
+
+  public static void anEmptyFormerPrimaryCopiesALongerLog() {
+    healAfterDeletion(4, "a", "b", "c", "d", "e", "f");
+  }
+
+  public static void anEmptyFormerPrimaryCopiesAShorterLog() {
+    healAfterDeletion(4, "a", "b");
+  }
+
+  /// The former primary's tail has the offsets 1 to 3.
+  private static void healAfterDeletion(long logStart, String... expected) {
+    var pair = new LinkPair(3).mirroring(Map.of());
+    pair.clusters.isolate(pair.east);
+    assertThat(pair.east.produce(ORDERS, "x", "y", "z")).isEqualTo(Errors.NONE);
+    assertThat(new SiteAdmin(pair.clusters, pair.east).deleteRecords(ORDERS, logStart))
+        .isEqualTo(Errors.NONE);
+    pair.failOver();
+    List.of(expected).subList(1, expected.length).forEach(value -> pair.write(pair.west, value));
+
+    assertThat(pair.heal().records()).isEqualTo(4 - logStart);
+
+    pair.reverseTo(pair.east);
+    pair.east.cluster.nodes().forEach(SimulatedNode::kill);
+    pair.clusters.start();
+    pair.runSeconds(3);
+    assertThat(pair.east.cluster.nodes())
+        .allMatch(node -> node.assembly().hosted().partition(ORDERS).logStartOffset() == 0);
+    assertThat(pair.east.values(ORDERS)).containsExactly(expected);
+    assertThat(pair.west.values(ORDERS)).containsExactly(expected);
+  }
+
+  public static void aRestoredSourceWithOtherRecordsStopsItsMirror() {
+    var pair = rewriteHistory("x", "y", "z");
+
+    pair.await(() -> String.valueOf(pair.status(pair.west)).contains("restore from a backup"));
+
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b", "c");
+    assertThat(pair.west.read(LinkOperations.REPORT, LINK).complete()).isFalse();
+    assertThatThrownBy(() -> pair.west.apply(LinkOperations.REVERSE, LINK))
+        .hasMessageContaining("orders-0 is not being mirrored");
+    pair.write(pair.east, "not fenced");
+  }
+
+  public static void aBatchThatSpansTheDivergenceIsSavedWhole() {
+    var pair = rewriteHistory("x");
+
+    pair.awaitEqual(ORDERS);
+
+    assertThat(pair.west.values(SIDE_TOPIC)).containsExactly("b", "c");
+  }
+
+  /// The mirror has the batch `b, c` at offset 1, and the source these values in the same epoch.
+  private static LinkPair rewriteHistory(String... values) {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    Runnable restore = backUpEast(pair);
+    int epoch = pair.east.leaderReplica(ORDERS).leaderEpoch();
+    assertThat(pair.east.produce(ORDERS, "b", "c")).isEqualTo(Errors.NONE);
+    pair.awaitEqual(ORDERS);
+    pair.west.apply(LinkOperations.PAUSE, LINK);
+    restore.run();
+    assertThat(pair.east.leaderReplica(ORDERS).leaderEpoch()).isEqualTo(epoch);
+    assertThat(pair.east.produce(ORDERS, values)).isEqualTo(Errors.NONE);
+    pair.west.apply(LinkOperations.RESUME, LINK);
+    return pair;
+  }
+
+  public static void aFormerPrimaryThatLostTheSwitchIsReportedAndDemotedAgain() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    Runnable restore = backUpEast(pair);
+    pair.reverseTo(pair.west);
+    pair.write(pair.west, "b");
+    restore.run();
+    pair.write(pair.east, "x");
+
+    pair.await(() -> String.valueOf(pair.status(pair.west)).contains("accepts writes too"));
+    pair.reverseTo(pair.west);
+
+    pair.await(pair.east, LinkState.MIRRORING);
+    pair.awaitEqual(ORDERS);
+    assertThat(pair.east.values(SIDE_TOPIC)).containsExactly("x");
+    pair.await(() -> pair.status(pair.west).problems().isEmpty());
+  }
+
+  /// @return restores the backup
+  private static Runnable backUpEast(LinkPair pair) {
+    SimulatedNode node = pair.east.cluster.nodes().getFirst();
+    Path root = Path.of("/");
+    Map<Path, byte[]> files = new TreeMap<>();
+    node.beforeNextStart(disk -> disk.filesBelow(root).forEach(it -> files.put(it, disk.peek(it))));
+    pair.restartLeader(pair.east);
+    return () -> {
+      node.beforeNextStart(disk -> {
+        for (String name : disk.list(root)) {
+          disk.deleteTree(root.resolve(name));
+        }
+        for (var file : files.entrySet()) {
+          disk.createDirectories(file.getKey().getParent());
+          disk.replace(file.getKey(), file.getValue());
+        }
+      });
+      pair.restartLeader(pair.east);
+    };
+  }
+}
