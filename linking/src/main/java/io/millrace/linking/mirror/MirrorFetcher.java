@@ -29,6 +29,7 @@ import org.apache.kafka.common.requests.FetchMetadata;
 /// one request at a time. Any failure ends the fetcher and returns its partitions to the shard.
 final class MirrorFetcher {
   private static final int TIMEOUT_MS = 30_000;
+  private static final int MAX_THROTTLE_MS = 600_000;
 
   private final MirrorShard shard;
   private final Node broker;
@@ -44,6 +45,7 @@ final class MirrorFetcher {
   private final FetchWindow window = new FetchWindow();
   private long requests;
   private int inFlight;
+  private int throttleTimers;
   private boolean ready;
   private boolean pipelined;
   private boolean pacing;
@@ -126,7 +128,7 @@ final class MirrorFetcher {
   }
 
   void fetch() {
-    if (!ready) {
+    if (!ready || throttleTimers > 0) {
       return;
     }
     if (inFlight == 0) {
@@ -178,7 +180,9 @@ final class MirrorFetcher {
   private void read(long number, FetchWindow.Sent sent, ByteBuffer body) {
     long receivedNanos = shard.nanos();
     int bytes = body.remaining();
-    boolean throttled = bytes >= Integer.BYTES && body.getInt(body.position()) > 0;
+    int throttleMs =
+        bytes < Integer.BYTES ? 0 : Math.clamp(body.getInt(body.position()), 0, MAX_THROTTLE_MS);
+    connection.onThrottleTime(throttleMs);
     reader.read(
         body,
         (fetched, records) -> {
@@ -204,11 +208,26 @@ final class MirrorFetcher {
       window.onResponse(sent, reader.heldNanos(), bytes, receivedNanos);
     }
     // A throttled response is empty even if there are new records.
-    if (!throttled) {
+    if (throttleMs == 0) {
       readNanos = sent.nanos() + Math.max(0, reader.heldNanos());
       handleOmitted(number, sent.nanos());
+    } else {
+      waitForThrottle(throttleMs);
     }
     fetch();
+  }
+
+  /// KIP-219. A request sent earlier might be read after its SASL session has expired.
+  private void waitForThrottle(int throttleMs) {
+    throttleTimers++;
+    shard
+        .loop()
+        .schedule(
+            throttleMs * 1_000_000L,
+            () -> {
+              throttleTimers--;
+              fetch();
+            });
   }
 
   /// A partition that restarts within its session is omitted until it changes at the source.

@@ -214,7 +214,7 @@ public final class RemoteCluster {
   /// Not a retriable error: an admin client would repeat the operation instead of showing the
   /// reason.
   private ApiException error(Node broker, PeerFailure failure) {
-    if (failure.kind() == PeerFailure.Kind.CLOSED && wrongCluster instanceof ApiException cause) {
+    if (failure.reason().equals("closed") && wrongCluster instanceof ApiException cause) {
       return cause;
     }
     String remote = "the remote '" + name() + "' at " + address(broker);
