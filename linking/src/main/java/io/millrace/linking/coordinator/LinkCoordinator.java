@@ -8,6 +8,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.linking.tail.TailSaver;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +91,9 @@ public final class LinkCoordinator {
             updates.add(LinkUpdate.of(Put.of(image, TailSaver.TABLE, key, null)));
           }
         });
+    LinkStore.table(image, CaughtUpTimes.TABLE).keySet().stream()
+        .filter(id -> image.topics().getTopic(Uuid.fromString(id)) == null)
+        .forEach(id -> updates.add(LinkUpdate.of(Put.of(image, CaughtUpTimes.TABLE, id, null))));
     return updates;
   }
 

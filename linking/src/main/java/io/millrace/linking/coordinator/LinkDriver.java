@@ -12,6 +12,7 @@ import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.AclSync;
+import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.linking.sync.GroupSync;
 import io.millrace.linking.sync.QuotaSync;
 import io.millrace.linking.sync.TopicSelection;
@@ -207,6 +208,7 @@ final class LinkDriver {
         host.nanos() + SETTINGS_INTERVALS * 1_000_000L * host.settings().syncIntervalMs();
     return CompletableFuture.allOf(
         attempt("settings", () -> topics.copySettings(selection)),
+        attempt("caught-up times", new CaughtUpTimes(host, link)::store),
         Boolean.TRUE.equals(link.spec().acls())
             ? attempt("acls", new AclSync(host, link)::run)
             : completedFuture(null),

@@ -7,6 +7,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.LeaderEpochSteps;
+import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.EpochRaise;
 import io.millrace.replication.partition.PartitionLink;
@@ -58,6 +59,11 @@ final class MirrorShard {
   /// The time since the link was created, resumed or switched.
   long stateAgeMs() {
     return host.nowMs() - mirror.link().stateSinceMs();
+  }
+
+  /// An upper bound of the time since the partition was complete.
+  long sinceCaughtUpMs(MirrorPartition partition) {
+    return host.nowMs() - CaughtUpTimes.storedMs(host.image(), partition.key.topicId());
   }
 
   void onBytes(int bytes) {

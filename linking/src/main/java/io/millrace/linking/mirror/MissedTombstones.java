@@ -18,7 +18,7 @@ final class MissedTombstones {
       long offset,
       FetchedPartition fetched,
       ByteBuffer records,
-      long nowNanos) {
+      MirrorShard shard) {
     if (!(mirror.link.position() instanceof PartitionLink.Position log)
         || log.endOffset() != offset) {
       return 0;
@@ -31,13 +31,16 @@ final class MissedTombstones {
       return 0;
     }
     long interruptedMs =
-        mirror.interruptedMs(nowNanos) instanceof Long known ? known : ageMs(mirror.partition);
+        mirror.interruptedMs(shard.nanos()) instanceof Long known
+            ? known
+            : Math.min(shard.sinceCaughtUpMs(mirror), ageMs(mirror.partition));
     long overdueMs = Math.max(0, interruptedMs) - log.config().compaction().tombstoneMs();
     mirror.uninterrupted = overdueMs <= 0;
     return Math.max(0, overdueMs);
   }
 
-  /// The age of the newest record, which bounds an interruption that this process has not seen.
+  /// The age of the newest record, which also bounds an interruption that this process has not
+  /// seen.
   private static long ageMs(Partition partition) {
     AtomicLong age = new AtomicLong();
     partition.query(-1, (log, _) -> age.set(log.nowMs() - log.maxTimestamp().timestampMs()));

@@ -89,7 +89,7 @@ record PartitionResponse(
     long overdueMs =
         partition.uninterrupted
             ? 0
-            : MissedTombstones.overdueMs(partition, offset, fetched, records, shard.nanos());
+            : MissedTombstones.overdueMs(partition, offset, fetched, records, shard);
     if (overdueMs > 0) {
       if (shard.stateAgeMs() <= overdueMs) {
         shard.repair(partition, Truncation::copyAgain);

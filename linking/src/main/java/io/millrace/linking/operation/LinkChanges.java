@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.image.MetadataImage;
@@ -198,6 +199,8 @@ public record LinkChanges(LinkHost host) {
     if (link.state() == LinkState.FAILING_OVER || link.state().acceptsWrites()) {
       return unchanged(link);
     }
+    List<String> incomplete =
+        link.state().fetches() ? new SwitchWarnings(host, link).compactedTopics() : List.of();
     return plan(
         link,
         LinkState.FAILING_OVER,
@@ -209,17 +212,20 @@ public record LinkChanges(LinkHost host) {
             link.controlsRemote()
                 ? "When the remote cluster is reachable, make it the mirror and move its remaining records to side topics."
                 : "Leave the source unchanged."),
-        List.of(
-            link.state() == LinkState.FENCED || link.state() == LinkState.DEMOTED
-                ? "This cluster is a former primary. All records that the remote cluster has accepted since it took over will leave its topics. To keep them, run reverse there, then here."
-                : "Records that have not been mirrored will be missing here; status shows the lag. If the source is available, promote or reverse loses nothing.",
-            Lease.of(host.image(), link) instanceof Lease lease
-                ? "This needs the witness, and waits for the lease of "
-                    + lease.durationMs()
-                    + " ms to expire."
-                : link.controlsRemote()
-                    ? "The remote cluster accepts writes until this cluster reaches it."
-                    : "The source still accepts writes. Deny WRITE there after the failover."));
+        Stream.concat(
+                Stream.of(
+                    link.state() == LinkState.FENCED || link.state() == LinkState.DEMOTED
+                        ? "This cluster is a former primary. All records that the remote cluster has accepted since it took over will leave its topics. To keep them, run reverse there, then here."
+                        : "Records that have not been mirrored will be missing here; status shows the lag. If the source is available, promote or reverse loses nothing.",
+                    Lease.of(host.image(), link) instanceof Lease lease
+                        ? "This needs the witness, and waits for the lease of "
+                            + lease.durationMs()
+                            + " ms to expire."
+                        : link.controlsRemote()
+                            ? "The remote cluster accepts writes until this cluster reaches it."
+                            : "The source still accepts writes. Deny WRITE there after the failover."),
+                incomplete.stream())
+            .toList());
   }
 
   public CompletableFuture<?> apply(LinkPlan plan) {

@@ -11,38 +11,26 @@ import io.millrace.linking.state.BrokerOperations;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.AclSync;
+import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.linking.sync.TopicSelection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
-/// The warnings in the plans of `resume`, `promote` and `reverse`.
+/// The warnings in the plans of `resume` and of switches.
 record SwitchWarnings(LinkHost host, Link link) {
 
-  /// For a paused link.
   List<String> compactedTopics() {
-    String defaultPolicy =
-        host.broker().topicDefaults().get().getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
-    List<String> compacted =
-        link.topics(host.image()).keySet().stream()
-            .filter(topic ->
-                host.image()
-                    .configs()
-                    .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                    .getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, defaultPolicy)
-                    .contains(TopicConfig.CLEANUP_POLICY_COMPACT))
-            .toList();
-    return compacted.isEmpty()
+    List<String> overdue = new CaughtUpTimes(host, link).overdueTopics();
+    return overdue.isEmpty()
         ? List.of()
         : List.of(
-            "After an interruption longer than their delete.retention.ms, these topics may be emptied and copied again: "
-                + Preflight.abbreviate(compacted)
-                + ". Until their lag is 0, a failover would lack records that the mirror has now.");
+            "These compacted topics are behind by more than their delete.retention.ms, so they may be emptied and copied again: "
+                + Preflight.abbreviate(overdue)
+                + ". During that copy, a failover keeps only the part copied so far.");
   }
 
   /// Fails if the switch could not finish.

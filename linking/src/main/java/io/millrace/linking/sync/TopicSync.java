@@ -115,6 +115,7 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
     return LinkUpdate.of(
         new TopicChange(
             remote.topicId().toString(), remote.partitions().size(), epoch, false, definition),
+        CaughtUpTimes.put(image, remote.topicId(), host.nowMs()),
         Put.of(
             image,
             LinkedTopic.TABLE,

@@ -83,6 +83,24 @@ public final class LinkStorageScenes {
     assertThat(pair.west.values(ORDERS)).contains("filler").doesNotContain("a");
   }
 
+  public static void aShortOutageKeepsACompactedMirrorWithOldRecords() {
+    Map<String, String> settings = new TreeMap<>(COMPACTED);
+    settings.put("delete.retention.ms", "20000");
+    var pair = new LinkPair(1).mirroring(settings);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    west.commit("local", ORDERS, 1);
+    pair.runSeconds(25);
+    pair.west.leader(ORDERS).kill();
+    writeUntil(pair, () -> pair.east.records(ORDERS).get(1).offset() > 1);
+
+    pair.clusters.start();
+
+    pair.await(() -> pair.west.values(ORDERS).contains("filler"));
+    pair.await(() -> west.committed("local") == 1);
+    assertThat(pair.west.read(LinkOperations.FAILOVER, LINK).warnings())
+        .noneMatch(it -> it.contains("compacted"));
+  }
+
   public static void aLongOutageEmptiesACompactedMirrorOnlyOnRequest() {
     var pair = new LinkPair(1).mirroring(COMPACTED);
     var west = new SiteAdmin(pair.clusters, pair.west);
@@ -94,6 +112,8 @@ public final class LinkStorageScenes {
 
     pair.await(() -> String.valueOf(pair.status(pair.west)).contains("Pause and resume"));
     assertThat(pair.west.values(ORDERS)).containsExactly("a");
+    assertThat(pair.west.read(LinkOperations.FAILOVER, LINK).warnings())
+        .anyMatch(it -> it.contains("compacted"));
     pair.west.apply(LinkOperations.PAUSE, LINK);
     assertThat(pair.west.read(LinkOperations.RESUME, LINK).warnings())
         .anyMatch(it -> it.contains("copied again: orders"));
