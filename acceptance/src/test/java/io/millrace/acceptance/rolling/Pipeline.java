@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 
 /// Continuous load on a [RollingCluster]. An idempotent producer writes numbers, and a consumer
 /// group copies them to another topic in transactions. Every fifth transaction is aborted.
@@ -96,21 +97,27 @@ public final class Pipeline implements AutoCloseable {
         if (records.isEmpty()) {
           continue;
         }
-        producer.beginTransaction();
-        records.forEach(
-            it -> producer.send(new ProducerRecord<>(OUTPUT, it.partition(), null, it.value())));
-        producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
-        producer.flush();
-        if (++transactions % 5 == 0) {
-          producer.abortTransaction();
-          consumer
-              .committed(consumer.assignment())
-              .forEach((partition, offset) ->
-                  consumer.seek(partition, offset == null ? 0 : offset.offset()));
-        } else {
-          producer.commitTransaction();
-          copied.addAndGet(records.count());
+        try {
+          producer.beginTransaction();
+          records.forEach(
+              it -> producer.send(new ProducerRecord<>(OUTPUT, it.partition(), null, it.value())));
+          producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
+          producer.flush();
+          if (++transactions % 5 != 0) {
+            producer.commitTransaction();
+            copied.addAndGet(records.count());
+            continue;
+          }
+        } catch (KafkaException e) {
+          // Earlier releases reject a batch that arrives just as they become the leader.
+          // The current build returns a retriable error with another message.
+          assertThat(e).hasStackTraceContaining("Record was not part of an ongoing transaction");
         }
+        producer.abortTransaction();
+        consumer
+            .committed(consumer.assignment())
+            .forEach((partition, offset) ->
+                consumer.seek(partition, offset == null ? 0 : offset.offset()));
       }
     }
   }
