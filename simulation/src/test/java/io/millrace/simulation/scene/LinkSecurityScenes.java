@@ -192,9 +192,29 @@ public final class LinkSecurityScenes {
     assertThat(principals(pair.west)).contains("User:shop").doesNotContain("User:revoked");
   }
 
+  public static void aThrottleTimeLongerThanTheSaslSessionDoesNotStopTheCopy() {
+    LinkPair pair = secured(20_000);
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    for (int i = 0; i < 4; i++) {
+      pair.write(pair.east, "x".repeat(50_000));
+    }
+    setQuota(pair.east, USER, "consumer_byte_rate", 2_000);
+
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    pair.runSeconds(300);
+
+    assertThat(pair.west.batches(ORDERS)).isEqualTo(pair.east.batches(ORDERS));
+  }
+
   private static LinkPair secured() {
+    return secured(0);
+  }
+
+  private static LinkPair secured(int sessionMs) {
     Map<String, String> remote =
         Map.of(
+            "connections.max.reauth.ms",
+            String.valueOf(sessionMs),
             "link.remote.east.bootstrap.servers",
             "east1:" + SignIn.PORT,
             "link.remote.east.security.protocol",
@@ -255,6 +275,10 @@ public final class LinkSecurityScenes {
   }
 
   private static void setQuota(Site site, double rate) {
+    setQuota(site, null, "producer_byte_rate", rate);
+  }
+
+  private static void setQuota(Site site, String user, String key, double rate) {
     site.send(
         new AlterClientQuotasRequestData()
             .setEntries(
@@ -264,11 +288,11 @@ public final class LinkSecurityScenes {
                             List.of(
                                 new AlterClientQuotasRequestData.EntityData()
                                     .setEntityType("user")
-                                    .setEntityName(null)))
+                                    .setEntityName(user)))
                         .setOps(
                             List.of(
                                 new AlterClientQuotasRequestData.OpData()
-                                    .setKey("producer_byte_rate")
+                                    .setKey(key)
                                     .setValue(rate))))));
     assertThat(site.cluster.image().clientQuotas().isEmpty()).isFalse();
   }
