@@ -13,6 +13,7 @@ import io.millrace.linking.coordinator.LinkCoordinator;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.LeaseGrantor;
 import io.millrace.linking.lease.LeaseRemoval;
+import io.millrace.linking.operation.HandshakeHandler;
 import io.millrace.linking.operation.LinkChanges;
 import io.millrace.linking.operation.PeerHandler;
 import io.millrace.linking.operation.ReportReader;
@@ -56,7 +57,7 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
 
     read(
         PeerOperations.HANDSHAKE,
-        (context, request) -> completedFuture(new PeerHandler(host).handshake(context, request)));
+        (context, request) -> completedFuture(new HandshakeHandler(host).handle(context, request)));
     read(
         PeerOperations.NOTIFY,
         (context, notice) ->

@@ -13,6 +13,7 @@ import io.millrace.simulation.scene.MirrorGuardScenes;
 import io.millrace.simulation.scene.MirrorScenes;
 import io.millrace.simulation.scene.SeparateClusterScenes;
 import io.millrace.simulation.scene.SwitchScenes;
+import io.millrace.simulation.scene.ThirdClusterScenes;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -40,6 +41,7 @@ class LinkScenesTest {
             IncompleteMirrorScenes.class,
             LinkStorageScenes.class,
             LostHistoryScenes.class,
+            ThirdClusterScenes.class,
             LinkSecurityScenes.class)
         .flatMap(scenes -> Arrays.stream(scenes.getDeclaredMethods()))
         .filter(method -> Modifier.isPublic(method.getModifiers()))

@@ -53,7 +53,7 @@ final class LinkStatusCommand extends LinkCommand {
             .formatted(
                 link.link().name(),
                 link.state(),
-                link.link().remote(),
+                link.link().remote().isEmpty() ? "-" : link.link().remote(),
                 link.epoch(),
                 Counts.of(link.topics().size(), "topic"),
                 link.writable() ? "writable" : "read-only",

@@ -26,7 +26,7 @@ public final class Atomicity {
   private static @Nullable String limitation(MetadataImage image, Link link) {
     CutSnapshot cut = CutStore.load(image, link.name());
     if (cut.partitions().isEmpty()) {
-      return "there is no cut; it needs a running mirror, and READ on "
+      return "there is no cut; it needs a running mirror of the primary, and READ on "
           + String.join(" and ", CutStore.INTERNAL_TOPICS)
           + " at the source";
     }
@@ -38,7 +38,8 @@ public final class Atomicity {
             .toList();
     CutSnapshot.Guarantee guarantee = cut.guarantee();
     if (!missing.isEmpty()) {
-      return "these topics have not caught up: " + abbreviate(missing);
+      return "these topics have not caught up, or are mirrors at the source: "
+          + abbreviate(missing);
     }
     if (!guarantee.established()) {
       return "the cut has not passed the transactions that the link saw only in part";

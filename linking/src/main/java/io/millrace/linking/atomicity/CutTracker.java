@@ -150,21 +150,24 @@ public final class CutTracker {
     });
   }
 
-  /// The audit begins before the metadata is requested, so it cannot miss a new internal topic.
+  /// The audit begins before the metadata is requested, so it cannot miss a new internal topic, nor
+  /// exempt the transactions of a topic that has become a mirror at the source.
   private CompletableFuture<?> refresh(ClosedCut cut) {
     CutAudit audit = cut.auditAwaitingEndOffsets();
     return host.metadata(link)
-        .thenCompose(metadata ->
+        .thenCombine(
+            host.sourceInfo(link),
+            (metadata, info) -> SourceLogs.of(host, link, metadata).withoutMirrors(info))
+        .thenCompose(logs ->
             authorize()
                 .thenCompose(_ -> {
-                  SourceLogs logs = SourceLogs.of(host, link, metadata);
                   if (forbidden
                       || cut.positions().keySet().stream()
                           .anyMatch(partition -> isGone(partition, logs))) {
                     restart(
                         forbidden
                             ? "it may not read the source's internal topics"
-                            : "a topic was deleted");
+                            : "a topic was deleted, or has become a mirror at the source");
                   }
                   source = logs;
                   if (closed || cut != input.cut) {

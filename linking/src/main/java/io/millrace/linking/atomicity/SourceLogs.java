@@ -4,10 +4,12 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations.PeerInfo;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -37,6 +39,15 @@ record SourceLogs(
         .filter(topic -> CutStore.INTERNAL_TOPICS.contains(topic.name()))
         .forEach(topic -> ids.put(topic.name(), topic.topicId()));
     return new SourceLogs(link, host.remote(link), metadata, ids);
+  }
+
+  /// The source has no PrepareCommit records for the topics that it mirrors itself, so a cut cannot
+  /// cover them.
+  SourceLogs withoutMirrors(PeerInfo source) {
+    Set<String> mirrors = Set.copyOf(source.mirrors());
+    Map<String, Uuid> ids = new TreeMap<>(topicIds);
+    ids.values().removeIf(id -> mirrors.contains(id.toString()));
+    return new SourceLogs(link, remote, metadata, ids);
   }
 
   /// Asks by name, because a list of all topics omits the forbidden ones.

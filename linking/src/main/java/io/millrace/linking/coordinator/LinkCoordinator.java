@@ -6,6 +6,7 @@ import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
+import io.millrace.linking.state.Handovers;
 import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.CaughtUpTimes;
@@ -68,7 +69,7 @@ public final class LinkCoordinator {
     return drivers.get(link) instanceof LinkDriver driver ? driver.progress() : null;
   }
 
-  /// Opens the new partitions of promoted topics, and removes the entries of deleted topics.
+  /// Opens the new partitions of promoted topics, and removes obsolete entries.
   private static List<LinkUpdate> decideMaintenance(MetadataImage image) {
     List<LinkUpdate> updates = new ArrayList<>();
     LinkStore.table(image, LinkedTopic.TABLE)
@@ -94,6 +95,7 @@ public final class LinkCoordinator {
     LinkStore.table(image, CaughtUpTimes.TABLE).keySet().stream()
         .filter(id -> image.topics().getTopic(Uuid.fromString(id)) == null)
         .forEach(id -> updates.add(LinkUpdate.of(Put.of(image, CaughtUpTimes.TABLE, id, null))));
+    new Handovers(image).removeObsolete().forEach(put -> updates.add(LinkUpdate.of(put)));
     return updates;
   }
 

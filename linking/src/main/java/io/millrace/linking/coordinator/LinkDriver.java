@@ -15,6 +15,7 @@ import io.millrace.linking.sync.AclSync;
 import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.linking.sync.GroupSync;
 import io.millrace.linking.sync.QuotaSync;
+import io.millrace.linking.sync.SourceRole;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
 import io.millrace.metadata.link.LinkUpdate;
@@ -208,6 +209,7 @@ final class LinkDriver {
         host.nanos() + SETTINGS_INTERVALS * 1_000_000L * host.settings().syncIntervalMs();
     return CompletableFuture.allOf(
         attempt("settings", () -> topics.copySettings(selection)),
+        attempt("source role", this::checkSourceRole),
         attempt("caught-up times", new CaughtUpTimes(host, link)::store),
         Boolean.TRUE.equals(link.spec().acls())
             ? attempt("acls", new AclSync(host, link)::run)
@@ -215,6 +217,14 @@ final class LinkDriver {
         Boolean.TRUE.equals(link.spec().quotas())
             ? attempt("quotas", new QuotaSync(host, link)::run)
             : completedFuture(null));
+  }
+
+  /// During a switch, this link itself makes the source read-only.
+  private CompletableFuture<?> checkSourceRole() {
+    return link.state() == LinkState.MIRRORING
+        ? host.sourceInfo(link)
+            .thenAccept(info -> new SourceRole(link, info, selection.mirrored()).verify())
+        : completedFuture(null);
   }
 
   /// The source may have been upgraded, or a promotion without fencing may have been cancelled.

@@ -2,17 +2,19 @@ package io.millrace.linking.coordinator;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.LinkState;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkedTopic;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
-/// Detects a remote cluster that has lost the last switch, for example by a restore from a backup,
-/// and accepts writes beside this primary.
+/// Detects another cluster that accepts writes beside this primary.
 public record OutdatedPrimary(LinkHost host, Link link) {
 
+  /// Whether the remote cluster has lost the last switch, for example by a restore from a backup.
   public CompletableFuture<Boolean> exists() {
     if (link.spec().remote().isEmpty()) {
       // This cluster has always been the primary.
@@ -34,6 +36,32 @@ public record OutdatedPrimary(LinkHost host, Link link) {
             throw new InvalidRequestException(
                 "The remote cluster is no longer the mirror, and accepts writes too. Run reverse here to save its new records and make it the mirror, or delete the link.");
           }
+        })
+        .thenCompose(_ -> thirdPrimary())
+        .thenAccept(problem -> {
+          if (problem.isPresent()) {
+            throw new InvalidRequestException(problem.get());
+          }
+        });
+  }
+
+  /// A failover cannot demote the primary of topics that its source only mirrored.
+  public CompletableFuture<Optional<String>> thirdPrimary() {
+    if (link.state() != LinkState.PRIMARY || link.spec().remote().isEmpty()) {
+      return completedFuture(Optional.empty());
+    }
+    return host.sourceInfo(link)
+        .thenApply(remote -> {
+          Set<String> foreign = Set.copyOf(remote.foreign());
+          long count =
+              link.topics(host.image()).values().stream()
+                  .filter(topic -> foreign.contains(topic.topicId().toString()))
+                  .count();
+          return count == 0
+              ? Optional.empty()
+              : Optional.of(
+                  count
+                      + " topic(s) may also be writable in a third cluster, from which the remote cluster mirrors them. Its status lists them as skipped. Export their new records, and delete them here.");
         });
   }
 

@@ -17,6 +17,7 @@ import io.millrace.linking.state.PeerOperations.NoticeResult;
 import io.millrace.linking.state.PeerOperations.PeerTopic;
 import io.millrace.linking.sync.GroupSync;
 import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
@@ -241,8 +242,13 @@ final class Switchover {
 
   private CompletableFuture<Void> store(Link next) {
     MetadataImage image = host.image();
-    LinkUpdate oldCut =
-        link.state() == LinkState.DEMOTED ? CutStore.delete(image, link.name()) : LinkUpdate.of();
-    return host.update(LinkUpdate.merge(List.of(LinkUpdate.of(link.replace(image, next)), oldCut)));
+    List<LinkUpdate> updates = new ArrayList<>(List.of(LinkUpdate.of(link.replace(image, next))));
+    if (link.state() == LinkState.DEMOTED) {
+      updates.add(CutStore.delete(image, link.name()));
+      updates.add(
+          LinkUpdate.of(
+              Put.of(image, Link.DEMOTIONS_TABLE, link.name(), String.valueOf(link.epoch()))));
+    }
+    return host.update(LinkUpdate.merge(updates));
   }
 }

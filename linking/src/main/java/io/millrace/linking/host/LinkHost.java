@@ -7,6 +7,7 @@ import io.millrace.admin.api.RequestParser;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Handovers;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
 import io.millrace.linking.state.PeerOperations.Handshake;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataImage;
@@ -156,7 +158,11 @@ public final class LinkHost {
   /// Tells the remote cluster the state of this link.
   public CompletableFuture<NoticeResult> notifyRemote(Link link, boolean dryRun) {
     List<String> ids =
-        link.topics(image).values().stream().map(topic -> topic.topicId().toString()).toList();
+        Stream.concat(
+                link.topics(image).values().stream().map(topic -> topic.topicId().toString()),
+                new Handovers(image).topicIds(link))
+            .distinct()
+            .toList();
     return callRemote(link, PeerOperations.NOTIFY, new Notice(link, clusterId(), ids, dryRun));
   }
 
@@ -166,6 +172,18 @@ public final class LinkHost {
             PeerOperations.HANDSHAKE,
             new Handshake(
                 link.name(), clusterId(), !link.prefix().isEmpty(), settings.tierStore()));
+  }
+
+  /// Like [#handshake], but also for a source without links, such as after its rollback.
+  public CompletableFuture<PeerInfo> sourceInfo(Link link) {
+    return link.remoteSupportsLinks()
+        ? completedFuture(link)
+            .thenCompose(this::handshake)
+            .exceptionallyCompose(failure ->
+                Requests.isUnknownOperation(failure)
+                    ? completedFuture(PeerInfo.NO_LINKS)
+                    : CompletableFuture.failedFuture(failure))
+        : completedFuture(PeerInfo.NO_LINKS);
   }
 
   /// Sends a Kafka request to this broker.

@@ -48,6 +48,10 @@ public record Lease(String link, List<String> clusterIds, String witnessId, int 
     return Link.find(image, link) instanceof Link found && belongsTo(found) ? found : null;
   }
 
+  public boolean covers(MetadataImage image, String topicId) {
+    return key().equals(LinkStore.get(image, LinkConstraints.LEASED_TABLE, topicId));
+  }
+
   public String peerOf(String clusterId) {
     return clusterIds.get(clusterIds.getFirst().equals(clusterId) ? 1 : 0);
   }

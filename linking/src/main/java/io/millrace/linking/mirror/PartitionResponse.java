@@ -44,7 +44,7 @@ record PartitionResponse(
           partition.link.divergence(
               new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset));
       shard.repair(partition, truncation -> truncation.toDivergence(offset));
-    } else if (!partition.verified
+    } else if (fetched.logStartOffset < partition.partition.logStartOffset()
         && partition.link.position() instanceof PartitionLink.Position log
         && log.skipsRecordsFrom(fetched.logStartOffset)) {
       restartAtSourceStart();
@@ -58,6 +58,8 @@ record PartitionResponse(
   }
 
   private void restartAtSourceStart() {
+    // If the log was emptied while it matched the source, no truncation has rewound the groups.
+    partition.hadRecords &= !partition.verified;
     boolean groupsRewound = partition.hadRecords;
     shard.repair(partition, truncation -> truncation.toSourceStart(groupsRewound));
   }

@@ -17,6 +17,7 @@ import io.millrace.linking.lease.Lease;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.CopiedTables;
+import io.millrace.linking.sync.SourceRole;
 import io.millrace.linking.sync.TopicSync;
 import io.millrace.metadata.broker.ProducerIds;
 import io.millrace.metadata.config.Capability;
@@ -164,6 +165,17 @@ public record LinkChanges(LinkHost host) {
     requireSupport(host);
     return host.metadata(link)
         .thenCompose(source -> new TopicSync(host, link, source).select())
+        .thenCombine(
+            host.sourceInfo(link),
+            (selection, info) -> {
+              List<String> mirrors = new SourceRole(link, info, selection.mirrored()).mirrors();
+              require(
+                  mirrors.isEmpty(),
+                  "The source is not the primary of "
+                      + Preflight.abbreviate(mirrors)
+                      + ". Create the link again without those topics, or to their primary.");
+              return selection;
+            })
         .thenCompose(selection -> {
           require(
               selection.failures().isEmpty(),
@@ -254,7 +266,9 @@ public record LinkChanges(LinkHost host) {
               host.update(
                   LinkUpdate.merge(
                       List.of(
-                          LinkUpdate.of(Put.of(image, Link.TABLE, name, null)),
+                          LinkUpdate.of(
+                              Put.of(image, Link.TABLE, name, null),
+                              Put.of(image, Link.DEMOTIONS_TABLE, name, null)),
                           CutStore.delete(image, name),
                           lease))));
     }

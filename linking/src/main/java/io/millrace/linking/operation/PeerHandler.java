@@ -9,14 +9,13 @@ import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.lease.Lease;
 import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Handovers;
 import io.millrace.linking.state.Link;
-import io.millrace.linking.state.PeerOperations.Handshake;
 import io.millrace.linking.state.PeerOperations.Notice;
 import io.millrace.linking.state.PeerOperations.NoticeResult;
-import io.millrace.linking.state.PeerOperations.PeerInfo;
 import io.millrace.linking.state.PeerOperations.PeerTopic;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
@@ -29,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -45,27 +45,6 @@ import org.slf4j.LoggerFactory;
 /// delayed, or cross each other; the link epoch orders them.
 public record PeerHandler(LinkHost host) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerHandler.class);
-
-  public PeerInfo handshake(OperationContext context, Handshake request) {
-    MetadataImage image = host.image();
-    Link link = Link.find(image, request.name());
-    List<String> mirrors = new ArrayList<>();
-    for (String name : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
-      if (LinkedTopic.of(image, name) instanceof LinkedTopic topic
-          && topic.isMirror()
-          && context.seesTopic(name)) {
-        mirrors.add(topic.topicId().toString());
-      }
-    }
-    return new PeerInfo(
-        link == null ? 0 : link.epoch(),
-        link != null
-            && (link.controlsRemote() || !request.hasPrefix())
-            && !(link.remoteClusterId().equals(request.clusterId())
-                && link.state().acceptsWrites()),
-        !request.tierStore().isEmpty() && request.tierStore().equals(host.settings().tierStore()),
-        mirrors);
-  }
 
   public CompletableFuture<NoticeResult> onNotice(OperationContext context, Notice notice) {
     MetadataImage image = host.image();
@@ -88,6 +67,7 @@ public record PeerHandler(LinkHost host) {
     List<LinkUpdate> adoptions =
         next.state().acceptsWrites() ? List.of() : adoptions(image, notice);
     if (notice.dryRun()) {
+      checkLeases(image, notice);
       return (remote.state() == LinkState.REVERSING ? checkReverse(notice) : completedFuture(null))
           .thenApply(_ -> new NoticeResult(Map.of(), null));
     }
@@ -167,11 +147,23 @@ public record PeerHandler(LinkHost host) {
     return order > 0 || (order == 0 && state == LinkState.FENCED);
   }
 
+  /// After a failover, topics of other links must not prevent the demotion of this cluster's own.
   private static List<TopicImage> topics(MetadataImage image, Notice notice) {
-    return notice.topicIds().stream()
-        .map(id -> image.topics().getTopic(Uuid.fromString(id)))
-        .filter(Objects::nonNull)
-        .toList();
+    List<TopicImage> all =
+        notice.topicIds().stream()
+            .map(id -> image.topics().getTopic(Uuid.fromString(id)))
+            .filter(Objects::nonNull)
+            .toList();
+    List<TopicImage> own =
+        all.stream().filter(topic -> !isOfOtherLink(image, topic, notice)).toList();
+    return notice.link().state() == LinkState.FAILED_OVER && !own.isEmpty() ? own : all;
+  }
+
+  private static boolean isOfOtherLink(MetadataImage image, TopicImage topic, Notice notice) {
+    return LinkedTopic.of(image, topic.name()) instanceof LinkedTopic linked
+        && !linked.link().equals(notice.link().name())
+        && linked.mode() != Mode.WRITABLE
+        && Link.find(image, linked.link()) != null;
   }
 
   /// Adds the topics to this cluster's side of the link, whose coordinator then sets their mode.
@@ -182,10 +174,7 @@ public record PeerHandler(LinkHost host) {
       LinkedTopic linked = LinkedTopic.of(image, topic.name());
       if (linked == null || !linked.link().equals(link)) {
         require(
-            !Topic.isInternal(topic.name())
-                && (linked == null
-                    || linked.mode() == Mode.WRITABLE
-                    || Link.find(image, linked.link()) == null),
+            !Topic.isInternal(topic.name()) && !isOfOtherLink(image, topic, notice),
             "The source is not the primary of "
                 + topic.name()
                 + ": another link controls that topic there.");
@@ -193,7 +182,12 @@ public record PeerHandler(LinkHost host) {
             linked == null
                 ? new LinkedTopic(link, topic.id(), Mode.WRITABLE, 0, false)
                 : linked.inLink(link);
-        updates.add(LinkUpdate.of(Put.of(image, LinkedTopic.TABLE, topic.name(), adopted.text())));
+        updates.add(
+            LinkUpdate.of(
+                Stream.concat(
+                        Stream.of(Put.of(image, LinkedTopic.TABLE, topic.name(), adopted.text())),
+                        Stream.ofNullable(linked).flatMap(new Handovers(image)::add))
+                    .toArray(Put[]::new)));
       }
     }
     return updates;
@@ -210,6 +204,18 @@ public record PeerHandler(LinkHost host) {
                 || (current != null
                     && topic.link().equals(current.name())
                     && topic.mode() != Mode.WRITABLE));
+  }
+
+  /// A lease cannot fence a primary outside its two clusters.
+  private static void checkLeases(MetadataImage image, Notice notice) {
+    for (Lease lease : Lease.all(image)) {
+      require(
+          lease.clusterIds().contains(notice.clusterId())
+              || notice.topicIds().stream().noneMatch(id -> lease.covers(image, id)),
+          "Topics at the source have the lease of another link, '"
+              + lease.link()
+              + "'. Delete that link first. If its mirror is lost, run drop-lease at the source.");
+    }
   }
 
   private CompletableFuture<?> checkReverse(Notice notice) {

@@ -17,6 +17,7 @@ import io.millrace.linking.sync.AclSync;
 import io.millrace.linking.sync.GroupPermissions;
 import io.millrace.linking.sync.QuotaSync;
 import io.millrace.linking.sync.SourceGroups;
+import io.millrace.linking.sync.SourceRole;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
 import io.millrace.network.request.ErrorResponses;
@@ -154,6 +155,8 @@ record Preflight(LinkHost host, LinkSpec spec) {
             checkGroups(new SourceGroups(host, link, source), warnings),
             GroupPermissions.check(new SourceGroups(host, link, source))
                 .thenAccept(warnings::addAll),
+            host.sourceInfo(link)
+                .thenAccept(info -> checkRole(new SourceRole(link, info, topics), warnings)),
             new TierStoreCheck(host, link).run(source).thenAccept(warnings::addAll),
             acls ? new AclSync(host, link).check() : completedFuture(null),
             Boolean.TRUE.equals(spec.quotas())
@@ -172,6 +175,16 @@ record Preflight(LinkHost host, LinkSpec spec) {
                     "Create read-only mirror topics with the source's offsets.",
                     "Follow new topics, partitions, settings and group offsets."),
                 warnings));
+  }
+
+  private static void checkRole(SourceRole role, List<String> warnings) {
+    role.verifyLease();
+    if (!role.mirrors().isEmpty()) {
+      warnings.add(
+          "These topics are mirrors at the source: "
+              + abbreviate(role.mirrors())
+              + ". Their rpo_ms excludes the source's own, and a failover may split their transactions. Prefer a link to the primary.");
+    }
   }
 
   static void checkTopicPermissions(Collection<MetadataResponseTopic> topics) {

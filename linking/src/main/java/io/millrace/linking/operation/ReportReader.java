@@ -6,11 +6,13 @@ import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.coordinator.OutdatedPrimary;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
+import io.millrace.linking.state.PeerOperations.ReportRequest;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
 import io.millrace.linking.tail.TailSaver;
@@ -56,8 +58,12 @@ public record ReportReader(LinkHost host) {
   }
 
   /// This cluster's part, for the other cluster. That cannot filter topic names within a text.
-  public CompletableFuture<LinkReport> local(OperationContext context, LinkName request) {
-    return local(context, request, _ -> false);
+  public CompletableFuture<LinkReport> local(OperationContext context, ReportRequest request) {
+    Preflight.require(
+        !(Link.find(host.image(), request.name()) instanceof Link link)
+            || link.remoteClusterId().equals(request.clusterId()),
+        "In cluster " + host.clusterId() + " the name belongs to another link.");
+    return local(context, new LinkName(request.name()), _ -> false);
   }
 
   private CompletableFuture<LinkReport> local(
@@ -122,7 +128,15 @@ public record ReportReader(LinkHost host) {
               List.of()));
     }
     if (link.controlsRemote() && link.epoch() > 0) {
-      return host.callRemote(link, PeerOperations.REPORT, new LinkName(link.name()));
+      return host.callRemote(
+              link, PeerOperations.REPORT, new ReportRequest(link.name(), host.clusterId()))
+          .thenCombine(
+              new OutdatedPrimary(host, link).thirdPrimary(),
+              (report, problem) ->
+                  LinkReport.of(
+                      link.name(),
+                      Stream.concat(report.pending().stream(), problem.stream()).toList(),
+                      report.tails()));
     }
     return link.state() == LinkState.STOPPED
         ? host.metadata(link)
@@ -211,7 +225,7 @@ public record ReportReader(LinkHost host) {
     List<String> named = topics.stream().filter(mayName).toList();
     return List.of(
         topics.size()
-            + " selected topic(s) were never mirrored, and remain writable in cluster "
+            + " selected topic(s) are missing at the new primary, and remain writable in cluster "
             + clusterId
             + (named.isEmpty()
                 ? ". Its report names them."

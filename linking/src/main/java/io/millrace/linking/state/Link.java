@@ -34,6 +34,10 @@ public record Link(
     long stateSinceMs) {
 
   public static final String TABLE = LinkStore.LINKS_TABLE;
+
+  /// The link epoch of this cluster's last demotion, by link name.
+  public static final String DEMOTIONS_TABLE = "demotions";
+
   public static final String NAME_PATTERN = "[\\w.-]{1,100}";
 
   public static List<Link> all(MetadataImage image) {
@@ -89,10 +93,12 @@ public record Link(
     return topics;
   }
 
-  /// Whether this cluster has given up the primary role. Topics added since then do not show that.
+  /// Whether this cluster has given up the primary role. Its topics show that even after the link
+  /// was created again, but the link may have only newer topics, or none.
   public boolean isFormerPrimary(MetadataImage image) {
-    return topics(image).values().stream()
-        .anyMatch(topic -> topic.isFormerPrimary() || topic.mode() == LinkedTopic.Mode.FENCED);
+    return (!state.acceptsWrites() && LinkStore.get(image, DEMOTIONS_TABLE, name()) != null)
+        || topics(image).values().stream()
+            .anyMatch(topic -> topic.isFormerPrimary() || topic.mode() == LinkedTopic.Mode.FENCED);
   }
 
   public List<TopicIdPartition> partitions(MetadataImage image) {

@@ -2,7 +2,6 @@ package io.millrace.linking.state;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.Operation;
-import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkReport;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +17,21 @@ public final class PeerOperations {
   /// @param epoch of the link of that name; 0 if there is none
   /// @param nameInUse the name belongs to a link that the caller cannot share
   /// @param mirrors the ids of topics that are mirrors themselves
+  /// @param stalled the ids of read-only topics that no link is fetching
+  /// @param foreign the ids of read-only topics whose link leads to a third cluster
   public record PeerInfo(
-      int epoch, boolean nameInUse, boolean sharesTierStore, List<String> mirrors) {}
+      int epoch,
+      boolean nameInUse,
+      boolean sharesTierStore,
+      List<String> mirrors,
+      List<String> stalled,
+      List<String> foreign) {
+    public static final PeerInfo NO_LINKS =
+        new PeerInfo(0, false, false, List.of(), List.of(), List.of());
+  }
+
+  /// @param clusterId of the caller
+  public record ReportRequest(String name, String clusterId) {}
 
   /// The state of the caller's link. It is repeated until the receiver has followed.
   ///
@@ -43,8 +55,8 @@ public final class PeerOperations {
       peer("notify", Notice.class, new TypeReference<>() {}, AclOperation.ALTER);
 
   /// The receiver's part of a report.
-  public static final Operation<LinkName, LinkReport> REPORT =
-      peer("report", LinkName.class, new TypeReference<>() {}, AclOperation.DESCRIBE);
+  public static final Operation<ReportRequest, LinkReport> REPORT =
+      peer("report", ReportRequest.class, new TypeReference<>() {}, AclOperation.DESCRIBE);
 
   private PeerOperations() {}
 

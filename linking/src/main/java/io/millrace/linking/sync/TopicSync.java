@@ -45,9 +45,9 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
 
   public CompletableFuture<TopicSelection> select() {
     CompletableFuture<Set<String>> mirrors =
-        link.remoteSupportsLinks() && !link.prefix().isEmpty()
-            ? host.handshake(link).thenApply(info -> Set.copyOf(info.mirrors()))
-            : completedFuture(Set.of());
+        link.prefix().isEmpty()
+            ? completedFuture(Set.of())
+            : host.sourceInfo(link).thenApply(info -> Set.copyOf(info.mirrors()));
     return mirrors.thenApply(ids -> TopicSelection.of(link, host.image(), source, ids));
   }
 

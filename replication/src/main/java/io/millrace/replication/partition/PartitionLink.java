@@ -44,10 +44,10 @@ public final class PartitionLink {
       return startOffset == endOffset;
     }
 
-    /// Whether a former primary has deleted all its records, up to an offset above the source's log
+    /// Whether the mirror has deleted all its records, up to an offset above the source's log
     /// start. No leader epoch is left to show which of those offsets the source has reused.
     public boolean skipsRecordsFrom(long sourceStart) {
-      return topic.isFormerPrimary() && isEmpty() && sourceStart >= 0 && sourceStart < startOffset;
+      return isEmpty() && sourceStart >= 0 && sourceStart < startOffset;
     }
   }
 

@@ -31,7 +31,7 @@ public final class IncompleteMirrorScenes {
     assertThat(pair.west.read(LinkOperations.REPORT, LINK).pending())
         .singleElement()
         .asString()
-        .contains("never mirrored");
+        .contains("missing at the new primary");
     assertThat(pair.east.read(LinkOperations.REPORT, LINK).pending())
         .singleElement()
         .asString()
@@ -41,6 +41,21 @@ public final class IncompleteMirrorScenes {
     pair.west.apply(LinkOperations.REVERSE, new LinkName("rest"));
     pair.heal();
     pair.awaitEqual(PAYMENTS);
+  }
+
+  public static void aTopicThatTheNewPrimaryHasDeletedIsReported() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    pair.clusters.isolate(pair.east);
+    pair.write(pair.east, "tail");
+    pair.failOver();
+    new SiteAdmin(pair.clusters, pair.west).deleteTopic("orders");
+
+    pair.clusters.heal();
+    pair.await(pair.east, LinkState.MIRRORING);
+    pair.await(pair.west, LinkState.PRIMARY);
+
+    assertThat(pair.west.read(LinkOperations.REPORT, LINK).complete()).isFalse();
+    assertThat(pair.east.values(ORDERS)).containsExactly("a", "tail");
   }
 
   public static void newTopicsAndPartitionsOfAnUnfencedSourceAreReported() {

@@ -1,0 +1,56 @@
+package io.millrace.linking.operation;
+
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations.Handshake;
+import io.millrace.linking.state.PeerOperations.PeerInfo;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.LinkedTopic.Mode;
+import io.millrace.network.management.OperationContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.image.MetadataImage;
+
+/// Describes this cluster's links and read-only topics to another cluster.
+public record HandshakeHandler(LinkHost host) {
+
+  public PeerInfo handle(OperationContext context, Handshake request) {
+    MetadataImage image = host.image();
+    Map<String, Link> links = new TreeMap<>();
+    Link.all(image).forEach(link -> links.put(link.name(), link));
+    List<String> mirrors = new ArrayList<>();
+    List<String> stalled = new ArrayList<>();
+    List<String> foreign = new ArrayList<>();
+    for (String name : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
+      if (LinkedTopic.of(image, name) instanceof LinkedTopic topic
+          && topic.mode() != Mode.WRITABLE
+          && context.seesTopic(name)) {
+        String id = topic.topicId().toString();
+        Link owner = links.get(topic.link());
+        if (topic.isMirror()) {
+          mirrors.add(id);
+        }
+        if (owner == null || !owner.state().fetches()) {
+          stalled.add(id);
+        }
+        if (owner != null && !owner.remoteClusterId().equals(request.clusterId())) {
+          foreign.add(id);
+        }
+      }
+    }
+    Link link = links.get(request.name());
+    return new PeerInfo(
+        link == null ? 0 : link.epoch(),
+        link != null
+            && (link.controlsRemote() || !request.hasPrefix())
+            && !(link.remoteClusterId().equals(request.clusterId())
+                && link.state().acceptsWrites()),
+        !request.tierStore().isEmpty() && request.tierStore().equals(host.settings().tierStore()),
+        mirrors,
+        stalled,
+        foreign);
+  }
+}
