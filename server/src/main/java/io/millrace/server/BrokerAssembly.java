@@ -56,6 +56,7 @@ final class BrokerAssembly {
   private final BiConsumer<String, Throwable> onFault;
   private final Partitions partitions;
   private final Coordinators coordinators;
+  private final CoordinatorFollower coordinatorImages = new CoordinatorFollower();
   private final HotPartitions hot;
   private final List<FeatureInstance> features = new ArrayList<>();
 
@@ -88,7 +89,6 @@ final class BrokerAssembly {
     this.world = world;
     this.onFault = onFault;
     int nodeId = configs.node().nodeId();
-    CoordinatorFollower coordinator = new CoordinatorFollower();
     ControllerReports reports =
         new ControllerReports(
             nodeId, quorum.lifecycle()::brokerEpoch, quorum.controllerChannel(), dutyLoop);
@@ -123,7 +123,7 @@ final class BrokerAssembly {
             dutyLoop,
             failure -> dutyLoop.execute(() -> onLoaded(failure)),
             ImageRoute.behindPartitions(
-                coordinator,
+                coordinatorImages,
                 this::publishToFeatures,
                 clients,
                 new ServingGate(nodeId, onServing),
@@ -137,7 +137,7 @@ final class BrokerAssembly {
             clients::image,
             quorum.producerIds()::next,
             authorization);
-    coordinator.follow(coordinators);
+    coordinatorImages.follow(coordinators);
     BrokerContext context =
         new BrokerContext(
             world,
@@ -216,20 +216,23 @@ final class BrokerAssembly {
     quorum.lifecycle().onRegistration(() -> world.workers().execute(this::noteRegistration));
   }
 
-  /// Starts the coordinators with the first image, and tells them of all.
+  /// Starts the coordinators with the first image, and tells them of all. The lock orders images
+  /// against [#close], on another loop: an image would fail in a coordinator that is closing.
   private static final class CoordinatorFollower implements ImageListener {
 
     private @Nullable Coordinators coordinators;
     private boolean started;
+    private boolean closed;
 
     void follow(Coordinators followers) {
       coordinators = followers;
     }
 
     @Override
-    public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+    public synchronized void onImage(
+        MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
       Coordinators followers = coordinators;
-      if (followers == null) {
+      if (followers == null || closed) {
         return;
       }
       if (!started) {
@@ -237,6 +240,10 @@ final class BrokerAssembly {
         followers.start(image);
       }
       followers.onImage(delta, image);
+    }
+
+    synchronized void close() {
+      closed = true;
     }
   }
 
@@ -333,6 +340,7 @@ final class BrokerAssembly {
   void close() {
     hot.close();
     features.reversed().forEach(FeatureInstance::stop);
+    coordinatorImages.close();
     coordinators.close();
     partitions.stopServing();
   }

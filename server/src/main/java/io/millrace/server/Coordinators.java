@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// A broker's coordinators. Groups ask the transactions' before they take offsets that are
 /// committed in one; those have the groups write the ends of such transactions.
 ///
-/// Started, told of images and closed on the metadata loop.
+/// Started and told of images on the metadata loop. Closed after the last image.
 ///
 /// @param markers writes the ends of transactions to this broker's partitions
 /// @param verifier asks the coordinators of transactions, wherever they are
