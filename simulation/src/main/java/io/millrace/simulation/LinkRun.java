@@ -184,10 +184,13 @@ final class LinkRun {
 
   /// The producers whose transactions the failover has promised to keep whole.
   private Predicate<String> coveredByCut(Site site) {
-    CutSnapshot.Guarantee guarantee =
-        CutStore.load(Objects.requireNonNull(site.cluster.image()), LINK).guarantee();
+    CutSnapshot cut = CutStore.load(Objects.requireNonNull(site.cluster.image()), LINK);
+    CutSnapshot.Guarantee guarantee = cut.guarantee();
     clusters.timeline.tell(site.name, guarantee.toString());
-    boolean established = guarantee.established() && guarantee.untrackedTopics().isEmpty();
+    boolean established =
+        cut.partitions().keySet().containsAll(PARTITIONS)
+            && guarantee.established()
+            && guarantee.untrackedTopics().isEmpty();
     figures.merge(
         "failovers with whole transactions",
         established && guarantee.uncoveredIds().isEmpty() ? 1L : 0L,
