@@ -210,6 +210,7 @@ final class LinkDriver {
     return CompletableFuture.allOf(
         attempt("settings", () -> topics.copySettings(selection)),
         attempt("source role", this::checkSourceRole),
+        attempt("lost records", new LostRecords(host, link)::report),
         attempt("caught-up times", new CaughtUpTimes(host, link)::store),
         Boolean.TRUE.equals(link.spec().acls())
             ? attempt("acls", new AclSync(host, link)::run)

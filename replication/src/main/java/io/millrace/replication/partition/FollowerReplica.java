@@ -4,6 +4,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
@@ -85,7 +86,7 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
   /// epochs do not show that, because the new copy has the same ones.
   boolean mustCopyAgain(FetchedPartition fetched, ByteBuffer bytes) {
     PartitionLog log = replica.log;
-    if (fetched.logStartOffset < 0) {
+    if (!(replica.isMirror() || mayHaveMissedHealing()) || fetched.logStartOffset < 0) {
       return false;
     }
     if (log.logStartOffset() == log.logEndOffset()) {
@@ -106,6 +107,14 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
       LOG.warn("{}: is copied again, because its newest record cannot be read", replica, e);
       return true;
     }
+  }
+
+  /// Whether this replica may have been offline while the topic was a mirror.
+  private boolean mayHaveMissedHealing() {
+    return replica.linked instanceof LinkedTopic topic
+        && topic.sinceLeaderEpoch() > 0
+        && !replica.state.isInSync(replica.brokerId)
+        && replica.log.latestEpoch() < topic.sinceLeaderEpoch();
   }
 
   /// Appends what was fetched. The response must belong to this epoch and to the log's end.
@@ -135,10 +144,9 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
   /// The offset to cut at, or to begin again at.
   long decideCut(CutPoint point) {
     long target = point.target(this);
-    if (replica.isMirror()
+    if (((replica.isMirror() && !replica.linkLimits.cutIsFinal()) || mayHaveMissedHealing())
         && replica.log.config().compact()
         && !(point instanceof CutPoint.Unlike)
-        && !replica.linkLimits.cutIsFinal()
         && target < Math.min(replica.highWatermark(), replica.log.activeSegmentBaseOffset())) {
       // Compaction may have removed older values in favor of records that are truncated now.
       // That is impossible at a closed cut, because compaction stays below it.

@@ -69,7 +69,7 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       if (follower == null || follower.fetchOffset() != fetchOffset) {
         return FetchedOutcome.STALE;
       }
-      if (replica.isMirror() && follower.mustCopyAgain(fetched, bytes)) {
+      if (follower.mustCopyAgain(fetched, bytes)) {
         return FetchedOutcome.COPY_AGAIN;
       }
       effects = replica.begin();

@@ -74,6 +74,14 @@ final class LinkMutants {
             "LinkStorageScenes.aReplicaThatWasOfflineAlsoCopiesAgain",
             in("replication.partition.FollowerReplica", "mustCopyAgain").returns(false)),
         scene(
+            "a replica that missed the healing keeps its compacted log",
+            "LinkStorageScenes.aReplicaThatMissedTheHealingAndTheFailbackRestoresItsValues",
+            in("replication.partition.FollowerReplica", "mayHaveMissedHealing").returns(false)),
+        scene(
+            "a mirror of a mirror claims whole transactions",
+            "ThirdClusterScenes.transactionsAreWholeOnlyWhileTheSourceIsThePrimary",
+            in("linking.atomicity.SourceLogs", "withoutMirrors").takes("contains", false)),
+        scene(
             "records that the source lost are truncated without a report",
             "ClosedCutScenes.recordsThatTheSourceLostAreSavedAndTheCutStartsAgain",
             in("linking.tail.TailSaver", "copy").takes("records", 0L)),

@@ -158,6 +158,7 @@ public final class ClosedCutScenes {
     pair.await(() -> pair.west.values(ORDERS).contains("b"));
     pair.awaitEqual(ORDERS);
     assertThat(pair.west.values(new TopicPartition("orders.diverged", 0))).isEqualTo(written);
+    pair.await(() -> pair.status(pair.west).problems().toString().contains("source has lost"));
     awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
   }
 

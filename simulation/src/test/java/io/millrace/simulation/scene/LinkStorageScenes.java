@@ -136,6 +136,31 @@ public final class LinkStorageScenes {
     pair.heal();
 
     pair.await(() -> pair.east.values(ORDERS).equals(List.of("a", "b")));
+    pair.runSeconds(15);
+    assertThat(pair.status(pair.east).problems()).isEmpty();
+  }
+
+  public static void aReplicaThatMissedTheHealingAndTheFailbackRestoresItsValues() {
+    var pair = new LinkPair(3).mirroring(COMPACTED);
+    pair.write(pair.east, "b");
+    pair.awaitEqual(ORDERS);
+    pair.clusters.isolate(pair.east);
+    overwrite(pair, "newer");
+    writeUntil(pair, () -> !pair.east.values(ORDERS).contains("a"));
+    SimulatedNode offline = pair.east.leader(ORDERS);
+    offline.kill();
+    pair.failOver();
+    pair.heal();
+    pair.reverseTo(pair.east);
+
+    pair.clusters.start();
+    pair.await(() -> {
+      pair.runSeconds(3);
+      pair.restartLeader(pair.east);
+      return pair.east.leader(ORDERS) == offline;
+    });
+
+    assertThat(pair.east.values(ORDERS)).containsExactly("a", "b");
   }
 
   public static void remoteSegmentsAreMirroredAndATieredTailIsSaved() {

@@ -1,0 +1,36 @@
+package io.millrace.linking.coordinator;
+
+import io.millrace.admin.link.LinkReport.SavedTail;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.tail.TailSaver;
+import io.millrace.metadata.link.LinkedTopic;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.InvalidRequestException;
+
+/// Reports mirrored records that the source no longer has. Unlike a failover's tail, no operator
+/// expects them in the side topics.
+record LostRecords(LinkHost host, Link link) {
+
+  CompletableFuture<?> report() {
+    long records =
+        TailSaver.saved(host.image(), link.name()).stream()
+            .filter(this::wasMirrored)
+            .mapToLong(SavedTail::records)
+            .sum();
+    return records == 0
+        ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.failedFuture(
+            new InvalidRequestException(
+                "The source has lost "
+                    + records
+                    + " mirrored record(s). See the report, replay those that you need, and delete the side topics."));
+  }
+
+  /// This cluster's own writes have leader epochs from before it became the mirror.
+  private boolean wasMirrored(SavedTail tail) {
+    return LinkedTopic.of(host.image(), tail.topic()) instanceof LinkedTopic topic
+        && tail.recordsByLeaderEpoch().keySet().stream()
+            .anyMatch(epoch -> epoch >= topic.sinceLeaderEpoch());
+  }
+}
