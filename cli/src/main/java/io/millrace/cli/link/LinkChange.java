@@ -112,12 +112,13 @@ abstract class LinkChange<Q> extends LinkCommand {
         name,
         ChronoUnit.FOREVER.getDuration(),
         status -> {
+          String condition =
+              status.state().acceptsWrites() && !status.writable()
+                  ? "all partitions to accept writes"
+                  : status.waitingFor();
           progress =
               TerminalText.oneLine(
-                  status.state()
-                      + (status.waitingFor() == null
-                          ? ""
-                          : ", waiting for " + status.waitingFor()));
+                  status.state() + (condition == null ? "" : ", waiting for " + condition));
           started |=
               plan.from() == target
                   || status.state() != plan.from()

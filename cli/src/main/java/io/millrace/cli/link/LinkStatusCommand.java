@@ -2,6 +2,7 @@ package io.millrace.cli.link;
 
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkClient;
+import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.text.Counts;
 import io.millrace.cli.command.Console;
@@ -56,9 +57,9 @@ final class LinkStatusCommand extends LinkCommand {
                 link.link().remote().isEmpty() ? "-" : link.link().remote(),
                 link.epoch(),
                 Counts.of(link.topics().size(), "topic"),
-                link.writable() ? "writable" : "read-only",
+                access(link),
                 lag(link, link.lag(), link.rpoMs())));
-    if (!link.state().acceptsWrites()) {
+    if (!link.state().acceptsWrites() || link.state() == LinkState.FAILED_OVER) {
       print("  atomicity: " + link.atomicity());
     }
     if (link.waitingFor() != null) {
@@ -92,6 +93,17 @@ final class LinkStatusCommand extends LinkCommand {
                 + (it.error() == null ? "" : "  error: " + it.error()));
       }
     }
+  }
+
+  private static String access(LinkStatus link) {
+    if (link.writable()) {
+      return "writable";
+    }
+    return link.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .anyMatch(LinkStatus.LinkedPartitionStatus::writable)
+        ? "partly writable"
+        : "read-only";
   }
 
   private static String lag(LinkStatus link, @Nullable Long lag, @Nullable Long rpoMs) {

@@ -162,7 +162,8 @@ final class TierRestore extends AdminCommand {
     if (!drill && !owner.equals(target.clusterId())) {
       throw CommandFailure.failed(
           "this cluster has topic " + name + ", but cluster " + owner + " owns its objects",
-          "to take them over, delete the topic here, which leaves the store unchanged, and restore it");
+          "if it is a mirror, use `millrace link failover`. Otherwise, "
+              + "to take them over, delete the topic here, which leaves the store unchanged, and restore it");
     }
     for (PartitionManifest manifest : topic.manifests()) {
       // The owner may have stored more since the drill began.

@@ -3,6 +3,7 @@ package io.millrace.linking.atomicity;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.linking.atomicity.MirrorLeaders.Truncated;
 import io.millrace.linking.cut.CutSnapshot;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
@@ -63,14 +64,20 @@ public final class CutFailover {
       LOG.error(
           "Link {} fails over without its closed cut, because partitions are unavailable. Transactions may be split.",
           link.name());
-      return store(
-              new CutSnapshot(cut.partitions(), cut.groupOffsets(), CutSnapshot.EMPTY.guarantee()))
-          .thenApply(_ -> Optional.empty());
+      return withdrawGuarantee(cut).thenApply(_ -> Optional.empty());
     }
     return host.brokers()
         .collect(MirrorLeaders.TRUNCATE, new LinkName(link.name()))
         .thenCompose(report -> {
-          if (truncated.addAll(report.brokers().values().stream().flatMap(List::stream).toList())) {
+          List<Truncated> results =
+              report.brokers().values().stream().flatMap(List::stream).toList();
+          if (cut.guarantee().established() && results.stream().anyMatch(Truncated::lostRecords)) {
+            LOG.error(
+                "Link {} has lost records below its closed cut. Transactions may be split.",
+                link.name());
+            return withdrawGuarantee(cut).thenCompose(_ -> advance());
+          }
+          if (truncated.addAll(results.stream().map(Truncated::partition).toList())) {
             progressNanos = host.nanos();
           }
           Optional<String> missing =
@@ -99,6 +106,11 @@ public final class CutFailover {
                 offset.metadata(),
                 -1))
         .toList();
+  }
+
+  private CompletableFuture<?> withdrawGuarantee(CutSnapshot cut) {
+    return store(
+        new CutSnapshot(cut.partitions(), cut.groupOffsets(), CutSnapshot.EMPTY.guarantee()));
   }
 
   private CompletableFuture<?> store(CutSnapshot cut) {

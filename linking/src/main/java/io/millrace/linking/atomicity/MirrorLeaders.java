@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -38,13 +39,16 @@ public final class MirrorLeaders {
 
   public record ScanRequest(List<ScanPosition> positions) {}
 
+  /// @param lostRecords whether the log ends below the cut, as after an unclean election
+  public record Truncated(TopicPartition partition, boolean lostRecords) {}
+
   /// Scans below the high watermark. Omits partitions without progress.
   public static final Operation<ScanRequest, List<TransactionScan>> SCAN =
       Operation.internal("links/broker/scan", ScanRequest.class, new TypeReference<>() {});
 
   /// Starts to truncate to the final cut. Returns the partitions whose in-sync replicas all end
   /// there.
-  public static final Operation<LinkName, List<TopicPartition>> TRUNCATE =
+  public static final Operation<LinkName, List<Truncated>> TRUNCATE =
       Operation.internal("links/broker/truncate", LinkName.class, new TypeReference<>() {});
 
   /// @param aborted the first offsets of the transactions that are open there and not kept, by
@@ -80,28 +84,25 @@ public final class MirrorLeaders {
     });
   }
 
-  public CompletableFuture<List<TopicPartition>> truncate(LinkName request) {
-    List<TopicPartition> done = new ArrayList<>();
+  public CompletableFuture<List<Truncated>> truncate(LinkName request) {
     return Requests.forAll(
             Link.require(host.image(), request.name()).partitions(host.image()),
-            id ->
-                truncate(id.topicPartition())
-                    .thenAccept(isDone -> {
-                      if (isDone) {
-                        done.add(id.topicPartition());
-                      }
-                    }))
-        .thenApply(_ -> done);
+            id -> truncate(id.topicPartition()))
+        .thenApply(results -> results.stream().flatMap(Optional::stream).toList());
   }
 
-  private CompletableFuture<Boolean> truncate(TopicPartition id) {
+  private CompletableFuture<Optional<Truncated>> truncate(TopicPartition id) {
     if (truncating.contains(id)
         || !(hosted(id) instanceof Partition partition)
         || !(partition.link().finalCut() instanceof PartitionCut cut)
         || !(partition.link().position() instanceof PartitionLink.Position log)) {
-      return completedFuture(false);
+      return completedFuture(Optional.empty());
     }
-    return onWorker(() -> findTarget(partition, log, cut))
+    boolean lostRecords = log.endOffset() < cut.offset();
+    return (lostRecords
+            ? tails.rewindGroups(partition, log, log.endOffset())
+            : completedFuture(null))
+        .thenCompose(_ -> onWorker(() -> findTarget(partition, log, cut)))
         .thenApply(target -> {
           if (target.offset >= log.endOffset()) {
             return partition.link().isReplicated(log);
@@ -121,7 +122,8 @@ public final class MirrorLeaders {
         .exceptionally(failure -> {
           LOG.warn("Cannot find the closed cut in {}: {}", id, Requests.reason(failure));
           return false;
-        });
+        })
+        .thenApply(done -> done ? Optional.of(new Truncated(id, lostRecords)) : Optional.empty());
   }
 
   private static Target findTarget(

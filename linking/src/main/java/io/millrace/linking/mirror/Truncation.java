@@ -2,7 +2,6 @@ package io.millrace.linking.mirror;
 
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
-import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.tail.TailSaver;
 import io.millrace.replication.follower.CutPoint;
@@ -10,14 +9,10 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionLink;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,27 +125,7 @@ record Truncation(
   /// The transactions that begin below the offset and that the source has aborted at or above it:
   /// their first offsets by producer id.
   private CompletableFuture<Map<Long, Long>> abortedAcross(long offset) {
-    TopicIdPartition id = partition.id();
-    return host.remote(link)
-        .send(
-            source.leader(id),
-            Requests.byTopicId(
-                Requests.oneBatch(
-                    id.topicId(), id.partition(), offset, IsolationLevel.READ_COMMITTED)))
-        .thenApply(response -> {
-          var fetched = Requests.fetched(response, "read the source's aborted transactions");
-          if (fetched.lastStableOffset() < offset
-              || (fetched.lastStableOffset() > offset && FetchResponse.recordsSize(fetched) == 0)) {
-            throw Errors.OFFSET_NOT_AVAILABLE.exception(
-                "The source has not yet ended the transactions below offset " + offset + ".");
-          }
-          Map<Long, Long> aborted = new TreeMap<>();
-          if (fetched.abortedTransactions() != null) {
-            fetched.abortedTransactions().stream()
-                .filter(it -> it.firstOffset() < offset)
-                .forEach(it -> aborted.put(it.producerId(), it.firstOffset()));
-          }
-          return aborted;
-        });
+    return new SourceOutcomes(host.remote(link), source, partition.id(), offset)
+        .findAborted(() -> tails.openTransactions(partition, log, offset));
   }
 }

@@ -15,12 +15,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// Reads one tail from the log, on workers, and writes it to the side topic.
@@ -33,6 +36,30 @@ record TailCopy(LinkHost host, Partition partition, PartitionLink.Position log, 
         .thenApply(_ ->
             tail.summarize(
                 host.clusterId(), partition.topicPartition(), log.endOffset(), host.nowMs()));
+  }
+
+  /// The first offsets of the transactions that are open where the tail begins, by producer id.
+  CompletableFuture<Map<Long, Long>> openTransactions() {
+    Map<Long, Long> open = new TreeMap<>();
+    return read(
+            log.startOffset(),
+            (batches, offset) -> {
+              long next = offset;
+              for (RecordBatch batch : batches.batches()) {
+                if (batch.baseOffset() >= tail.firstOffset()) {
+                  return log.endOffset();
+                }
+                if (batch.isControlBatch()) {
+                  open.remove(batch.producerId());
+                } else if (batch.isTransactional()) {
+                  open.putIfAbsent(batch.producerId(), batch.baseOffset());
+                }
+                next = batch.nextOffset();
+              }
+              return next;
+            },
+            () -> partition.link().transactionalEnd() <= log.startOffset())
+        .thenApply(_ -> open);
   }
 
   CompletableFuture<?> write() {

@@ -72,6 +72,17 @@ public final class TailSaver {
     return last;
   }
 
+  /// The first offsets of the transactions that are open at this offset, by producer id.
+  public CompletableFuture<Map<Long, Long>> openTransactions(
+      Partition partition, PartitionLink.Position log, long offset) {
+    var found =
+        last.handleAsync((_, _) -> log, host.loop())
+            .thenCompose(_ ->
+                new TailCopy(host, partition, log, new Tail(offset, Map.of())).openTransactions());
+    last = found;
+    return found;
+  }
+
   /// Lowers all group offsets to this one. It precedes the cut: a crash then leaves the divergence
   /// to be found again, and no group has read the new records yet.
   public CompletableFuture<?> rewindGroups(

@@ -74,6 +74,10 @@ final class LinkMutants {
             "LinkStorageScenes.aReplicaThatWasOfflineAlsoCopiesAgain",
             in("replication.partition.FollowerReplica", "mustCopyAgain").returns(false)),
         scene(
+            "healing relies on the source's compacted transaction index",
+            "LinkStorageScenes.aCommitIsReportedAfterTheNewPrimaryHasCompactedItsAbortedCopy",
+            in("linking.mirror.SourceOutcomes", "findAborted").takes("contains", true)),
+        scene(
             "a replica that missed the healing keeps its compacted log",
             "LinkStorageScenes.aReplicaThatMissedTheHealingAndTheFailbackRestoresItsValues",
             in("replication.partition.FollowerReplica", "mayHaveMissedHealing").returns(false)),

@@ -9,6 +9,7 @@ import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkStatus;
+import io.millrace.replication.follower.CutPoint;
 import io.millrace.runtime.virtual.Link;
 import io.millrace.simulation.audit.link.LinkLedger;
 import io.millrace.simulation.client.link.Application;
@@ -160,6 +161,33 @@ public final class ClosedCutScenes {
     assertThat(pair.west.values(new TopicPartition("orders.diverged", 0))).isEqualTo(written);
     pair.await(() -> pair.status(pair.west).problems().toString().contains("source has lost"));
     awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
+  }
+
+  public static void aFailoverAfterTheMirrorLostRecordsRewindsGroupsAndPromisesNothing() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    commit(pair, "b", ORDERS);
+    new SiteAdmin(pair.clusters, pair.east).commit("billing", ORDERS, 2);
+    pair.runSeconds(7);
+    assertThat(west.committed("billing")).isEqualTo(2);
+    awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
+    pair.clusters.isolate(pair.east);
+    var mirror = pair.west.leaderReplica(ORDERS);
+    pair.clusters
+        .world
+        .node("west1")
+        .workers()
+        .execute(() ->
+            mirror
+                .link()
+                .truncate(
+                    mirror.leaderEpoch(), new CutPoint.LeaderEndsBelow(mirror.logEndOffset(), 1)));
+    pair.runSeconds(2);
+
+    pair.failOver();
+
+    assertThat(pair.status(pair.west).atomicity()).startsWith(LinkStatus.PER_PARTITION);
+    assertThat(west.committed("billing")).isEqualTo(1);
   }
 
   private static void awaitAtomicity(LinkPair pair, String ending) {

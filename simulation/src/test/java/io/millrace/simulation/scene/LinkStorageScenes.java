@@ -163,6 +163,36 @@ public final class LinkStorageScenes {
     assertThat(pair.east.values(ORDERS)).containsExactly("a", "b");
   }
 
+  public static void aCommitIsReportedAfterTheNewPrimaryHasCompactedItsAbortedCopy() {
+    healAfterCompaction("1000");
+    healAfterCompaction("3600000");
+  }
+
+  private static void healAfterCompaction(String markerRetentionMs) {
+    Map<String, String> settings = new TreeMap<>(COMPACTED);
+    settings.put("delete.retention.ms", markerRetentionMs);
+    var pair = new LinkPair(1).mirroring(settings);
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    east.beginTransaction("shop", ORDERS, "kept").run();
+    pair.await(() -> pair.west.values(ORDERS).contains("kept"));
+    Runnable commit = east.beginTransaction("shop", ORDERS, "committed");
+    east.beginTransaction("abandoned", ORDERS, "never");
+    pair.runSeconds(1);
+    pair.clusters.isolate(pair.east);
+    commit.run();
+    pair.failOver();
+    pair.write(pair.west, "first");
+    for (int second = 0; second < 20; second++) {
+      pair.write(pair.west, "filler");
+      pair.runSeconds(1);
+    }
+
+    assertThat(pair.heal().records()).isEqualTo(1);
+
+    assertThat(pair.east.values(new TopicPartition("orders.diverged", 0)))
+        .containsExactly("committed");
+  }
+
   public static void remoteSegmentsAreMirroredAndATieredTailIsSaved() {
     var pair = tiered(1, name -> "file:/" + name);
     pair.east.createTopic(

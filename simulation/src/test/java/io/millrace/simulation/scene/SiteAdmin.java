@@ -354,7 +354,8 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
             producer.producerId(),
             producer.producerEpoch(),
             0,
-            new SimpleRecord(clusters.world.clock().wallMs(), Utils.utf8(value)));
+            new SimpleRecord(
+                clusters.world.clock().wallMs(), Utils.utf8(value), Utils.utf8(value)));
     var request =
         new ProduceRequestData()
             .setTransactionalId(transactionalId)

@@ -1,0 +1,130 @@
+package io.millrace.linking.mirror;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.linking.remote.RemoteCluster;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.FetchResponse;
+
+/// Finds out how the source has ended the transactions that are open at a divergence. A failover
+/// writes their markers at that offset, before any new record.
+///
+/// The source lists an aborted transaction only until compaction removes it. If the markers show
+/// signs of compaction, each transaction without a COMMIT marker therefore counts as aborted.
+final class SourceOutcomes {
+  private static final int FETCH_BYTES = 64 << 10;
+
+  private final RemoteCluster remote;
+  private final RemoteMetadata source;
+  private final TopicIdPartition id;
+  private final long divergence;
+  private final Map<Long, Long> aborted = new TreeMap<>();
+  private final Set<Long> committed = new TreeSet<>();
+  private boolean sawGap;
+  private boolean sawUnlistedAbort;
+
+  SourceOutcomes(
+      RemoteCluster remote, RemoteMetadata source, TopicIdPartition id, long divergence) {
+    this.remote = remote;
+    this.source = source;
+    this.id = id;
+    this.divergence = divergence;
+  }
+
+  /// The first offsets of the aborted transactions, by producer id.
+  ///
+  /// @param findOpen returns the same for all open transactions, by reading the whole local log
+  CompletableFuture<Map<Long, Long>> findAborted(
+      Supplier<CompletableFuture<Map<Long, Long>>> findOpen) {
+    return fetchMarkers(divergence)
+        .thenCompose(
+            _ -> sawUnlistedAbort && !sawGap ? isCompactedTopic() : completedFuture(sawGap))
+        .thenCompose(
+            compacted -> compacted ? findOpen.get() : completedFuture(Map.<Long, Long>of()))
+        .thenApply(open -> {
+          open.forEach((producerId, firstOffset) -> {
+            if (!committed.contains(producerId)) {
+              aborted.put(producerId, firstOffset);
+            }
+          });
+          return aborted;
+        });
+  }
+
+  /// In other topics, an ABORT marker without a transaction only resets a producer's state.
+  private CompletableFuture<Boolean> isCompactedTopic() {
+    var resource =
+        new DescribeConfigsResource()
+            .setResourceType(ConfigResource.Type.TOPIC.id())
+            .setResourceName(source.name(id.topicId()))
+            .setConfigurationKeys(List.of(TopicConfig.CLEANUP_POLICY_CONFIG));
+    return remote
+        .send(new DescribeConfigsRequestData().setResources(List.of(resource)))
+        .thenApply(response -> {
+          var result = ((DescribeConfigsResponseData) response).results().getFirst();
+          Requests.check(result.errorCode(), "describe the source's cleanup policy");
+          return result.configs().getFirst().value().contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+        });
+  }
+
+  private CompletableFuture<Void> fetchMarkers(long offset) {
+    var request =
+        Requests.oneBatch(id.topicId(), id.partition(), offset, IsolationLevel.READ_COMMITTED);
+    request.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(FETCH_BYTES);
+    return remote
+        .send(source.leader(id), Requests.byTopicId(request))
+        .thenCompose(response ->
+            onFetched(
+                offset, Requests.fetched(response, "read the source's aborted transactions")));
+  }
+
+  private CompletableFuture<Void> onFetched(long offset, PartitionData fetched) {
+    if (fetched.abortedTransactions() != null) {
+      fetched.abortedTransactions().stream()
+          .filter(it -> it.firstOffset() < divergence)
+          .forEach(it -> aborted.put(it.producerId(), it.firstOffset()));
+    }
+    long next = offset;
+    for (RecordBatch batch : FetchResponse.recordsOrFail(fetched).batches()) {
+      sawGap |= batch.baseOffset() > next;
+      if (!batch.isControlBatch()) {
+        return completedFuture(null);
+      }
+      var markers = batch.iterator();
+      if (markers.hasNext()
+          && ControlRecordType.parse(markers.next().key()) == ControlRecordType.COMMIT) {
+        committed.add(batch.producerId());
+      } else {
+        sawUnlistedAbort |= !aborted.containsKey(batch.producerId());
+      }
+      next = batch.nextOffset();
+    }
+    if (next == fetched.lastStableOffset()) {
+      return completedFuture(null);
+    }
+    if (next == offset) {
+      throw Errors.OFFSET_NOT_AVAILABLE.exception(
+          "The source has not yet ended the transactions below offset " + divergence + ".");
+    }
+    return fetchMarkers(next);
+  }
+}
