@@ -58,8 +58,8 @@ final class CutInput {
 
   void fetch(RemoteCluster remote, SourceLogs source) {
     Map<Node, Map<TopicPartition, FetchRequest.PartitionData>> byLeader = new LinkedHashMap<>();
-    cut.positions()
-        .forEach((partition, offset) -> {
+    cut.partitions()
+        .forEach(partition -> {
           if (Topic.isInternal(partition.topic())
               && source.leader(partition) instanceof Node leader
               && !fetching.contains(leader)) {
@@ -68,7 +68,11 @@ final class CutInput {
                 .put(
                     partition,
                     new FetchRequest.PartitionData(
-                        source.topicId(partition), offset, -1, PARTITION_BYTES, Optional.empty()));
+                        source.topicId(partition),
+                        cut.position(partition),
+                        -1,
+                        PARTITION_BYTES,
+                        Optional.empty()));
           }
         });
     byLeader.forEach((leader, partitions) -> {

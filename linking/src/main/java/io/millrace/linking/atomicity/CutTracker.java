@@ -120,7 +120,7 @@ public final class CutTracker {
   }
 
   private void restart(String reason) {
-    if (!input.cut.positions().isEmpty()) {
+    if (!input.cut.partitions().isEmpty()) {
       LOG.warn("Link {} discards its closed cut: {}", link.name(), reason);
     }
     startFrom(CutSnapshot.EMPTY);
@@ -162,8 +162,7 @@ public final class CutTracker {
             authorize()
                 .thenCompose(_ -> {
                   if (forbidden
-                      || cut.positions().keySet().stream()
-                          .anyMatch(partition -> isGone(partition, logs))) {
+                      || cut.partitions().stream().anyMatch(partition -> isGone(partition, logs))) {
                     restart(
                         forbidden
                             ? "it may not read the source's internal topics"
@@ -209,7 +208,7 @@ public final class CutTracker {
             .flatMap(topic -> logs.partitions(topic).stream())
             .filter(partition -> cut.position(partition) < 0)
             .toList();
-    if (cut.positions().isEmpty()) {
+    if (cut.partitions().isEmpty()) {
       return logs.endOffsets(added, IsolationLevel.READ_COMMITTED)
           .thenAccept(ends -> ends.forEach(cut::track));
     }

@@ -3,6 +3,7 @@ package io.millrace.linking.cut;
 import io.millrace.metadata.link.PartitionCut;
 import io.millrace.runtime.Invariant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,10 @@ public final class ClosedCut {
     if (offset > 0 || !Topic.isInternal(partition.topic())) {
       onIncomplete(log);
     }
+  }
+
+  public Set<TopicPartition> partitions() {
+    return Collections.unmodifiableSet(logs.keySet());
   }
 
   /// The next offset to read in each log.

@@ -153,6 +153,9 @@ final class TrackedLog {
   }
 
   PartitionCut snapshot() {
+    if (byFirstOffset.isEmpty() && inherited.isEmpty()) {
+      return new PartitionCut(cut, stableOffset, Math.min(cut, position), List.of());
+    }
     Set<Long> producers = new TreeSet<>(inherited);
     committing().forEach(part -> producers.add(part.producerId));
     long first = byFirstOffset.isEmpty() ? position : byFirstOffset.keySet().iterator().next();

@@ -60,9 +60,9 @@ public final class LinkMirror {
     link = current;
     led = partitions;
     Map<Partition, MirrorPartition> next = new LinkedHashMap<>();
+    Map<String, LinkedTopic> topics = link.topics(host.image());
     for (Partition partition : partitions) {
-      if (LinkedTopic.of(host.image(), partition.id().topic()) instanceof LinkedTopic topic
-          && topic.isMirror()) {
+      if (topics.get(partition.id().topic()) instanceof LinkedTopic topic && topic.isMirror()) {
         next.put(
             partition,
             Objects.requireNonNullElseGet(
