@@ -33,16 +33,20 @@ class QueueMigrationTest {
     }
   }
 
-  /// Commits each record separately, so that the state is spread over several updates.
+  /// Spreads the state over two updates. The releases are sent on close, because a background fetch
+  /// could otherwise acquire a released record and raise its delivery count.
   private static List<String> acceptOnly(JobQueue queue, String value) {
     try (var worker = queue.worker("share.acquire.mode", "record_limit")) {
       var records = JobQueue.next(worker);
       for (var record : records) {
-        worker.acknowledge(
-            record,
-            record.value().equals(value) ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
-        JobQueue.commit(worker);
+        if (record.value().equals(value)) {
+          worker.acknowledge(record, AcknowledgeType.ACCEPT);
+          JobQueue.commit(worker);
+        }
       }
+      records.stream()
+          .filter(it -> !it.value().equals(value))
+          .forEach(it -> worker.acknowledge(it, AcknowledgeType.RELEASE));
       return records.stream()
           .map(it -> it.value() + "#" + it.deliveryCount().orElseThrow())
           .toList();
