@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,21 +67,21 @@ public final class TailSaver {
   /// Saves and reports without truncating.
   public CompletableFuture<?> save(
       Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
-    last =
-        last.handleAsync((_, _) -> log, host.loop())
-            .thenCompose(_ -> copy(partition, log, offset, aborted));
-    return last;
+    return enqueue(() -> copy(partition, log, offset, aborted));
   }
 
   /// The first offsets of the transactions that are open at this offset, by producer id.
   public CompletableFuture<Map<Long, Long>> openTransactions(
       Partition partition, PartitionLink.Position log, long offset) {
-    var found =
-        last.handleAsync((_, _) -> log, host.loop())
-            .thenCompose(_ ->
-                new TailCopy(host, partition, log, new Tail(offset, Map.of())).openTransactions());
-    last = found;
-    return found;
+    return enqueue(
+        new TailCopy(host, partition, log, new Tail(offset, Map.of()))::openTransactions);
+  }
+
+  private <T> CompletableFuture<T> enqueue(Supplier<CompletableFuture<T>> task) {
+    CompletableFuture<T> result =
+        last.handleAsync((_, _) -> task, host.loop()).thenCompose(Supplier::get);
+    last = result;
+    return result;
   }
 
   /// Lowers all group offsets to this one. It precedes the cut: a crash then leaves the divergence
@@ -110,7 +111,7 @@ public final class TailSaver {
                 new EpochRaise(partition.id().topic(), partition.id().partition(), epoch)));
   }
 
-  private CompletableFuture<?> copy(
+  private CompletableFuture<Void> copy(
       Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
     var copy = new TailCopy(host, partition, log, new Tail(offset, aborted));
     String key =

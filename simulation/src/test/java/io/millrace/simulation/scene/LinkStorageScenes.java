@@ -75,11 +75,7 @@ public final class LinkStorageScenes {
 
     pair.clusters.start();
 
-    pair.await(() -> {
-      pair.runSeconds(3);
-      pair.restartLeader(pair.west);
-      return pair.west.leader(ORDERS) == offline;
-    });
+    restartUntilLeader(pair, pair.west, offline);
     assertThat(pair.west.values(ORDERS)).contains("filler").doesNotContain("a");
   }
 
@@ -154,11 +150,7 @@ public final class LinkStorageScenes {
     pair.reverseTo(pair.east);
 
     pair.clusters.start();
-    pair.await(() -> {
-      pair.runSeconds(3);
-      pair.restartLeader(pair.east);
-      return pair.east.leader(ORDERS) == offline;
-    });
+    restartUntilLeader(pair, pair.east, offline);
 
     assertThat(pair.east.values(ORDERS)).containsExactly("a", "b");
   }
@@ -306,6 +298,14 @@ public final class LinkStorageScenes {
   private static List<String> values(LinkPair pair, Site site) {
     pair.await(() -> site.values(ORDERS).size() == site.leaderReplica(ORDERS).highWatermark());
     return site.values(ORDERS);
+  }
+
+  private static void restartUntilLeader(LinkPair pair, Site site, SimulatedNode node) {
+    pair.await(() -> {
+      pair.runSeconds(3);
+      pair.restartLeader(site);
+      return site.leader(ORDERS) == node;
+    });
   }
 
   private static long localStart(Site site) {
