@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 
 /// A real PostgreSQL or MariaDB with default settings, and its command-line client as the
 /// administrator.
-final class DatabaseServer implements AutoCloseable {
+public final class DatabaseServer implements AutoCloseable {
   private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
 
-  final int port = FreePorts.chooseOne();
+  public final int port = FreePorts.chooseOne();
   private final boolean postgres;
 
   /// Not in the checkout, which the user `nobody` may be unable to enter.
@@ -28,7 +28,7 @@ final class DatabaseServer implements AutoCloseable {
     this.postgres = postgres;
   }
 
-  static DatabaseServer postgres() throws IOException {
+  public static DatabaseServer postgres() throws IOException {
     var database = new DatabaseServer(true);
     if (IS_ROOT) {
       Files.setAttribute(database.home, "unix:uid", 65_534);
@@ -50,7 +50,7 @@ final class DatabaseServer implements AutoCloseable {
     return database;
   }
 
-  static DatabaseServer mariaDb() throws IOException {
+  public static DatabaseServer mariaDb() throws IOException {
     var database = new DatabaseServer(false);
     Program.ofSystem(
             "mariadb-install-db",
@@ -95,7 +95,7 @@ final class DatabaseServer implements AutoCloseable {
                 : List.of());
   }
 
-  void restart(String... options) {
+  public void restart(String... options) {
     stop();
     Stream<String> fixed =
         postgres
@@ -119,7 +119,7 @@ final class DatabaseServer implements AutoCloseable {
   }
 
   /// Runs a script, and returns its rows.
-  String sql(String script) throws IOException {
+  public String sql(String script) throws IOException {
     return client(script).run().expectSuccess().out().strip();
   }
 
