@@ -200,14 +200,15 @@ final class HostedPartitionLog implements CoordinatorLog {
 
   @Override
   public void awaitCommit(long endOffset, Runnable then) {
-    if (partition.awaitAck(endOffset, true, (_, _) -> then.run(), 0) != null) {
+    if (partition.awaitAck(leaderEpoch, endOffset, true, (_, _) -> then.run(), 0) != null) {
       then.run();
     }
   }
 
   /// Has the listeners told once everything below `endOffset` is committed.
   private void follow(long endOffset) {
-    Errors outcome = partition.awaitAck(endOffset, true, new Wait(listeners, endOffset), 0);
+    Errors outcome =
+        partition.awaitAck(leaderEpoch, endOffset, true, new Wait(listeners, endOffset), 0);
     if (outcome != null) {
       listeners.onAck(endOffset, outcome);
     }

@@ -93,7 +93,13 @@ public final class MarkerWriter {
         answer);
     Errors now = answer.error();
     if (now == Errors.NONE && answer.awaitOffset() != AppendAnswer.ACKED) {
-      now = partition.awaitAck(answer.awaitOffset(), true, (_, error) -> then.accept(error), 0);
+      now =
+          partition.awaitAck(
+              answer.leaderEpoch(),
+              answer.awaitOffset(),
+              true,
+              (_, error) -> then.accept(error),
+              0);
     }
     if (now != null) {
       then.accept(now);

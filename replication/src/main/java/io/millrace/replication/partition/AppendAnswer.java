@@ -31,6 +31,7 @@ public final class AppendAnswer {
   long logAppendTimeMs;
   long logStartOffset;
   long awaitOffset;
+  int leaderEpoch;
   long waitNanos;
 
   /// Another append begins to fill this answer.
@@ -50,6 +51,7 @@ public final class AppendAnswer {
     logAppendTimeMs = -1;
     logStartOffset = -1;
     awaitOffset = ACKED;
+    leaderEpoch = -1;
     waitNanos = 0;
   }
 
@@ -109,6 +111,11 @@ public final class AppendAnswer {
   /// The offset that [Partition#awaitAck] must wait for before the client is answered, or [#ACKED].
   public long awaitOffset() {
     return awaitOffset;
+  }
+
+  /// The leader epoch of the append, for [Partition#awaitAck].
+  public int leaderEpoch() {
+    return leaderEpoch;
   }
 
   /// How long the producer should send nothing more, because the partition's disk is behind.

@@ -53,6 +53,7 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
         answer.refuse(Errors.NOT_ENOUGH_REPLICAS, notEnoughReplicas());
         return;
       }
+      answer.leaderEpoch = replica.state.leaderEpoch();
       effects = replica.begin();
       LinkedTopic linked = replica.linked;
       if (linked == null
@@ -256,11 +257,15 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
     return waits ? endOffset : AppendAnswer.ACKED;
   }
 
-  @Nullable Errors await(long endOffset, boolean all, AckWaiter waiter, int ticket) {
+  @Nullable Errors await(
+      int leaderEpoch, long endOffset, boolean all, AckWaiter waiter, int ticket) {
     synchronized (replica) {
       Errors error = replica.leaderError();
       if (error != Errors.NONE) {
         return error;
+      }
+      if (!replica.hasLedSince(leaderEpoch)) {
+        return Errors.NOT_LEADER_OR_FOLLOWER;
       }
       long reached = all ? replica.highWatermark() : replica.acknowledgedEnd();
       if (reached >= endOffset) {

@@ -250,11 +250,14 @@ public final class Partition implements LogOwner, TrafficBook.Source {
 
   /// Waits until everything below `endOffset` may be acknowledged.
   ///
+  /// @param leaderEpoch of the append. If this replica has stopped leading since, the offsets may
+  ///   belong to other records, and the result is NOT_LEADER_OR_FOLLOWER
   /// @param all whether the whole ISR must have it (acks=all), or this replica's disk is enough
   /// @return the error to answer now, NONE when it may be acknowledged now, null when `waiter` will
   ///   be told
-  public @Nullable Errors awaitAck(long endOffset, boolean all, AckWaiter waiter, int ticket) {
-    return appends.await(endOffset, all, waiter, ticket);
+  public @Nullable Errors awaitAck(
+      int leaderEpoch, long endOffset, boolean all, AckWaiter waiter, int ticket) {
+    return appends.await(leaderEpoch, endOffset, all, waiter, ticket);
   }
 
   /// Stops waiting, after a timeout or when the client is gone.

@@ -93,6 +93,9 @@ final class Replica {
   /// Of the last role that was not [ReplicaRole.None].
   private int roleEpoch = Integer.MIN_VALUE;
 
+  /// The first leader epoch of the current, uninterrupted leadership.
+  private int leadingSinceEpoch;
+
   private boolean hasLed;
   private long ledUntilNanos;
   private int minInSyncReplicas = 1;
@@ -164,6 +167,9 @@ final class Replica {
       hasLed = true;
       ledUntilNanos = host.nanos();
     }
+    if (!leading && next instanceof LeaderReplica) {
+      leadingSinceEpoch = next.leaderEpoch();
+    }
     role = next;
     leading = next instanceof LeaderReplica;
   }
@@ -185,6 +191,11 @@ final class Replica {
             && follower.leaderEpoch() == leaderEpoch
         ? follower
         : null;
+  }
+
+  /// Whether this replica has led without interruption since that epoch. A leader never truncates.
+  boolean hasLedSince(int leaderEpoch) {
+    return leading && leadingSinceEpoch <= leaderEpoch;
   }
 
   boolean hasResigned() {

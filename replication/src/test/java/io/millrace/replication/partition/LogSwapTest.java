@@ -55,8 +55,10 @@ class LogSwapTest {
               long end = append(partition).awaitOffset();
               assertThat(end).isEqualTo(2);
               assertThat(partition.highWatermark()).isEqualTo(1);
-              assertThat(partition.awaitAck(end, true, (_, error) -> told.add(error), 0)).isNull();
-              assertThat(partition.awaitAck(end, false, (_, error) -> told.add(error), 0)).isNull();
+              assertThat(partition.awaitAck(0, end, true, (_, error) -> told.add(error), 0))
+                  .isNull();
+              assertThat(partition.awaitAck(0, end, false, (_, error) -> told.add(error), 0))
+                  .isNull();
             });
     assertThat(told).isEmpty();
 

@@ -137,7 +137,7 @@ class PartitionStressTest {
         assertThat(answer.error()).isEqualTo(Errors.NONE);
         acks.ends[i] = answer.lastOffset() + 1;
         acks.asked++;
-        Errors now = partition.awaitAck(acks.ends[i], true, acks, i);
+        Errors now = partition.awaitAck(answer.leaderEpoch(), acks.ends[i], true, acks, i);
         if (now != null) {
           acks.onAck(i, now);
         }

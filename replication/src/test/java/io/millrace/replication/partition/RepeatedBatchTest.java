@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.config.LogConfig;
+import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.runtime.virtual.VirtualWorld;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What a leader answers to a producer that repeats a batch.
@@ -45,6 +47,31 @@ class RepeatedBatchTest {
     world.runFor(1_000_000_000L);
     assertThat(append(partition, BATCHES + 1).error())
         .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+  }
+
+  @Test
+  void aBatchThatWasTruncatedBeforeItsWaitBeganIsNotAcknowledged() throws IOException {
+    Partition partition = leader();
+    AppendAnswer truncated = append(partition, 0);
+    elect(partition, FOLLOWER, 2);
+    partition.cut(2, new CutPoint.LeaderEndsBelow(1, 0));
+    elect(partition, LEADER, 3);
+    AppendAnswer stored = append(partition, 0);
+    fetch(partition, 1);
+
+    assertThat(await(partition, truncated)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    assertThat(await(partition, stored)).isEqualTo(Errors.NONE);
+    elect(partition, LEADER, 4);
+    assertThat(await(partition, stored)).isEqualTo(Errors.NONE);
+  }
+
+  private static @Nullable Errors await(Partition partition, AppendAnswer append) {
+    return partition.awaitAck(append.leaderEpoch(), append.awaitOffset(), true, (_, _) -> {}, 0);
+  }
+
+  private static void elect(Partition partition, int leader, int epoch) {
+    int[] replicas = {LEADER, FOLLOWER};
+    partition.apply(new LeaderState(leader, epoch, epoch, replicas, replicas, false));
   }
 
   private Partition leader() throws IOException {
@@ -84,7 +111,7 @@ class RepeatedBatchTest {
   /// The follower has all that lies below.
   private static void fetch(Partition partition, long offset) {
     ReadRequest request = new ReadRequest();
-    request.currentLeaderEpoch = 1;
+    request.currentLeaderEpoch = partition.leaderEpoch();
     request.replicaId = FOLLOWER;
     request.fetchOffset = offset;
     request.isolation = ReadRequest.Isolation.LOG_END;

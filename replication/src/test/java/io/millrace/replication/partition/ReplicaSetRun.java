@@ -213,6 +213,7 @@ final class ReplicaSetRun {
     }
     Errors now =
         partition.awaitAck(
+            answer.leaderEpoch(),
             answer.awaitOffset(),
             true,
             (_, error) -> {

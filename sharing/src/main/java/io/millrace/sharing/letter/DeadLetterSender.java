@@ -226,7 +226,8 @@ public final class DeadLetterSender {
     Errors immediate =
         appended.error() != Errors.NONE
             ? appended.error()
-            : partition.awaitAck(appended.lastOffset() + 1, true, waiter, 0);
+            : partition.awaitAck(
+                appended.leaderEpoch(), appended.lastOffset() + 1, true, waiter, 0);
     if (immediate != null) {
       return CompletableFuture.completedFuture(immediate);
     }

@@ -66,6 +66,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
   private long[] appendTimes = new long[4];
   private long[] startOffsets = new long[4];
   private long[] awaited = new long[4];
+  private int[] leaderEpochs = new int[4];
   private @Nullable Partition[] partitions = new Partition[4];
   private @Nullable String[] messages = new String[4];
   private List<RecordError>[] recordErrors = lists(4);
@@ -162,6 +163,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     appendTimes[row] = result.logAppendTimeMs();
     startOffsets[row] = result.logStartOffset();
     awaited[row] = result.awaitOffset();
+    leaderEpochs[row] = result.leaderEpoch();
     partitions[row] = partition;
     messages[row] = result.message();
     recordErrors[row] = result.recordErrors();
@@ -177,6 +179,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     appendTimes = Arrays.copyOf(appendTimes, n);
     startOffsets = Arrays.copyOf(startOffsets, n);
     awaited = Arrays.copyOf(awaited, n);
+    leaderEpochs = Arrays.copyOf(leaderEpochs, n);
     partitions = Arrays.copyOf(partitions, n);
     messages = Arrays.copyOf(messages, n);
     recordErrors = Arrays.copyOf(recordErrors, n);
@@ -250,7 +253,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     if (partition == null) {
       return;
     }
-    Errors now = partition.awaitAck(awaited[row], acks == -1, this, row);
+    Errors now = partition.awaitAck(leaderEpochs[row], awaited[row], acks == -1, this, row);
     if (now == null) {
       waiting++;
     } else {
