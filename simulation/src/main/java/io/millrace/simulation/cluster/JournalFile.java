@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /// Reads and corrupts a journal on a virtual disk, independently of the production reader.
-final class JournalFile {
+public final class JournalFile {
 
   private static final int BLOCK = 4096;
   private static final int HEADER_BLOCKS = 2;
@@ -76,7 +76,7 @@ final class JournalFile {
   }
 
   /// Corrupts every journal on the disk, in a way that `choice` selects.
-  static DiskChange corruption(int choice) {
+  public static DiskChange corruption(int choice) {
     return disk -> {
       for (Path file : disk.filesBelow(Path.of("/"))) {
         if (file.endsWith(Journal.FILE)) {

@@ -13,7 +13,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /// What the newest image of a cluster says of its partitions.
-final class ReplicaStates {
+public final class ReplicaStates {
 
   private ReplicaStates() {}
 
@@ -31,7 +31,7 @@ final class ReplicaStates {
   }
 
   /// Whether every node serves and every partition has a leader and all its replicas in sync.
-  static boolean whole(List<SimulatedNode> nodes) {
+  public static boolean whole(List<SimulatedNode> nodes) {
     return nodes.stream().allMatch(SimulatedNode::isReady) && offender(nodes) == null;
   }
 
@@ -48,7 +48,7 @@ final class ReplicaStates {
 
   /// Whether every partition has somebody else in sync: an operator looks before a disk is thrown
   /// away.
-  static boolean canDoWithout(List<SimulatedNode> nodes, int id) {
+  public static boolean canDoWithout(List<SimulatedNode> nodes, int id) {
     return newest(nodes) != null
         && partitions(nodes)
             .allMatch(partition -> Arrays.stream(partition.isr).anyMatch(each -> each != id));

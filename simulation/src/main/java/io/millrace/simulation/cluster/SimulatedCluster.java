@@ -132,7 +132,7 @@ public final class SimulatedCluster {
   }
 
   /// Makes one more node, a broker and no controller, under an id that nobody had.
-  SimulatedNode addBroker() {
+  public SimulatedNode addBroker() {
     Map<String, String> properties = properties(++lastId);
     properties.put("process.roles", "broker");
     properties.put("listeners", "PLAINTEXT://" + name(lastId) + ":" + BROKER_PORT);
@@ -144,7 +144,7 @@ public final class SimulatedCluster {
   }
 
   /// It does not belong to the cluster any more.
-  void forget(SimulatedNode node) {
+  public void forget(SimulatedNode node) {
     nodes.remove(node);
   }
 
@@ -264,7 +264,7 @@ public final class SimulatedCluster {
   }
 
   /// How many formed it.
-  int size() {
+  public int size() {
     return scenario.nodes();
   }
 
@@ -342,7 +342,7 @@ public final class SimulatedCluster {
   }
 
   /// The broker listener of a node.
-  String address(SimulatedNode node) {
+  public String address(SimulatedNode node) {
     return node.name() + ":" + BROKER_PORT;
   }
 
@@ -353,12 +353,12 @@ public final class SimulatedCluster {
 
   /// The machine's name for a fault's index; one behind the last of those that formed the cluster
   /// means the clients.
-  String machine(int index) {
+  public String machine(int index) {
     return index < scenario.nodes() ? nodes.get(index).name() : CLIENTS;
   }
 
   /// The machines of all nodes, and at the end the clients'.
-  List<String> machines() {
+  public List<String> machines() {
     List<String> machines = new ArrayList<>();
     nodes.forEach(node -> machines.add(node.name()));
     machines.add(CLIENTS);

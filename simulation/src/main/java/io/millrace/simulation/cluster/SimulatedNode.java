@@ -29,7 +29,7 @@ public final class SimulatedNode {
   }
 
   /// Has the metadata log, whatever other directories there are.
-  static final Path METADATA_DIRECTORY = Path.of("/data");
+  public static final Path METADATA_DIRECTORY = Path.of("/data");
 
   private static final String DIRECTORY_ID = "directory.id=";
 
@@ -95,7 +95,7 @@ public final class SimulatedNode {
   }
 
   /// The log directories that it can go on without.
-  List<Path> spareableDirectories() {
+  public List<Path> spareableDirectories() {
     return Arrays.stream(original.getOrDefault("log.dirs", "").split(",", -1))
         .map(Path::of)
         .filter(path -> !path.equals(METADATA_DIRECTORY))
@@ -123,7 +123,7 @@ public final class SimulatedNode {
   }
 
   /// Whether it has served clients since then.
-  boolean hasServedSince(long nanos) {
+  public boolean hasServedSince(long nanos) {
     return isReady() && readyNanos <= nanos;
   }
 
@@ -210,7 +210,7 @@ public final class SimulatedNode {
 
   /// The process dies with the disk. The next start finds an empty one, as an operator would have
   /// it: told which cluster it belongs to, and to join the quorum under a new directory id.
-  void loseDisk() {
+  public void loseDisk() {
     kill();
     machine.disk().lose();
     format = new FormatOptions(format.clusterId(), null, true, Map.of(), null);
@@ -233,12 +233,12 @@ public final class SimulatedNode {
   }
 
   /// A clean stop, and nobody starts it again.
-  void retire() {
+  public void retire() {
     retired = true;
     stop();
   }
 
-  boolean isStopping() {
+  public boolean isStopping() {
     return stopping && isUp();
   }
 

@@ -1,10 +1,14 @@
-package io.millrace.simulation.cluster;
+package io.millrace.simulation.fault;
 
 import io.millrace.runtime.World;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.client.admin.QuorumOperator;
+import io.millrace.simulation.cluster.Agenda;
+import io.millrace.simulation.cluster.ReplicaStates;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;

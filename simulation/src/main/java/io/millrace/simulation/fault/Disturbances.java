@@ -1,7 +1,9 @@
-package io.millrace.simulation.cluster;
+package io.millrace.simulation.fault;
 
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.Map;
 import java.util.TreeMap;
 

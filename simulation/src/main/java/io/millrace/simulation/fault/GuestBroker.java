@@ -1,8 +1,11 @@
-package io.millrace.simulation.cluster;
+package io.millrace.simulation.fault;
 
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.client.admin.BrokerOperator;
+import io.millrace.simulation.cluster.Agenda;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import java.util.ArrayList;
 import java.util.Arrays;

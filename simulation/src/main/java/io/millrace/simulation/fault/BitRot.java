@@ -1,5 +1,6 @@
-package io.millrace.simulation.cluster;
+package io.millrace.simulation.fault;
 
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import java.io.IOException;
 import java.io.UncheckedIOException;

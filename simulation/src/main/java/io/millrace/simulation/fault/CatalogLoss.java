@@ -1,10 +1,12 @@
-package io.millrace.simulation.cluster;
+package io.millrace.simulation.fault;
 
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.World;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.admin.RecordDeleter;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.tiering.catalog.Catalog;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.millrace.simulation.cluster;
+package io.millrace.simulation.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,9 @@
-package io.millrace.simulation.cluster;
+package io.millrace.simulation.fault;
 
 import io.millrace.simulation.audit.Timeline;
+import io.millrace.simulation.cluster.Agenda;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Durability;
 import java.util.List;
 import java.util.Map;

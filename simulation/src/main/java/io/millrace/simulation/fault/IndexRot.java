@@ -1,4 +1,4 @@
-package io.millrace.simulation.cluster;
+package io.millrace.simulation.fault;
 
 import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.scenario.Fault;
