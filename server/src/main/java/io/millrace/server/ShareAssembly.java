@@ -120,6 +120,7 @@ final class ShareAssembly implements FeatureInstance {
                 .filter(it ->
                     context.seesTopic(it.topic())
                         && context.may(AclOperation.DESCRIBE, ResourceType.GROUP, it.group()))
+                .map(it -> it.withFailure(context.redact(it.failure())))
                 .toList());
   }
 

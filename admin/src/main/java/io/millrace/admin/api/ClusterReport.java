@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// The reports of all brokers. Each registered broker is in exactly one of the two maps.
 ///
@@ -20,5 +21,11 @@ public record ClusterReport<T>(
     SortedMap<Integer, U> mapped = new TreeMap<>();
     brokers.forEach((id, report) -> mapped.put(id, mapper.apply(report)));
     return new ClusterReport<>(mapped, unavailable);
+  }
+
+  public ClusterReport<T> mapReasons(UnaryOperator<String> mapper) {
+    SortedMap<Integer, String> mapped = new TreeMap<>(unavailable);
+    mapped.replaceAll((_, reason) -> mapper.apply(reason));
+    return new ClusterReport<>(brokers, mapped);
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.admin.api;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,7 +19,12 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 public final class RequestParser {
 
   /// Enough for the names of 15,000 topics of maximum length.
-  private static final int MAX_CHARACTERS = 4 << 20;
+  public static final int MAX_CHARACTERS = 4 << 20;
+
+  private static final int MAX_TOKENS = 100_000;
+
+  /// Enough for group offsets that fill a request.
+  private static final int MAX_BROKER_TOKENS = 600_000;
 
   private static final int MAX_QUOTED_CHARACTERS = 200;
 
@@ -27,19 +33,36 @@ public final class RequestParser {
   /// @param text a JSON object, or a URL query in which a repeated name forms a list
   /// @throws InvalidRequestException naming the parameter that is missing, unknown or invalid
   public static <Q> Q parse(Class<Q> type, String text) {
-    if (text.length() > MAX_CHARACTERS) {
-      throw new InvalidRequestException("The request exceeds " + MAX_CHARACTERS + " characters.");
+    return parse(type, text, MAX_TOKENS);
+  }
+
+  /// The same with a higher limit, for callers with CLUSTER_ACTION.
+  public static <Q> Q parseFromBroker(Class<Q> type, String text) {
+    return parse(type, text, MAX_BROKER_TOKENS);
+  }
+
+  /// @throws InvalidRequestException if the request is too long
+  public static void requireLength(long characters, int limit) {
+    if (characters > limit) {
+      throw new InvalidRequestException("The request exceeds " + limit + " characters.");
     }
+  }
+
+  private static <Q> Q parse(Class<Q> type, String text, int maxTokens) {
+    requireLength(text.length(), MAX_CHARACTERS);
     try {
       ObjectNode fields =
           text.stripLeading().startsWith("{")
-              ? (ObjectNode) ApiJson.MAPPER.readTree(text)
+              ? (ObjectNode)
+                  ApiJson.MAPPER.reader().with(JsonLimits.factory(maxTokens)).readTree(text)
               : query(text);
       complete(type, fields);
       return ApiJson.MAPPER
           .reader()
           .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .treeToValue(fields, type);
+    } catch (StreamConstraintsException _) {
+      throw tooComplex(maxTokens);
     } catch (JsonProcessingException e) {
       throw invalid(e);
     }
@@ -80,7 +103,15 @@ public final class RequestParser {
     }
   }
 
+  private static InvalidRequestException tooComplex(int maxTokens) {
+    return new InvalidRequestException(
+        "The request exceeds " + maxTokens + " tokens, or is nested too deeply.");
+  }
+
   private static ObjectNode query(String text) {
+    if (text.chars().filter(it -> it == '&').count() >= MAX_TOKENS) {
+      throw tooComplex(MAX_TOKENS);
+    }
     ObjectNode fields = ApiJson.MAPPER.createObjectNode();
     for (String pair : text.split("&", -1)) {
       if (pair.isEmpty()) {

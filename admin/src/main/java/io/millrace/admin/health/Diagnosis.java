@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.TopicPartition;
@@ -39,6 +40,9 @@ public record Diagnosis(
           Diagnosis::checkHotPartitions,
           Diagnosis::checkFeatures);
 
+  public static final Skipped HIDDEN_TOPICS =
+      new Skipped("partitions", "the user may not describe all topics");
+
   public record Skipped(String check, String reason) {}
 
   /// Runs all checks.
@@ -67,9 +71,19 @@ public record Diagnosis(
     return directories.values().stream().anyMatch(DiskHealth::isFull);
   }
 
-  public Diagnosis withSkipped(String check, String reason) {
+  public Diagnosis withProblems(Predicate<Problem> keep) {
+    return new Diagnosis(
+        partitions,
+        unwritable,
+        unreadable,
+        problems.stream().filter(keep).toList(),
+        skipped,
+        regionLoss);
+  }
+
+  public Diagnosis withSkipped(Skipped check) {
     List<Skipped> all = new ArrayList<>(skipped);
-    all.add(new Skipped(check, reason));
+    all.add(check);
     return new Diagnosis(
         partitions,
         unwritable,
@@ -89,6 +103,21 @@ public record Diagnosis(
   /// rolling restart.
   public boolean whole() {
     return problems.stream().noneMatch(problem -> problem.kind().blocksRestart());
+  }
+
+  /// The result of `health --strict`. A skipped check might have found a problem.
+  public boolean strictlyHealthy() {
+    return healthy() && whole() && skipped.isEmpty();
+  }
+
+  /// The verdict of `health --strict` in a line.
+  public String strictVerdict() {
+    if (strictlyHealthy() || !healthy()) {
+      return verdict();
+    }
+    return whole()
+        ? "NOT healthy: some checks were skipped"
+        : "NOT healthy: redundancy is reduced or unknown";
   }
 
   /// Whether the cluster is known to survive the loss of any one region.

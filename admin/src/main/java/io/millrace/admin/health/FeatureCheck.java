@@ -1,5 +1,6 @@
 package io.millrace.admin.health;
 
+import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.kafka.common.errors.BrokerNotAvailableException;
 
 /// A health check whose only input is the response to one management operation. The command line,
 /// the management API and the console run [#ALL].
@@ -24,7 +26,22 @@ public record FeatureCheck<Q, R>(
   }
 
   public CompletableFuture<List<Problem>> run(Reader reader) {
-    return reader.read(operation, request).thenApply(problems).toCompletableFuture();
+    return reader.read(operation, request).thenApply(this::evaluate).toCompletableFuture();
+  }
+
+  /// Finding no problem is a result only if all running brokers have reported.
+  private List<Problem> evaluate(R response) {
+    List<Problem> found = problems.apply(response);
+    if (found.isEmpty() && response instanceof ClusterReport<?> report) {
+      report
+          .unavailable()
+          .forEach((broker, reason) -> {
+            if (!reason.contains("fenced")) {
+              throw new BrokerNotAvailableException("broker " + broker + ": " + reason);
+            }
+          });
+    }
+    return found;
   }
 
   /// The result of each check, by name.

@@ -49,7 +49,7 @@ public record HealthReport(
   public static HealthReport of(Diagnosis diagnosis) {
     return new HealthReport(
         diagnosis.healthy(),
-        diagnosis.whole(),
+        diagnosis.strictlyHealthy(),
         diagnosis.unwritable().isEmpty(),
         diagnosis.unreadable().isEmpty(),
         diagnosis.unwritable().size(),

@@ -58,6 +58,19 @@ public final class Observations {
     return FeatureCheck.collect(check -> await(Objects.requireNonNull(pending.get(check.name()))));
   }
 
+  /// Kafka's APIs omit hidden topics silently, so this asks a broker whether there are any. Blocks.
+  public static Diagnosis withHiddenTopics(Admin admin, Diagnosis diagnosis) {
+    var client = new ManagementClient(admin, TIMEOUT_MS);
+    return switch (await(client.read(HealthReport.OPERATION, new NoParameters()))) {
+      case Observation.Known<HealthReport>(HealthReport report) ->
+          report.skipped().contains(Diagnosis.HIDDEN_TOPICS)
+              ? diagnosis.withSkipped(Diagnosis.HIDDEN_TOPICS)
+              : diagnosis;
+      case Observation.Unknown<HealthReport>(String reason) ->
+          diagnosis.withSkipped(new Diagnosis.Skipped(Diagnosis.HIDDEN_TOPICS.check(), reason));
+    };
+  }
+
   /// Adds the racks of dedicated controllers, if there are any and the broker reports them. Blocks.
   public static QuorumStatus withVoterRacks(
       Admin admin, QuorumStatus quorum, ClusterFacts cluster) {

@@ -53,7 +53,6 @@ public final class QueueHealth {
         .at(List.of(broker));
   }
 
-  /// Other checks report the brokers that did not respond.
   private static List<Problem> problems(ClusterReport<List<SharePartitionStatus>> report) {
     return report.brokers().values().stream()
         .flatMap(List::stream)
@@ -70,7 +69,8 @@ public final class QueueHealth {
                   ProblemKind.SHARE_WRITE_FAILING,
                   group + ": " + status.failure(),
                   "The broker retries, and archives no record meanwhile.")
-              .on(List.of(status.id())));
+              .on(List.of(status.id()))
+              .inGroup(status.group()));
     }
     if (status.windowFull() && status.startAgeMs() >= STALLED_MS) {
       return Optional.of(
@@ -78,7 +78,8 @@ public final class QueueHealth {
                   ProblemKind.SHARE_WINDOW_FULL,
                   group + " gets no new records, because " + status.describeStart(),
                   "See its members: millrace group describe GROUP")
-              .on(List.of(status.id())));
+              .on(List.of(status.id()))
+              .inGroup(status.group()));
     }
     return Optional.empty();
   }

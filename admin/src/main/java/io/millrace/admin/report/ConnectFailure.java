@@ -3,7 +3,9 @@ package io.millrace.admin.report;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.text.Redaction;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,7 @@ public record ConnectFailure(
     return topic.contains("connect") && topic.contains("status");
   }
 
-  /// The innermost exception of a Java stack trace, on one line.
+  /// The innermost exception of a Java stack trace, on one line and without credentials.
   public static String rootCause(String trace) {
     int last = trace.lastIndexOf("\n" + CAUSED_BY);
     String cause =
@@ -43,7 +45,12 @@ public record ConnectFailure(
             .lines()
             .takeWhile(line -> !line.startsWith("\t"))
             .map(String::strip)
-            .collect(Collectors.joining(" "));
+            .collect(
+                Collectors.collectingAndThen(Collectors.joining(" "), Redaction::withoutSecrets));
     return cause.length() <= MAX_CAUSE_CHARS ? cause : cause.substring(0, MAX_CAUSE_CHARS) + "...";
+  }
+
+  public ConnectFailure redacted(UnaryOperator<String> redact) {
+    return new ConnectFailure(statusPartition, connector, task, worker, redact.apply(cause));
   }
 }

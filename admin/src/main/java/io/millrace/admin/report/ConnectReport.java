@@ -5,6 +5,7 @@ import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 
 /// The state of Kafka Connect, from the status partitions and the groups of one broker.
@@ -32,9 +33,12 @@ public record ConnectReport(
     return ConnectFailure.isStatusTopic(group + "-status") ? group : group + "-connect";
   }
 
-  public ConnectReport restrictedTo(Predicate<String> topics) {
+  public ConnectReport restrictedTo(Predicate<String> topics, UnaryOperator<String> redact) {
     return new ConnectReport(
-        failures.stream().filter(it -> topics.test(it.statusPartition().topic())).toList(),
+        failures.stream()
+            .filter(it -> topics.test(it.statusPartition().topic()))
+            .map(it -> it.redacted(redact))
+            .toList(),
         activePartitions.stream().filter(it -> topics.test(it.topic())).toList(),
         topicsWithWorkers.stream().filter(topics).toList(),
         otherWorkers);

@@ -57,6 +57,25 @@ public record SharePartitionStatus(
     return new TopicPartition(topic, partition);
   }
 
+  public SharePartitionStatus withFailure(String text) {
+    return new SharePartitionStatus(
+        group,
+        topic,
+        partition,
+        startOffset,
+        startState,
+        startMember,
+        startDeliveries,
+        startAgeMs,
+        lag,
+        locked,
+        backoff,
+        pendingDeadLetters,
+        windowFull,
+        totals,
+        text);
+  }
+
   /// The record that holds the window, in words.
   public String describeStart() {
     String state =

@@ -167,6 +167,8 @@ class DiagnosisTest {
   void checksWithoutInputAreListedAsSkipped() {
     stored = Observation.unknown("not supported");
     assertThat(judge().lines()).contains("skipped  storage: not supported");
+    assertThat(HealthReport.of(judge()).strictlyHealthy()).isFalse();
+    assertThat(judge().strictVerdict()).isEqualTo("NOT healthy: some checks were skipped");
 
     stored = reportsFrom(1, 3);
     directories.put(3, Map.of());

@@ -134,11 +134,12 @@ public record ClusterHealth(
   /// @param config of a client of Kafka's
   /// @throws CommandFailure if nobody answers
   public static ClusterHealth ask(Map<String, Object> config) {
-    return ask(config, false);
+    return ask(config, false, false);
   }
 
   /// @param racksAreRegions check the loss of a region even if no rack has the form `region/zone`
-  static ClusterHealth ask(Map<String, Object> config, boolean racksAreRegions) {
+  /// @param strict also check that no topic is hidden from the user
+  static ClusterHealth ask(Map<String, Object> config, boolean racksAreRegions, boolean strict) {
     String servers = String.valueOf(config.get("bootstrap.servers"));
     try (Admin admin = DeadlineAdmin.create(impatient(config))) {
       var soon = new DescribeClusterOptions().timeoutMs(2 * REQUEST_TIMEOUT_MS);
@@ -150,7 +151,10 @@ public record ClusterHealth(
       if (look.health.hasQuorum() && look.health.diagnosis().hasSilentBroker()) {
         look = judge(admin, racksAreRegions);
       }
-      return look.health;
+      Diagnosis diagnosis = look.health.diagnosis();
+      return strict && diagnosis.strictlyHealthy()
+          ? look.health.with(Observations.withHiddenTopics(admin, diagnosis))
+          : look.health;
     } catch (KafkaException e) {
       throw Failures.of(servers, e);
     } catch (CommandFailure e) {
@@ -163,6 +167,11 @@ public record ClusterHealth(
       }
       throw e;
     }
+  }
+
+  private ClusterHealth with(Diagnosis other) {
+    return new ClusterHealth(
+        controller, controllerEpoch, voters, brokers, partitions, reassigning, troubled, other);
   }
 
   private static Object smaller(Object one, Object other) {

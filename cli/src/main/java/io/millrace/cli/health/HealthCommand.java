@@ -50,7 +50,7 @@ public final class HealthCommand implements Callable<Integer> {
   @Option(
       names = "--strict",
       description =
-          "Also require all brokers and voters to respond, and all replicas to be in sync.")
+          "Also require all brokers and voters to respond, all replicas to be in sync, and all checks to run.")
   boolean strict;
 
   @Option(
@@ -116,8 +116,11 @@ public final class HealthCommand implements Callable<Integer> {
   }
 
   private Result result(ClusterHealth health) {
-    return new Result(
-        isFine(health), health.diagnosis().verdict(), health.diagnosis().lines(), health.toJson());
+    List<String> lines = new ArrayList<>(health.diagnosis().lines());
+    if (strict) {
+      lines.set(0, health.diagnosis().strictVerdict());
+    }
+    return new Result(isFine(health), lines.getFirst(), lines, health.toJson());
   }
 
   private Result checkStop(int node) {
@@ -148,12 +151,12 @@ public final class HealthCommand implements Callable<Integer> {
 
   private boolean isFine(ClusterHealth health) {
     return health.diagnosis().healthy()
-        && (!strict || health.diagnosis().whole())
+        && (!strict || health.diagnosis().strictlyHealthy())
         && (!regions || health.diagnosis().survivesRegionLoss());
   }
 
   private ClusterHealth ask() {
-    return ClusterHealth.ask(client.connect(), regions);
+    return ClusterHealth.ask(client.connect(), regions, strict);
   }
 
   /// Returns the exit status.
@@ -228,6 +231,7 @@ public final class HealthCommand implements Callable<Integer> {
   private static Object kinds(Diagnosis diagnosis) {
     return List.of(
         diagnosis.verdict(),
+        diagnosis.skipped().isEmpty(),
         diagnosis.regionLoss(),
         diagnosis.problems().stream()
             .map(problem -> List.of(problem.kind(), problem.partitions(), problem.brokers()))

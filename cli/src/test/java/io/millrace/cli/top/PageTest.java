@@ -72,7 +72,8 @@ class PageTest {
                     "broker 2 is gone",
                     "start it",
                     List.of(partition),
-                    List.of(2))),
+                    List.of(2),
+                    List.of())),
             List.of(),
             List.of());
     List<String> plain = new Page(80, 24, Page.Look.BOLD).lines("b", figures(ill), view, "");

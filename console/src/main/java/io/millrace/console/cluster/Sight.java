@@ -22,7 +22,10 @@ record Sight(Visitor visitor, boolean everything) {
 
   /// Of a diagnosis of the visitor's topics.
   boolean problem(Problem problem) {
-    return !problem.kind().requiresClusterDescribe() || cluster();
+    return (!problem.kind().requiresClusterDescribe() || cluster())
+        && problem.groups().stream()
+            .allMatch(group ->
+                everything || visitor.may(AclOperation.DESCRIBE, ResourceType.GROUP, group));
   }
 
   /// Whether disks, controllers and changes are told of.

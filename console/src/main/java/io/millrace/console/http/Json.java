@@ -2,9 +2,9 @@ package io.millrace.console.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.admin.api.JsonLimits;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.network.http.Answer;
 import java.io.IOException;
@@ -13,17 +13,12 @@ import java.util.Arrays;
 /// Values as the pages read them: what is not known is left out.
 final class Json {
 
-  private static final int MOST_DEPTH = 50;
+  private static final int MAX_TOKENS = 20_000;
 
   private static final JsonMapper MAPPER =
-      JsonMapper.builder().defaultPropertyInclusion(notNull()).build();
-
-  static {
-    MAPPER
-        .getFactory()
-        .setStreamReadConstraints(
-            StreamReadConstraints.builder().maxNestingDepth(MOST_DEPTH).build());
-  }
+      JsonMapper.builder(JsonLimits.factory(MAX_TOKENS))
+          .defaultPropertyInclusion(notNull())
+          .build();
 
   private Json() {}
 
@@ -60,6 +55,7 @@ final class Json {
     } catch (IOException _) {
       // Said below: what the parser says of it quotes the body, which may hold a password.
     }
-    throw CallFailure.badRequest("The body must be a JSON object");
+    throw CallFailure.badRequest(
+        "The body must be a JSON object of at most " + MAX_TOKENS + " tokens");
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.console.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -9,8 +10,10 @@ import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.console.TestNodes;
 import io.millrace.console.WebConsole;
 import io.millrace.console.access.NodeClients;
+import io.millrace.console.access.NodeRights;
 import io.millrace.server.Node;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,9 +34,11 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -126,6 +131,7 @@ class ManagementHttpTest {
     assertThat(health.path("healthy").asBoolean()).as("%s", health).isTrue();
     assertThat(health.get("skipped").findValuesAsText("reason"))
         .containsExactly("the user may not describe all topics");
+    assertThat(health.get("strictly_healthy").asBoolean()).isFalse();
     assertThat(get("admin", "health").json.get("skipped")).isEmpty();
     assertThat(get("nobody", "health").status).isEqualTo(403);
     assertThat(awaitEvent("User:nobody", "/millrace/v1/health").path("operation").asText())
@@ -234,6 +240,62 @@ class ManagementHttpTest {
     JsonNode event = awaitEvent("refusal", "User:monitor", call);
     assertThat(Stream.of("request", "operation", "name").map(it -> event.path(it).asText()))
         .containsExactly(expected.split(" "));
+  }
+
+  @Test
+  void parametersAreParsedAfterAuthorizationAndWithinLimits() {
+    String json = "{\"group\":[" + "{},".repeat(1_300_000) + "{}]}";
+    for (String parameters : List.of(json, "group=a&".repeat(500_000))) {
+      assertThatThrownBy(() -> read("nobody", "lag", parameters))
+          .hasMessageContaining("requires DESCRIBE");
+      assertThatThrownBy(() -> read("nobody", "share-partitions", parameters))
+          .hasMessageContaining("262144 characters");
+      assertThatThrownBy(() -> read("monitor", "lag", parameters))
+          .hasMessageContaining("100000 tokens");
+    }
+  }
+
+  @Test
+  void aConnectorFailureShowsNeitherSecretsNorHiddenTopics() throws Exception {
+    String topic = "connect-status";
+    clients
+        .admin()
+        .createTopics(
+            List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("cleanup.policy", "compact"))))
+        .all()
+        .get();
+    clients.admin().createAcls(List.of(describe(ResourceType.TOPIC, topic))).all().get();
+    var status =
+        Map.of("state", "FAILED", "trace", "orders, payroll-0: jdbc:x://db?password=hunter2");
+    try (var producer = clients.producer(Map.of())) {
+      producer
+          .send(
+              new ProducerRecord<>(
+                  topic,
+                  "status-connector-sink".getBytes(StandardCharsets.UTF_8),
+                  JSON.writeValueAsBytes(status)))
+          .get();
+    }
+    for (String operation : List.of("health", "connect-status", "connect-failures")) {
+      assertThat(get("monitor", operation).json.toString())
+          .contains("orders, [hidden]: jdbc:x://db?password=[hidden]");
+      assertThat(get("admin", operation).json.toString())
+          .contains("payroll-0")
+          .doesNotContain("hunter2");
+    }
+  }
+
+  /// Without the body limit of HTTP, as on the Kafka port.
+  private static void read(String user, String operation, String parameters) throws Exception {
+    var dispatcher = node.view().operations();
+    var caller =
+        NodeRights.caller(
+            new KafkaPrincipal("User", user),
+            InetAddress.getLoopbackAddress(),
+            ApiKeys.DESCRIBE_CONFIGS);
+    dispatcher
+        .readJson(caller, dispatcher.registry().operation("/millrace/v1/" + operation), parameters)
+        .get();
   }
 
   private static AclBinding describe(ResourceType type, String name) {

@@ -12,6 +12,7 @@ import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,6 +59,10 @@ public final class BrokerFanOut implements AutoCloseable {
     this.loop = loop;
     this.connections = new BrokerConnections(peers, connectionLoop, "management-" + nodeId, image);
     this.timeoutMs = timeoutMs;
+  }
+
+  Set<String> topics() {
+    return image.get().topics().topicsByName().keySet();
   }
 
   public boolean isSelf(int broker) {

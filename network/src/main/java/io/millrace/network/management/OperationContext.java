@@ -1,14 +1,17 @@
 package io.millrace.network.management;
 
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.text.Redaction;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
+import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// The caller of an operation. Handlers use it to omit resources that the caller may not see.
-public record OperationContext(Caller caller, Authorization authorization) {
+public record OperationContext(
+    Caller caller, Authorization authorization, Set<String> existingTopics) {
 
   /// A denial is not audited: the caller has not named the resource.
   public boolean may(AclOperation operation, ResourceType type, String name) {
@@ -18,6 +21,11 @@ public record OperationContext(Caller caller, Authorization authorization) {
 
   public boolean seesTopic(String topic) {
     return may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+  }
+
+  /// Removes secrets from a message, and the names of topics that the caller may not describe.
+  public String redact(String message) {
+    return Redaction.apply(message, name -> existingTopics.contains(name) && !seesTopic(name));
   }
 
   /// For a resource that the caller has named. A denial is audited.

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
 
 /// The single entry to all operations: authorizes each call, limits it, and runs it on the
 /// `management` loop. Thread-safe; no method blocks or throws.
@@ -20,6 +23,9 @@ public final class OperationDispatcher {
   public static final int TIMEOUT_MS = 25_000;
 
   private static final int MAX_CONCURRENT_CALLS = 64;
+
+  /// For callers without an ACL on the cluster.
+  private static final int MAX_UNPRIVILEGED_CHARACTERS = 256 << 10;
 
   private final OperationRegistry registry;
   private final Authorization authorization;
@@ -69,7 +75,7 @@ public final class OperationDispatcher {
         caller,
         operation,
         () ->
-            handle(caller, operation, RequestParser.parse(operation.request(), parameters))
+            handle(caller, operation, parse(caller, operation, parameters))
                 .thenApplyAsync(ApiJson::write, loop));
   }
 
@@ -82,7 +88,7 @@ public final class OperationDispatcher {
         caller,
         operation,
         () -> {
-          Q request = RequestParser.parse(operation.request(), parameters);
+          Q request = parse(caller, operation, parameters);
           return changes.submit(
               authorize(caller, operation, request), registry.entry(operation), id, request);
         });
@@ -90,7 +96,7 @@ public final class OperationDispatcher {
 
   private <Q> CompletionStage<String> applyForwarded(
       Caller caller, Operation<Q, ?> operation, ChangeCoordinator.Forwarded change) {
-    Q request = RequestParser.parse(operation.request(), change.request());
+    Q request = parse(caller, operation, change.request());
     return changes.applyOnce(
         authorize(caller, operation, request), registry.entry(operation), change.id(), request);
   }
@@ -102,8 +108,27 @@ public final class OperationDispatcher {
         .handle(authorize(caller, operation, request), request);
   }
 
+  /// Authorizes first, unless the resource is one of the parameters.
+  private <Q> Q parse(Caller caller, Operation<Q, ?> operation, String parameters) {
+    var context = context(caller, operation);
+    Operation.Permission<Q> permission = operation.permission();
+    if (permission != null && permission.type() == ResourceType.CLUSTER) {
+      context.require(permission.operation(), ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+      if (permission.operation() == AclOperation.CLUSTER_ACTION) {
+        return RequestParser.parseFromBroker(operation.request(), parameters);
+      }
+    } else if (!context.may(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+      RequestParser.requireLength(parameters.length(), MAX_UNPRIVILEGED_CHARACTERS);
+    }
+    return RequestParser.parse(operation.request(), parameters);
+  }
+
+  private OperationContext context(Caller caller, Operation<?, ?> operation) {
+    return new OperationContext(caller.named(operation.path()), authorization, registry.topics());
+  }
+
   private <Q> OperationContext authorize(Caller caller, Operation<Q, ?> operation, Q request) {
-    var context = new OperationContext(caller.named(operation.path()), authorization);
+    var context = context(caller, operation);
     Operation.Permission<Q> permission = operation.permission();
     if (permission != null) {
       context.require(

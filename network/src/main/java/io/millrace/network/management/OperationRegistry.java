@@ -7,6 +7,7 @@ import io.millrace.admin.api.RequestParser;
 import io.millrace.runtime.Invariant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,7 +53,8 @@ public final class OperationRegistry {
         (context, request) ->
             brokers
                 .collect(operation.local(), request, local)
-                .thenApply(all -> all.map(report -> visible.apply(context, report))));
+                .thenApply(all ->
+                    all.map(report -> visible.apply(context, report)).mapReasons(context::redact)));
   }
 
   /// The same for a report whose rows each belong to a topic.
@@ -96,6 +98,10 @@ public final class OperationRegistry {
         (operation.kind() == Operation.Kind.CHANGE) == (entry.change != null),
         "an operation's handler matches its kind");
     Invariant.check(byPath.put(operation.path(), entry) == null, "operation paths are unique");
+  }
+
+  Set<String> topics() {
+    return brokers.topics();
   }
 
   /// Sorted by path.

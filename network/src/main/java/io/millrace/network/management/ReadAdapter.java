@@ -2,6 +2,7 @@ package io.millrace.network.management;
 
 import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.api.RequestParser;
 import io.millrace.network.limits.AnswerMeter;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
@@ -93,11 +94,13 @@ public record ReadAdapter(
     }
     return caller -> {
       String[] target = name.split("\\?", 2);
-      String parameters =
+      List<String> parts =
           target.length == 2
-              ? target[1]
-              : String.join(
-                  "", Objects.requireNonNullElse(resource.configurationKeys(), List.of()));
+              ? List.of(target[1])
+              : Objects.requireNonNullElse(resource.configurationKeys(), List.of());
+      RequestParser.requireLength(
+          parts.stream().mapToLong(String::length).sum(), RequestParser.MAX_CHARACTERS);
+      String parameters = String.join("", parts);
       return dispatcher
           .readJson(caller, dispatcher.registry().operation(target[0]), parameters)
           .thenApply(KafkaTransport::entries);

@@ -27,14 +27,18 @@ public record ConnectReports(
   private static final int MAX_FAILURES = 1_000;
 
   public void register(OperationRegistry registry) {
-    registry.perBrokerRows(
+    registry.perBroker(
         ConnectFailure.OPERATION,
         _ -> report().thenApply(ConnectReport::failures),
-        row -> row.statusPartition().topic());
+        (context, rows) ->
+            rows.stream()
+                .filter(it -> context.seesTopic(it.statusPartition().topic()))
+                .map(it -> it.redacted(context::redact))
+                .toList());
     registry.perBroker(
         ConnectReport.OPERATION,
         _ -> report(),
-        (context, report) -> report.restrictedTo(context::seesTopic));
+        (context, report) -> report.restrictedTo(context::seesTopic, context::redact));
   }
 
   private CompletionStage<ConnectReport> report() {

@@ -3,6 +3,7 @@ package io.millrace.server.management;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.admin.api.JsonLimits;
 import io.millrace.admin.report.ConnectFailure;
 import io.millrace.log.codec.RecordStream;
 import io.millrace.log.codec.UnreadableBatchException;
@@ -33,7 +34,8 @@ final class ConnectStatusScan {
   /// A killed worker leaves RUNNING behind, and a stopped one UNASSIGNED.
   private static final Set<String> ACTIVE_STATES = Set.of("RUNNING", "RESTARTING", "UNASSIGNED");
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int MAX_STATUS_TOKENS = 1_000;
+  private static final ObjectMapper JSON = new ObjectMapper(JsonLimits.factory(MAX_STATUS_TOKENS));
   private static final Pattern KEY =
       Pattern.compile("status-(?:connector-(.{1,1000})|task-(.{1,1000})-(\\d{1,9}))");
 

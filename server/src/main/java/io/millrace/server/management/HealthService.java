@@ -13,6 +13,7 @@ import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.StoredRecords;
 import io.millrace.admin.health.VoterRacks;
 import io.millrace.admin.report.BrokerReports;
+import io.millrace.admin.text.Redaction;
 import io.millrace.metadata.config.Rack;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.network.management.Deadlines;
@@ -33,11 +34,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.MetadataImage;
 
 /// Collects a [HealthSnapshot] on a broker, and serves `health`. The console caches the inputs
@@ -72,13 +76,15 @@ public record HealthService(
 
   /// A monitoring user with too few ACLs must not take a partial result for the whole.
   private HealthReport report(Inputs inputs, OperationContext context) {
-    Diagnosis diagnosis = diagnose(inputs, context::seesTopic);
+    Diagnosis diagnosis =
+        diagnose(inputs, context::seesTopic)
+            .withProblems(problem ->
+                problem.groups().stream()
+                    .allMatch(
+                        group -> context.may(AclOperation.DESCRIBE, ResourceType.GROUP, group)));
     boolean seesAll =
         image.get().topics().topicsByName().keySet().stream().allMatch(context::seesTopic);
-    return HealthReport.of(
-        seesAll
-            ? diagnosis
-            : diagnosis.withSkipped("partitions", "the user may not describe all topics"));
+    return HealthReport.of(seesAll ? diagnosis : diagnosis.withSkipped(Diagnosis.HIDDEN_TOPICS));
   }
 
   private CompletionStage<Inputs> collect(Caller caller) {
@@ -167,7 +173,15 @@ public record HealthService(
     Predicate<Problem> visible =
         problem -> problem.partitions().stream().map(TopicPartition::topic).allMatch(topics);
     var features = new LinkedHashMap<>(inputs.features);
-    features.replaceAll((_, result) -> result.map(all -> all.stream().filter(visible).toList()));
+    UnaryOperator<String> redact =
+        text ->
+            Redaction.apply(
+                text, name -> now.topics().getTopic(name) != null && !topics.test(name));
+    features.replaceAll((_, result) ->
+        result instanceof Observation.Unknown<?>(String reason)
+            ? Observation.unknown(redact.apply(reason))
+            : result.map(
+                all -> all.stream().filter(visible).map(it -> it.redacted(redact)).toList()));
     return Diagnosis.of(
         new HealthSnapshot(
             facts,

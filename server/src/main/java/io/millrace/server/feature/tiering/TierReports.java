@@ -2,6 +2,7 @@ package io.millrace.server.feature.tiering;
 
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.TieredPartition;
+import io.millrace.admin.text.Redaction;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.tiering.TierStatus;
 import io.millrace.tiering.Tiering;
@@ -34,8 +35,9 @@ public record TierReports(@Nullable Tiering tiering) {
 
   private static TieredPartition row(TierStatus status) {
     String failure =
-        Objects.requireNonNullElse(
-            status.readFailure(), Objects.requireNonNullElse(status.dutyFailure(), ""));
+        Redaction.withoutSecrets(
+            Objects.requireNonNullElse(
+                status.readFailure(), Objects.requireNonNullElse(status.dutyFailure(), "")));
     return new TieredPartition(
         status.partition(),
         status.remoteBytes(),
