@@ -104,7 +104,10 @@ public final class ClusterRun {
   private boolean mayBeCorrupt;
 
   private ClusterRun(long seed, Scenario scenario) {
-    this.world = VirtualWorld.builder(seed).loops(2).build();
+    this.world =
+        VirtualWorld.builder(seed)
+            .loops(scenario.faults().stream().anyMatch(FaultKind::blocksLoop) ? 8 : 2)
+            .build();
     this.scenario = scenario;
     this.regions = new CommittedInRegions(scenario);
     this.content = new MinimumContent(scenario);

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// What goes wrong with one disk. Nothing, by default; everything can be changed at any time.
 public final class DiskFaults {
@@ -36,6 +37,9 @@ public final class DiskFaults {
   private double slowness = 1;
   private int volumeSyncFiles = Integer.MAX_VALUE;
   private long slowUntilNanos;
+  private Path hanging = Path.of("/");
+  private long hangsUntilNanos;
+  private @Nullable Path full;
   private long crashAfter = Long.MAX_VALUE;
   private Crash crash = Crash.POWER;
 
@@ -87,6 +91,16 @@ public final class DiskFaults {
   public DiskFaults capacity(long bytes) {
     capacityBytes = bytes;
     return this;
+  }
+
+  /// No file at or below the path can grow, as if it were on a full volume of its own.
+  public DiskFaults fill(Path path) {
+    full = path;
+    return this;
+  }
+
+  boolean isFull(Path path) {
+    return full != null && path.startsWith(full);
   }
 
   /// How many files may be open at a time.
@@ -143,6 +157,17 @@ public final class DiskFaults {
     return this;
   }
 
+  /// Calls at or below the path block their thread until a virtual time.
+  public DiskFaults hang(Path path, long untilNanos) {
+    hanging = path;
+    hangsUntilNanos = untilNanos;
+    return this;
+  }
+
+  long hangNanos(Path path, long nowNanos) {
+    return nowNanos < hangsUntilNanos && path.startsWith(hanging) ? hangsUntilNanos - nowNanos : 0;
+  }
+
   /// A share of the reads, drawn at random, gets a flipped bit (on the device it is as it was; for
   /// lasting damage see [VirtualDisk#flipBit]).
   public DiskFaults flips(double rate) {
@@ -169,6 +194,8 @@ public final class DiskFaults {
     dirtyLimit = Long.MAX_VALUE;
     bytesPerSecond = Long.MAX_VALUE;
     slowness = 1;
+    hangsUntilNanos = 0;
+    full = null;
     crashAfter = Long.MAX_VALUE;
     return this;
   }

@@ -199,6 +199,32 @@ final class Entries {
     changes.clear();
   }
 
+  /// Durably makes the path what it is in `source`, or absent. Its parent must exist here.
+  void copyFrom(Entries source, Path path) {
+    Path parent = path.getParent();
+    if (parent == null) {
+      clear();
+      source.root.now.forEach((name, inode) -> link(root, name, copy(inode)));
+    } else if (find(parent) instanceof Directory directory) {
+      Inode inode = source.find(path);
+      change(new Entry(directory, fileName(path), inode == null ? null : copy(inode)));
+    } else {
+      throw new IllegalArgumentException(parent + " is not a directory");
+    }
+    syncAll();
+  }
+
+  private Inode copy(Inode inode) {
+    return switch (inode) {
+      case FileContent file -> file.durableCopy();
+      case Directory directory -> {
+        Directory copy = new Directory();
+        directory.now.forEach((name, child) -> link(copy, name, copy(child)));
+        yield copy;
+      }
+    };
+  }
+
   /// Everything is gone.
   void clear() {
     found.clear();

@@ -76,6 +76,14 @@ final class FileContent implements Entries.Inode {
     size = to;
   }
 
+  FileContent durableCopy() {
+    FileContent copy = new FileContent();
+    copy.bytes = Arrays.copyOf(bytes, size);
+    copy.modifiedMs = modifiedMs;
+    copy.markDurable(size);
+    return copy;
+  }
+
   void flipBit(long bit) {
     bytes[(int) (bit / 8)] ^= (byte) (1 << (bit % 8));
   }

@@ -1,6 +1,7 @@
 package io.millrace.runtime.virtual;
 
 import io.millrace.runtime.FaultHandler;
+import io.millrace.runtime.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// The one queue of a world's events, by virtual time and then in the order they were made.
@@ -172,6 +173,34 @@ final class Scheduler {
       lettingGo = true;
       eventNanos = Math.max(eventNanos, until);
       elapsedNanos = 0;
+    }
+  }
+
+  /// Whether a loop's step is running, and no other step or job waits below it on the stack.
+  boolean canStall() {
+    return current != null && nextReturnNanos == Long.MAX_VALUE;
+  }
+
+  /// Suspends the running step, while all other loops continue.
+  ///
+  /// @throws NodeCrashed if its process ends meanwhile
+  void stall(long nanos) {
+    Invariant.check(canStall(), "no step can stall now");
+    VirtualLoop loop = Invariant.present(current, "running loop");
+    current = null;
+    try {
+      long until = now() + nanos;
+      while (until > now()) {
+        elapse(until - now());
+        waitForDevice();
+        until = loop.node().runsAt(now());
+      }
+    } finally {
+      current = loop;
+      lettingGo = false;
+    }
+    if (!loop.node().alive()) {
+      throw new NodeCrashed(loop.node().name());
     }
   }
 

@@ -175,6 +175,22 @@ public final class VirtualDisk implements Disk {
     recount();
   }
 
+  /// Copies all files. Takes no time and leaves no trace.
+  public DiskSnapshot snapshot() {
+    return new DiskSnapshot(entries);
+  }
+
+  /// Durably replaces a file or directory with its state in a snapshot of any disk. No file may be
+  /// open.
+  public void restore(DiskSnapshot snapshot, Path path) {
+    if (!handles.isEmpty()) {
+      throw new IllegalStateException("a process has open files on the disk of " + name);
+    }
+    scheduler.trace().add(scheduler.now(), name, "restore", path.toString().hashCode());
+    snapshot.restore(entries, path);
+    recount();
+  }
+
   private void recount() {
     usedBytes = 0;
     for (FileContent file : entries.files()) {
@@ -207,6 +223,7 @@ public final class VirtualDisk implements Disk {
       throw new NodeCrashed(name);
     }
     scheduler.elapse(faults.nanos(kind, scheduler.now()));
+    scheduler.elapse(faults.hangNanos(path, scheduler.now()));
     faults.check(kind, path);
   }
 
@@ -289,7 +306,7 @@ public final class VirtualDisk implements Disk {
         Seeds.mix(position) ^ crc.getValue(),
         () -> store(file.content(), src, faults.partOf(length), position));
     long growth = Math.max(0, position + length - file.content().size());
-    long room = faults.capacityBytes() - usedBytes;
+    long room = faults.isFull(file.path()) ? 0 : faults.capacityBytes() - usedBytes;
     if (growth > room) {
       int fits = (int) Math.max(0, length - (growth - room));
       store(file.content(), src, faults.partOf(fits), position);
@@ -513,7 +530,7 @@ public final class VirtualDisk implements Disk {
   @Override
   public long usableBytes(Path path) {
     onMount(mount);
-    return Math.max(0, faults.capacityBytes() - usedBytes);
+    return faults.isFull(path) ? 0 : Math.max(0, faults.capacityBytes() - usedBytes);
   }
 
   @Override

@@ -116,6 +116,17 @@ public final class VirtualWorld {
     scheduler.letGo(now);
   }
 
+  /// Whether [#stall] may be called now.
+  public boolean canStall() {
+    return scheduler.canStall();
+  }
+
+  /// Suspends the running step of a loop, while the rest of the world continues. The step must hold
+  /// no lock, because all loops share one thread.
+  public void stall(long nanos) {
+    scheduler.stall(nanos);
+  }
+
   /// Runs until the condition holds.
   ///
   /// @throws AssertionError when it does not within `nanos` of virtual time

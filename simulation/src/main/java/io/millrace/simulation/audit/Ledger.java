@@ -3,6 +3,7 @@ package io.millrace.simulation.audit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -169,6 +170,16 @@ public final class Ledger {
       known = Math.min(known, Math.max(0, answered.lastOffset()));
     }
     return Math.min(known, deletions.free(partition));
+  }
+
+  /// Excuses the records of which a fault destroyed every copy. All clients must have ended, so
+  /// their unacknowledged records may be missing too.
+  public void excuse(BiPredicate<TopicPartition, Long> isDestroyed) {
+    promises.replaceAll((_, _) -> ProducerPromise.NOTHING);
+    partitions.forEach((partition, records) -> {
+      records.acknowledged.keySet().removeIf(offset -> isDestroyed.test(partition, offset));
+      records.read.keySet().removeIf(offset -> isDestroyed.test(partition, offset));
+    });
   }
 
   /// The record read at an offset, if any was.

@@ -22,8 +22,14 @@ public final class ImagesAgree {
   /// The last one that was looked at, by node.
   private final Map<String, MetadataImage> compared = new LinkedHashMap<>();
 
+  private int rollbacks;
+
   /// Looks between two steps.
   public void look(List<SimulatedNode> nodes) {
+    if (rollbacks != nodes.getFirst().rollbacks()) {
+      rollbacks = nodes.getFirst().rollbacks();
+      byOffset.clear();
+    }
     for (SimulatedNode node : nodes) {
       NodeAssembly assembly = node.assembly();
       MetadataImage image = assembly == null ? null : assembly.image();

@@ -188,7 +188,8 @@ public final class SimulatedCluster {
     boolean two =
         scenario.isTiered()
             || scenario.possibleFaults().contains(FaultKind.DEAD_DIRECTORY)
-            || scenario.possibleFaults().contains(FaultKind.ABSENT_DIRECTORY);
+            || scenario.possibleFaults().contains(FaultKind.ABSENT_DIRECTORY)
+            || scenario.possibleFaults().stream().anyMatch(FaultKind::isIncident);
     if (!two || (much && choice == 0)) {
       return Map.of("log.dirs", first);
     }
@@ -241,6 +242,18 @@ public final class SimulatedCluster {
     if (scenario.possibleFaults().stream().anyMatch(FaultKind::isSilent)) {
       properties.put("log.scrub.interval.ms", "2000");
       properties.put("log.scrub.bytes.per.second", "100000000");
+    }
+    if (scenario.possibleFaults().stream().anyMatch(FaultKind::isIncident)) {
+      properties.put("log.roll.ms", "1000");
+    }
+    if (scenario.possibleFaults().contains(FaultKind.WRONG_CLOCK)) {
+      properties.put("log.initial.task.delay.ms", "0");
+      properties.put("log.retention.check.interval.ms", "500");
+      properties.put("offsets.retention.check.interval.ms", "500");
+      properties.put("producer.id.expiration.check.interval.ms", "500");
+      properties.put("transaction.remove.expired.transaction.cleanup.interval.ms", "500");
+      // By default, a broker whose clock is behind rejects all records, as Kafka does.
+      properties.put("log.message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
     }
     if (scenario.durability() == Durability.FSYNC) {
       properties.put("log.flush.interval.messages", "1");

@@ -47,6 +47,11 @@ public final class SimulatedNode {
   private long readyNanos;
   private boolean stopping;
   private boolean retired;
+  private boolean held;
+  private boolean damaged;
+  private boolean diskReplaced;
+  private int rollbacks;
+  private @Nullable String failure;
   private final ArrayDeque<DiskChange> diskChanges = new ArrayDeque<>();
 
   SimulatedNode(
@@ -142,10 +147,11 @@ public final class SimulatedNode {
 
   /// Boots the machine, and starts the node on it, unless it runs or is retired.
   public void start() {
-    if (isUp() || retired) {
+    if (isUp() || retired || held) {
       return;
     }
     timeline.tell(name, "starts");
+    failure = null;
     machine = world.node(name);
     ready = false;
     stopping = false;
@@ -190,10 +196,54 @@ public final class SimulatedNode {
   /// In production the process ends and its supervisor starts it again.
   private void onFault(VirtualNode incarnation, String what, Throwable cause) {
     timeline.tell(name, "must stop: " + what + ": " + cause);
+    failure = what + ": " + cause;
     if (!misfortune.allowed(this)) {
       throw new AssertionError("node " + name + " must stop: " + what, cause);
     }
     incarnation.kill();
+  }
+
+  /// Why the last process stopped itself or refused to start; null if it did not.
+  public @Nullable String failure() {
+    return failure;
+  }
+
+  /// Makes [#start] do nothing until [#release].
+  public void hold() {
+    held = true;
+  }
+
+  /// Ends [#hold], and starts the node.
+  public void release() {
+    held = false;
+    start();
+  }
+
+  /// A node with the same id and settings that the cluster's invariants do not observe. It may stop
+  /// itself.
+  public SimulatedNode duplicateAt(String host) {
+    Map<String, String> settings = new TreeMap<>(properties);
+    settings.replaceAll((_, value) -> value.replace("//" + name + ":", "//" + host + ":"));
+    return new SimulatedNode(world, host, id, settings, format, timeline, _ -> true);
+  }
+
+  /// Whether a fault has removed stored data that the node has not regained yet.
+  public boolean isDamaged() {
+    return damaged;
+  }
+
+  public void setDamaged(boolean damaged) {
+    this.damaged = damaged;
+  }
+
+  /// Records that the whole cluster returned to an earlier state.
+  public void onRollback() {
+    rollbacks++;
+  }
+
+  /// Invariants discard their history when this number changes.
+  public int rollbacks() {
+    return rollbacks;
   }
 
   /// As `kill -9`: the page cache survives.
@@ -213,9 +263,15 @@ public final class SimulatedNode {
   public void loseDisk() {
     kill();
     machine.disk().lose();
+    diskReplaced = true;
     format = new FormatOptions(format.clusterId(), null, true, Map.of(), null);
     original.put("controller.quorum.auto.join.enable", "true");
     properties.put("controller.quorum.auto.join.enable", "true");
+  }
+
+  /// Whether [#loseDisk] was ever called.
+  public boolean hasLostDisk() {
+    return diskReplaced;
   }
 
   /// A clean stop; the process ends once everything is closed.

@@ -64,7 +64,7 @@ final class Coverage {
   private static String drawn(Scenario scenario) {
     int kinds = scenario.faults().size();
     if (kinds > FEW) {
-      return kinds == FaultKind.values().length
+      return scenario.faults().equals(FaultKind.general())
           ? "all faults"
           : scenario.faults().equals(FaultKind.usual()) ? "usual faults" : kinds + " kinds";
     }

@@ -44,7 +44,7 @@ public record ScenarioMatrix(
         };
     Durability durability = random.nextBoolean() ? Durability.FSYNC : Durability.PAGE_CACHE;
     int faults = random.nextInt(4);
-    FaultKind alone = FaultKind.values()[random.nextInt(FaultKind.values().length)];
+    FaultKind alone = FaultKind.values()[random.nextInt(FaultKind.general().size())];
     EnumSet<Workload> working = workloads(random);
     boolean spansRegions = random.nextInt(4) == 0 && nodes > 1;
 
@@ -61,7 +61,7 @@ public record ScenarioMatrix(
       Scenario narrow = scenario.withFaults(EnumSet.of(alone));
       scenario = narrow.possibleFaults().isEmpty() ? scenario : narrow;
     } else if (faultsVary && faults == 1) {
-      scenario = scenario.withFaults(EnumSet.allOf(FaultKind.class));
+      scenario = scenario.withFaults(FaultKind.general());
     }
     return scenario.mayHaveFewFaults() ? withKills(scenario) : scenario;
   }

@@ -17,6 +17,7 @@ import io.millrace.simulation.scenario.Workload;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - Bits flip where all other replicas have the batch ([BitRot]), while every partition is whole,
 ///   or was when their node went down.
+///
+/// - One [Incident] runs at a time, and begins while every partition is whole.
 ///
 /// What is refused is tried again for three seconds.
 public final class FaultInjector {
@@ -59,11 +62,13 @@ public final class FaultInjector {
   private final Timeline timeline;
   private final Disturbances disturbances;
   private final Map<FaultKind, Integer> done = new EnumMap<>(FaultKind.class);
-  private boolean diskWasLost;
   private final BitRot corruption;
   private final NetworkFaults network;
   private final DiskTroubles disks;
 
+  private final Incident.Context context;
+  private @Nullable Incident incident;
+  private long lastFaultEndNanos;
   private @Nullable RollingUpgrade upgrade;
 
   private @Nullable GuestBroker guest;
@@ -92,6 +97,16 @@ public final class FaultInjector {
     this.timeline = timeline;
     this.disturbances = new Disturbances(world);
     this.network = new NetworkFaults(world.network(), cluster, agenda, disturbances);
+    this.context =
+        new Incident.Context(
+            world,
+            cluster,
+            scenario,
+            clients,
+            timeline,
+            disturbances,
+            this::isCalm,
+            () -> healNanos);
     this.disks =
         new DiskTroubles(
             agenda, timeline, node -> ReplicaStates.canDoWithout(cluster.nodes(), node.id()));
@@ -104,9 +119,10 @@ public final class FaultInjector {
             folder -> !deletes || folder.startsWith("__consumer_offsets"));
   }
 
-  /// Whether a stored batch is not what it was; where, null when all are.
+  /// Whether a stored batch is not what it was; where, null when all are. An unfinished incident
+  /// counts too.
   public @Nullable String corrupt() {
-    return corruption.outstanding();
+    return activeIncident().map(Incident::toString).orElseGet(corruption::outstanding);
   }
 
   /// How often each kind was done.
@@ -116,7 +132,7 @@ public final class FaultInjector {
 
   /// Whether a node may find its disk unusable now.
   public boolean mayFail(SimulatedNode node) {
-    return disks.mayStop(node);
+    return disks.mayStop(node) || activeIncident().filter(it -> it.mayStop(node)).isPresent();
   }
 
   /// Whether the node has served since then, and nothing kept its answers from the clients.
@@ -164,7 +180,24 @@ public final class FaultInjector {
     if (fault.kind().isFeltByClients()) {
       disturbances.last(node.name(), fault.lastsNanos());
     }
+    if (!fault.kind().isIncident()) {
+      lastFaultEndNanos = Math.max(lastFaultEndNanos, world.nanos() + fault.lastsNanos());
+    }
     switch (fault.kind()) {
+      case RESTORE_DIRECTORY, RESTORE_NODE -> begin(new NodeRestore(context, fault));
+      case RESTORE_METADATA, RESTORE_CLUSTER -> begin(new ClusterRestore(context, fault));
+      case MISSING_FILE, SHORT_FILE -> begin(new FileLoss(context, fault));
+      case CLONE -> begin(new NodeClone(context, fault));
+      case EMPTY_VOTERS, EMPTY_CLUSTER -> begin(new EmptyVoters(context, fault));
+      case WRONG_CLOCK -> begin(new WrongClock(context, fault));
+      case STALL -> begin(new LoopStall(context, fault));
+      case HANGING_DISK -> begin(new HangingDisk(context, fault));
+      case PERMANENT_CRASH,
+          PERMANENT_CUT,
+          PERMANENT_FULL_DISK,
+          PERMANENT_SLOW_DISK,
+          PERMANENT_HANGING_DISK ->
+          begin(new PermanentFault(context, fault));
       case KILL -> {
         node.kill();
         agenda.after(fault.lastsNanos(), () -> start(node));
@@ -250,17 +283,54 @@ public final class FaultInjector {
         }
       }
       case DISK_LOSS -> {
-        diskWasLost = true;
         node.loseDisk();
         agenda.after(fault.lastsNanos(), () -> start(node));
       }
     }
   }
 
+  private void begin(Incident next) {
+    incident = next;
+    next.begin();
+  }
+
+  private Optional<Incident> activeIncident() {
+    return Optional.ofNullable(incident).filter(it -> !it.isOver());
+  }
+
+  /// Whether the cluster has recovered from all faults other than an incident.
+  private boolean isCalm() {
+    return world.nanos() > lastFaultEndNanos + RETRY_NANOS
+        && cluster.isWhole()
+        && isMembershipStable();
+  }
+
+  private boolean diskWasLost() {
+    return cluster.nodes().stream().anyMatch(SimulatedNode::hasLostDisk);
+  }
+
+  private boolean isMembershipStable() {
+    return (guest == null || guest.isSettled()) && (upgrade == null || upgrade.isOver());
+  }
+
+  private @Nullable String incidentRefusal() {
+    if (diskWasLost() || !quorum.isUntouched() || !isMembershipStable()) {
+      return "the membership has changed";
+    }
+    return othersHaveAll() ? null : "the cluster has not recovered from another fault";
+  }
+
   private @Nullable String refusal(Fault fault) {
+    if (activeIncident().filter(it -> it.excludes(fault.kind())).isPresent()) {
+      return "an incident is in progress";
+    }
     boolean synced = scenario.durability() == Durability.FSYNC;
     SimulatedNode node = cluster.nodes().get(fault.node());
     return switch (fault.kind()) {
+      case RESTORE_DIRECTORY, RESTORE_NODE, RESTORE_METADATA, RESTORE_CLUSTER -> incidentRefusal();
+      case MISSING_FILE, SHORT_FILE, CLONE, EMPTY_VOTERS, EMPTY_CLUSTER -> incidentRefusal();
+      case WRONG_CLOCK, STALL, HANGING_DISK, PERMANENT_CRASH, PERMANENT_CUT -> incidentRefusal();
+      case PERMANENT_FULL_DISK, PERMANENT_SLOW_DISK, PERMANENT_HANGING_DISK -> incidentRefusal();
       case KILL, PAUSE, SLOW_PROCESS -> node.isUp() ? null : "it is down";
       case RESTART -> node.isReady() ? null : "it is not ready";
       case POWER, REMOUNT -> {
@@ -271,7 +341,7 @@ public final class FaultInjector {
         yield synced || spare ? null : "another replica may be the only one";
       }
       case VOTER ->
-          voterOut != 0 || diskWasLost
+          voterOut != 0 || diskWasLost()
               ? "another voter is out"
               : ReplicaStates.whole(cluster.nodes()) ? null : "the quorum may need all";
       case MEMBERSHIP -> guest == null || guest.isGone() ? null : "a new broker is here";
@@ -296,7 +366,7 @@ public final class FaultInjector {
               ? "it has one directory"
               : othersHaveAll() ? null : "another replica may be the only one";
       case DISK_LOSS ->
-          diskWasLost || !quorum.isUntouched()
+          diskWasLost() || !quorum.isUntouched()
               ? "another voter is out, or was"
               : scenario.nodes() > 1 && othersHaveAll()
                   ? null
@@ -307,7 +377,7 @@ public final class FaultInjector {
   /// Whether a node may lose some of what it has. The metadata does not know yet of a disk that has
   /// just failed.
   private boolean othersAreWhole() {
-    return ReplicaStates.whole(cluster.nodes()) && disks.isQuiet();
+    return ReplicaStates.whole(cluster.nodes()) && disks.isQuiet() && activeIncident().isEmpty();
   }
 
   /// Whether a node may lose its copies for good.
@@ -376,7 +446,8 @@ public final class FaultInjector {
   public boolean isSettled() {
     return !disturbances.isAnyFrozen()
         && (guest == null || guest.isSettled())
-        && disks.directoriesAreBack();
+        && disks.directoriesAreBack()
+        && activeIncident().isEmpty();
   }
 
   /// Ends every fault and starts what is down. A broker that is about to leave goes on with it.
@@ -391,5 +462,7 @@ public final class FaultInjector {
       node.machine().starve(0, 0);
       startAfterStop(node);
     }
+    // Runs after the injectors of other clusters have calmed the shared network too.
+    activeIncident().ifPresent(it -> agenda.after(0, it::heal));
   }
 }

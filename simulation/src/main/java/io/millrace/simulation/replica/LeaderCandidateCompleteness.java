@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// moment.
 ///
 /// Who is a candidate is what the newest image says; a broker that is not ready yet may not have
-/// read there that it is no more.
+/// read there that it is no more. A node with restored or missing files cannot know either;
+/// [LeaderCompleteness] still applies to it.
 final class LeaderCandidateCompleteness {
 
   private LeaderCandidateCompleteness() {}
@@ -59,7 +60,7 @@ final class LeaderCandidateCompleteness {
 
   private static @Nullable Partition replica(SimulatedNode node, Partition led) {
     NodeAssembly assembly = node.assembly();
-    return assembly == null || !node.isReady()
+    return assembly == null || !node.isReady() || node.isDamaged()
         ? null
         : assembly.hosted().partition(led.topicPartition());
   }

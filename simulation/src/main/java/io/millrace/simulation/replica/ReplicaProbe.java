@@ -15,9 +15,9 @@ import org.apache.kafka.image.MetadataImage;
 /// Shows the leaders of all partitions to the invariants over them.
 public final class ReplicaProbe {
 
-  private final OneLeaderAnEpoch oneLeaderAnEpoch = new OneLeaderAnEpoch();
+  private OneLeaderAnEpoch oneLeaderAnEpoch = new OneLeaderAnEpoch();
   private final HighWatermarkStays highWatermarkStays = new HighWatermarkStays();
-  private final LeaderCompleteness leaderCompleteness = new LeaderCompleteness();
+  private LeaderCompleteness leaderCompleteness = new LeaderCompleteness();
   private final MinIsrHeld minIsrHeld = new MinIsrHeld();
   private final Passages passages = new Passages();
   private final GuardNeverWaits guardNeverWaits = new GuardNeverWaits();
@@ -28,6 +28,8 @@ public final class ReplicaProbe {
 
   /// By broker, the partitions of its last table.
   private final Map<Integer, Hosted> hosted = new LinkedHashMap<>();
+
+  private int rollbacks;
 
   private record Hosted(TopicTable table, List<Partition> partitions) {}
 
@@ -59,6 +61,11 @@ public final class ReplicaProbe {
   /// last one is passed over.
   public void glance(List<SimulatedNode> nodes) {
     guardNeverWaits.check(nodes);
+    if (rollbacks != nodes.getFirst().rollbacks()) {
+      rollbacks = nodes.getFirst().rollbacks();
+      oneLeaderAnEpoch = new OneLeaderAnEpoch();
+      leaderCompleteness = new LeaderCompleteness();
+    }
     each(
         nodes,
         (node, led) -> {

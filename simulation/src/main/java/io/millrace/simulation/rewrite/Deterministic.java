@@ -47,6 +47,7 @@ public final class Deterministic {
     clock = virtualClock;
     queueLoops = loops;
     waits = letGo;
+    StallPoints.clear();
   }
 
   /// For rewritten classes ([Waits]).

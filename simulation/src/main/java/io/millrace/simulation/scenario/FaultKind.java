@@ -77,7 +77,67 @@ public enum FaultKind {
   /// All clients stop sending and reading, and keep their connections open.
   SILENT_CLIENTS,
   /// `__remote_log_metadata` loses its older records, or all of them.
-  LOST_CATALOG;
+  LOST_CATALOG,
+  /// A log directory, a partition's folder or the metadata log of one node returns from a backup.
+  RESTORE_DIRECTORY,
+  /// All directories of one node return from a backup.
+  RESTORE_NODE,
+  /// The metadata log of every node returns from a backup. The other logs stay.
+  RESTORE_METADATA,
+  /// All directories of every node return from a backup.
+  RESTORE_CLUSTER,
+  /// A file of a stopped node is deleted.
+  MISSING_FILE,
+  /// A file of a stopped node loses its end.
+  SHORT_FILE,
+  /// A copy of a running node starts at another address.
+  CLONE,
+  /// A majority of the voters starts with empty disks, and forms a cluster with the same id.
+  EMPTY_VOTERS,
+  /// All voters do so.
+  EMPTY_CLUSTER,
+  /// One wall clock is wrong by hours, days or a year.
+  WRONG_CLOCK,
+  /// One loop stops in the middle of a request, while the node's other loops continue.
+  STALL,
+  /// Calls to one log directory block for a while.
+  HANGING_DISK,
+  /// A node crashes and stays down.
+  PERMANENT_CRASH,
+  /// A node stays cut off from the other nodes, in one direction or both.
+  PERMANENT_CUT,
+  /// One log directory stays full.
+  PERMANENT_FULL_DISK,
+  /// A disk stays ten thousand times slower than the others.
+  PERMANENT_SLOW_DISK,
+  /// Calls to one log directory keep blocking.
+  PERMANENT_HANGING_DISK;
+
+  /// The kinds that `all` selects.
+  public static EnumSet<FaultKind> general() {
+    return EnumSet.range(KILL, LOST_CATALOG);
+  }
+
+  /// The kinds without a known failure.
+  public static EnumSet<FaultKind> reliable() {
+    return general();
+  }
+
+  /// Whether it has several phases. A cluster has one incident at a time. Drawn from a separate
+  /// stream.
+  public boolean isIncident() {
+    return compareTo(RESTORE_DIRECTORY) >= 0;
+  }
+
+  /// Whether it blocks single loops. With few loops, that resembles a frozen process.
+  public boolean blocksLoop() {
+    return this == STALL || this == HANGING_DISK || this == PERMANENT_HANGING_DISK;
+  }
+
+  /// Whether it destroys every copy of recent state, so that running clients cannot continue.
+  public boolean destroysCluster() {
+    return this == RESTORE_METADATA || this == RESTORE_CLUSTER;
+  }
 
   /// Caused from outside the node's process. Drawn from a separate stream, and not among the usual.
   public boolean isExternal() {
@@ -132,7 +192,7 @@ public enum FaultKind {
 
   /// Whether it is drawn from the stream of what usually goes wrong.
   public boolean isUsual() {
-    return !isLong() && !isSilent() && !isPartial() && !isSlow() && !isExternal();
+    return !isLong() && !isSilent() && !isPartial() && !isSlow() && !isExternal() && !isIncident();
   }
 
   /// Whether a run may hold many of it: a disk is lost once, and what may be corrupted must be

@@ -29,6 +29,7 @@ public final class FaultSchedule {
   private static final long MOST_SLOW_GAP_NANOS = 20 * SECOND;
   private static final long SLOW_FAULTS = 0x736c6f77L;
   private static final long EXTERNAL_FAULTS = 0x657874L;
+  private static final long INCIDENTS = 0x696e63L;
 
   /// Among other faults: else nobody would get much done in the whole run.
   private static final long MOST_SLOW_NANOS = 8 * SECOND;
@@ -84,6 +85,12 @@ public final class FaultSchedule {
         new Times(fromNanos, toNanos, LEAST_LONG_GAP_NANOS, MOST_LONG_GAP_NANOS),
         nodes,
         faults);
+    draw(
+        new SplittableRandom(mix(seed ^ INCIDENTS)),
+        kinds.stream().filter(FaultKind::isIncident).toList(),
+        new Times(fromNanos, toNanos, LEAST_GAP_NANOS, MOST_GAP_NANOS),
+        nodes,
+        faults);
     return faults;
   }
 
@@ -118,7 +125,7 @@ public final class FaultSchedule {
 
   /// Most are shorter than the timeouts that notice them, some are longer. A node alone is frozen
   /// for less time, or it would do too little.
-  private static long duration(FaultKind kind, int nodes, SplittableRandom random) {
+  public static long duration(FaultKind kind, int nodes, SplittableRandom random) {
     long shortest = SECOND / 10;
     long longest =
         switch (kind) {
@@ -129,6 +136,15 @@ public final class FaultSchedule {
           case CUT_PAIR, DEAD_DIRECTORY -> 12 * SECOND;
           case LOSS, DELAY, BANDWIDTH, SLOW_DISK -> 5 * SECOND;
           case DISK_ERROR, DISK_FULL, READ_ERROR -> 2 * SECOND;
+          case RESTORE_DIRECTORY, RESTORE_NODE, RESTORE_METADATA, RESTORE_CLUSTER -> 6 * SECOND;
+          case MISSING_FILE, SHORT_FILE, STALL -> 3 * SECOND;
+          case CLONE, EMPTY_VOTERS, EMPTY_CLUSTER, WRONG_CLOCK, HANGING_DISK -> 8 * SECOND;
+          case PERMANENT_CRASH,
+              PERMANENT_CUT,
+              PERMANENT_FULL_DISK,
+              PERMANENT_SLOW_DISK,
+              PERMANENT_HANGING_DISK ->
+              SECOND;
           case SLOW_LINK, SLOW_PROCESS -> 300 * SECOND;
           case RESET, CLOCK_JUMP, UPGRADE, BIT_FLIP, INDEX_FLIP, LOST_CATALOG -> SECOND / 5;
         };

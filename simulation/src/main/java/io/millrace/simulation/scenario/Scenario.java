@@ -114,7 +114,12 @@ public record Scenario(
   public Set<FaultKind> possibleFaults() {
     EnumSet<FaultKind> possible = copy(FaultKind.class, faults);
 
+    if (clusters == 1 && !workloads.isEmpty()) {
+      possible.removeIf(FaultKind::destroysCluster);
+    }
     if (nodes == 1) {
+      possible.removeIf(
+          kind -> kind.isIncident() && !kind.destroysCluster() && kind != FaultKind.EMPTY_CLUSTER);
       possible.remove(FaultKind.CORRUPT_JOURNAL);
       possible.remove(FaultKind.ABSENT_DIRECTORY);
       possible.remove(FaultKind.DISK_ERROR);
@@ -198,7 +203,7 @@ public record Scenario(
             nodes,
             Words.of(durability),
             seconds,
-            faults.size() == FaultKind.values().length
+            faults.equals(FaultKind.general())
                 ? "all"
                 : faults.equals(FaultKind.usual()) ? "usual" : Words.list(faults),
             workloads.equals(Workload.general()) ? "all" : Words.list(workloads));
@@ -241,7 +246,11 @@ public record Scenario(
       case "seconds" -> withSeconds(Words.number(key, value, 1, MOST_SECONDS));
       case "faults" ->
           withFaults(
-              value.equals("usual") ? FaultKind.usual() : Words.some(FaultKind.class, value));
+              switch (value) {
+                case "usual" -> FaultKind.usual();
+                case "all" -> FaultKind.general();
+                default -> Words.some(FaultKind.class, value);
+              });
       case "workloads" ->
           withWorkloads(
               value.equals("all") ? Workload.general() : Words.some(Workload.class, value));

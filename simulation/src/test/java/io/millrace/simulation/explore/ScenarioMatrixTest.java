@@ -39,7 +39,7 @@ class ScenarioMatrixTest {
         scenario.faults().forEach(kind -> alone.add(kind + " " + scenario.durability()));
       }
     }
-    for (FaultKind kind : FaultKind.values()) {
+    for (FaultKind kind : FaultKind.general()) {
       for (Durability durability : Durability.values()) {
         assertThat(alone).contains(kind + " " + durability);
       }

@@ -29,7 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 
 /// The requests of an administrator, each about one topic, and what is of interest in the answers.
-final class AdminRequests {
+public final class AdminRequests {
 
   private static final int TIMEOUT_MS = 2_000;
   private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
@@ -91,7 +91,7 @@ final class AdminRequests {
     return request;
   }
 
-  static ElectLeadersRequestData elect(String name, int partition) {
+  public static ElectLeadersRequestData elect(String name, int partition) {
     return elect(ElectionType.PREFERRED, name, partition);
   }
 
@@ -107,7 +107,7 @@ final class AdminRequests {
     return request;
   }
 
-  static AlterPartitionReassignmentsRequestData reassign(
+  public static AlterPartitionReassignmentsRequestData reassign(
       String name, int partition, List<Integer> replicas) {
     return new AlterPartitionReassignmentsRequestData()
         .setTimeoutMs(TIMEOUT_MS)

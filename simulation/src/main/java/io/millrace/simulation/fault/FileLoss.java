@@ -1,0 +1,70 @@
+package io.millrace.simulation.fault;
+
+import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.virtual.VirtualDisk;
+import io.millrace.simulation.cluster.DiskChange;
+import io.millrace.simulation.scenario.Fault;
+import io.millrace.simulation.scenario.FaultKind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/// Deletes or shortens one file of a stopped node: a segment in half of the cases, and otherwise a
+/// file of any type.
+final class FileLoss extends NodeDamage {
+  FileLoss(Context context, Fault fault) {
+    super(context, fault);
+  }
+
+  @Override
+  void begin() {
+    stopAndDamage();
+  }
+
+  @Override
+  Path damage(VirtualDisk disk) throws IOException {
+    Path path = pickFile(disk);
+    if (fault.kind() == FaultKind.MISSING_FILE) {
+      log(path + " of " + target.name() + " is deleted");
+      DiskChange.delete(path).apply(disk);
+      return path;
+    }
+    int size = pickSize(path, disk.peek(path));
+    log(path + " of " + target.name() + " is shortened to " + size + " bytes");
+    DiskFile file = disk.open(path);
+    try {
+      file.truncate(size);
+      file.sync();
+    } finally {
+      file.release();
+    }
+    return path;
+  }
+
+  private Path pickFile(VirtualDisk disk) {
+    Map<String, List<Path>> byType = new TreeMap<>();
+    boolean segmentsOnly = random.nextBoolean();
+    for (Path file : disk.filesBelow(ROOT)) {
+      if (disk.peek(file, 0, 1).length > 0 && (!segmentsOnly || Copies.isSegment(file))) {
+        String type = String.valueOf(file.getFileName()).replaceAll("^\\d.*\\.", "");
+        byType.computeIfAbsent(type, _ -> new ArrayList<>()).add(file);
+      }
+    }
+    return pick(pick(List.copyOf(byType.values())));
+  }
+
+  /// A segment often ends between two batches, where no checksum reveals the loss.
+  private int pickSize(Path path, byte[] content) {
+    List<RecordBatch> batches = Copies.isSegment(path) ? Copies.validBatches(content) : List.of();
+    return batches.isEmpty() || random.nextBoolean()
+        ? random.nextInt(content.length)
+        : batches.stream()
+            .limit(random.nextInt(batches.size()))
+            .mapToInt(RecordBatch::sizeInBytes)
+            .sum();
+  }
+}

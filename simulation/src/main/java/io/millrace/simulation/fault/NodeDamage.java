@@ -1,0 +1,107 @@
+package io.millrace.simulation.fault;
+
+import io.millrace.log.PartitionLog;
+import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.virtual.VirtualDisk;
+import io.millrace.simulation.cluster.ReplicaStates;
+import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.scenario.Fault;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/// Stops a node, changes its files and restarts it. In half of the cases the other nodes go down
+/// with it, and return after it.
+///
+/// Other nodes have a copy of everything, so no loss is excused. The node must regain its batches
+/// by itself. It may refuse to start only if its identity or metadata log is affected; the operator
+/// then replaces its disks.
+abstract class NodeDamage extends Incident {
+  private boolean mayRefuse;
+
+  NodeDamage(Context context, Fault fault) {
+    super(context, fault);
+  }
+
+  /// Changes the disk of the stopped target.
+  ///
+  /// @return the affected file or directory
+  abstract Path damage(VirtualDisk disk) throws IOException;
+
+  final void stopAndDamage() {
+    await("a copy of everything on the other nodes", this::isRedundant, this::stop);
+  }
+
+  /// Raft cannot protect an entry that a voter forgets while another voter still lacks it.
+  private boolean isRedundant() {
+    if (!cluster.isWhole()) {
+      return false;
+    }
+    long end = Copies.on(target, METADATA_LOG).endOffset();
+    return others().stream().allMatch(node -> Copies.on(node, METADATA_LOG).endOffset() >= end);
+  }
+
+  private void stop() {
+    target.hold();
+    boolean outage = random.nextBoolean();
+    if (outage) {
+      log("all nodes go down");
+      for (SimulatedNode node : others()) {
+        takeDown(node);
+        after(random.nextLong(SECOND / 5, 3 * SECOND), node::release);
+      }
+    }
+    switch (random.nextInt(outage ? 2 : 3)) {
+      case 0 -> target.kill();
+      case 1 -> target.powerOff();
+      default -> target.stop();
+    }
+    await("the end of the process", () -> !target.isUp(), this::restart);
+  }
+
+  private void restart() {
+    target.beforeNextStart(disk -> {
+      Path path = damage(disk);
+      target.setDamaged(true);
+      mayRefuse = path.startsWith(METADATA_LOG) || path.endsWith("meta.properties");
+      after(SECOND, () -> await("the repair of " + path, this::pollRepair, this::onRepaired));
+    });
+    target.release();
+  }
+
+  private void onRepaired() {
+    target.setDamaged(false);
+    end();
+  }
+
+  private boolean pollRepair() {
+    if (target.failure() != null
+        && others().stream().allMatch(SimulatedNode::isReady)
+        && ReplicaStates.canDoWithout(cluster.nodes(), target.id())) {
+      log("the operator replaces the disks of " + target.name());
+      mayRefuse = false;
+      target.loseDisk();
+      target.start();
+    }
+    return cluster.isWhole() && !hasGap();
+  }
+
+  /// Whether an uncompacted log of the target lacks committed offsets on disk.
+  private boolean hasGap() {
+    Copies stored = Copies.on(target, ROOT);
+    for (Partition partition : Objects.requireNonNull(target.assembly()).hosted().partitions()) {
+      PartitionLog log = partition.hosted().log();
+      if (!log.config().compact()
+          && !stored.covers(
+              partition.topicPartition(), log.localStartOffset(), partition.highWatermark())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  final boolean mayStop(SimulatedNode node) {
+    return node == target && mayRefuse;
+  }
+}
