@@ -2,6 +2,7 @@ package io.millrace.console.signin;
 
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Visitor;
+import io.millrace.network.http.PasswordThrottle;
 import io.millrace.security.RefusedSignIn;
 import io.millrace.security.SignInObserver;
 import java.io.IOException;
@@ -29,7 +30,7 @@ public final class OpenIdDoor implements Door {
   /// A slow provider must not hold all the calls that the console takes at a time.
   private final Semaphore asking = new Semaphore(8);
 
-  private final Patience patience = new Patience(System::nanoTime);
+  private final PasswordThrottle throttle = new PasswordThrottle(System::nanoTime);
   private final OpenIdSettings settings;
   private final PasswordDoor passwords;
   private final SignInObserver observer;
@@ -73,8 +74,9 @@ public final class OpenIdDoor implements Door {
           new RefusedSignIn(address, Sessions.LISTENER, null, "expired or foreign OpenID state"));
       throw new CallFailure(403, "This sign-in is too old, or began elsewhere: try again");
     }
+    // The user is unknown until the provider responds, so each address counts as an account.
     String from = address.getHostAddress();
-    long wait = patience.secondsLeft(from);
+    long wait = throttle.waitSeconds(from, address);
     if (wait > 0) {
       observer.refused(
           new RefusedSignIn(address, Sessions.LISTENER, null, "too many refused sign-ins"));
@@ -84,11 +86,10 @@ public final class OpenIdDoor implements Door {
     try {
       KafkaPrincipal user =
           new KafkaPrincipal(KafkaPrincipal.USER_TYPE, provider().user(attempt, code));
-      patience.succeeded(from);
       observer.signedIn(user, address, Sessions.LISTENER, "OPENID");
       return passwords.sessions().begin(user, () -> true);
     } catch (OpenIdProvider.Refused e) {
-      patience.failed(from);
+      throttle.onFailure(from, address);
       observer.refused(
           new RefusedSignIn(address, Sessions.LISTENER, null, String.valueOf(e.getMessage())));
       throw new CallFailure(403, "The sign-in is refused: " + e.getMessage());

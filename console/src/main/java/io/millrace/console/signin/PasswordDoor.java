@@ -3,6 +3,7 @@ package io.millrace.console.signin;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.call.Visitor.Rights;
+import io.millrace.network.http.PasswordThrottle;
 import io.millrace.security.RefusedSignIn;
 import io.millrace.security.SignInObserver;
 import java.net.InetAddress;
@@ -30,7 +31,7 @@ public final class PasswordDoor implements Door {
   private final Rights rights;
   private final SignInObserver observer;
   private final Sessions sessions;
-  private final Patience patience;
+  private final PasswordThrottle throttle;
 
   /// @param scram the users as the metadata has them now
   /// @param observer hears who signs in, and who could not
@@ -50,7 +51,7 @@ public final class PasswordDoor implements Door {
     this.rights = rights;
     this.observer = observer;
     this.sessions = new Sessions(nanos);
-    this.patience = new Patience(nanos);
+    this.throttle = new PasswordThrottle(nanos);
   }
 
   @Override
@@ -104,8 +105,8 @@ public final class PasswordDoor implements Door {
 
   private @Nullable Visitor check(String user, String password, InetAddress address)
       throws CallFailure {
-    String from = address.getHostAddress();
-    long wait = patience.secondsLeft(from);
+
+    long wait = throttle.waitSeconds(user, address);
     if (wait > 0) {
       observer.refused(
           new RefusedSignIn(address, Sessions.LISTENER, null, "too many wrong passwords"));
@@ -117,13 +118,13 @@ public final class PasswordDoor implements Door {
             && password.getBytes(StandardCharsets.UTF_8).length <= MOST_CHARACTERS
             && users.isPassword(user, password);
     if (!right) {
-      patience.failed(from);
+      throttle.onFailure(user, address);
       observer.refused(
           new RefusedSignIn(
               address, Sessions.LISTENER, user.isEmpty() ? null : user, "wrong password"));
       return null;
     }
-    patience.succeeded(from);
+    throttle.onSuccess(user, address);
     KafkaPrincipal principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
     observer.signedIn(principal, address, Sessions.LISTENER, "SCRAM");
     return new Visitor(principal, address, readOnly, rights);

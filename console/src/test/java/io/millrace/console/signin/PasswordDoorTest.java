@@ -66,7 +66,7 @@ class PasswordDoorTest {
 
   @Test
   void wrongPasswordsAndUnknownUsersGetTheSameAnswerAndMustWaitAfterFive() throws CallFailure {
-    for (int i = 0; i < 5; i++) {
+    for (int i = 0; i < 10; i++) {
       String user = i % 2 == 0 ? "alice" : "nobody";
       assertThatThrownBy(() -> door.signIn(user, "wrong", HERE))
           .hasMessage("The user or the password is wrong");
@@ -121,5 +121,42 @@ class PasswordDoorTest {
         .isInstanceOf(CallFailure.class);
     dev.endSession(bearer);
     assertThat(dev.visitor(bearer, null, HERE)).isNull();
+  }
+
+  @Test
+  void validSignInsRenewNoGuessesAndOtherUsersAreNotBlocked() throws Exception {
+    password("bob", "other");
+    for (int i = 0; i < 5; i++) {
+      signIn();
+      assertThat(door.authenticate("alice", "wrong", HERE)).isNull();
+    }
+    assertThat(door.authenticate("bob", "other", HERE)).isNotNull();
+    assertBlocked("alice", HERE);
+  }
+
+  @Test
+  void guessesFromManyAddressesAreLimitedWithoutLockingTheUserOut() throws Exception {
+    signIn();
+    for (int i = 0; i < 5; i++) {
+      assertThat(door.authenticate("alice", "wrong", InetAddress.ofLiteral("127.0.1." + i)))
+          .isNull();
+    }
+    assertBlocked("alice", InetAddress.ofLiteral("127.0.1.9"));
+    assertThat(signIn()).isNotEmpty();
+  }
+
+  @Test
+  void guessesAtManyAccountsAreLimited() throws Exception {
+    signIn();
+    for (int i = 0; i < 10; i++) {
+      assertThat(door.authenticate("user" + i, "wrong", HERE)).isNull();
+    }
+    assertBlocked("another", HERE);
+    assertThat(signIn()).isNotEmpty();
+  }
+
+  private void assertBlocked(String user, InetAddress address) {
+    assertThatThrownBy(() -> door.authenticate(user, "wrong", address))
+        .hasMessageContaining("try again in 1 s");
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.network.http.Answer;
 import io.millrace.network.http.Flow;
 import io.millrace.network.http.Head;
 import io.millrace.network.http.HttpRoute;
+import io.millrace.network.http.PasswordThrottle;
 import io.millrace.runtime.metrics.Exposition;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSource;
@@ -39,6 +40,7 @@ final class MetricsRoute implements HttpRoute {
 
   private final NodeMetrics metrics;
   private final MetricsSecurity security;
+  private final PasswordThrottle throttle = new PasswordThrottle(System::nanoTime);
   private final Semaphore scrapes = new Semaphore(MAX_SCRAPES, true);
 
   MetricsRoute(NodeMetrics metrics, MetricsSecurity security) {
@@ -48,7 +50,18 @@ final class MetricsRoute implements HttpRoute {
 
   @Override
   public HttpRoute.Decision admit(Head head, InetAddress client) {
-    if (!security.accepts(head.header("Authorization"))) {
+    // There is only one account, so each address counts as its own.
+    String account = client.getHostAddress();
+    long wait = throttle.waitSeconds(account, client);
+    if (wait > 0) {
+      return new HttpRoute.Rejected(
+          Answer.text(429, "Too many wrong credentials").with("Retry-After", String.valueOf(wait)));
+    }
+    String credentials = head.header("Authorization");
+    if (!security.accepts(credentials)) {
+      if (credentials != null && !credentials.isBlank()) {
+        throttle.onFailure(account, client);
+      }
       return new HttpRoute.Rejected(
           Answer.text(401, "Authentication is required")
               .with("WWW-Authenticate", security.challenge()));

@@ -154,6 +154,11 @@ class NodeRoutesTest {
     for (String right : List.of("bearer token", "Basic aWQ6a2V5")) {
       assertThat(get("/metrics", "Authorization", right).statusCode()).as(right).isEqualTo(200);
     }
+    List<Integer> guesses = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      guesses.add(get("/metrics", "Authorization", "Bearer guess").statusCode());
+    }
+    assertThat(guesses).contains(429);
     assertThat(get("/readyz").statusCode()).isEqualTo(200);
   }
 
