@@ -59,6 +59,7 @@ class PackagesTest {
     assertThat(Files.readSymbolicLink(directory.resolve("usr/bin/millrace")))
         .isEqualTo(Path.of("/opt/millrace/bin/millrace"));
     String unit = Files.readString(directory.resolve("lib/systemd/system/millrace.service"));
+    assertThat(unit.lines()).contains("StateDirectoryMode=0750", "UMask=0027");
     Matcher start = Pattern.compile("ExecStart=/(\\S+) start -c /(\\S+)").matcher(unit);
     assertThat(start.find()).isTrue();
     assertThat(directory.resolve(start.group(1))).isExecutable();

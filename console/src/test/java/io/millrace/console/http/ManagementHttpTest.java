@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -296,6 +297,20 @@ class ManagementHttpTest {
     dispatcher
         .readJson(caller, dispatcher.registry().operation("/millrace/v1/" + operation), parameters)
         .get();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "audit",
+        "data/orders-0",
+        "data/orders-0/00000000000000000000.log",
+        "data/__cluster_metadata-0"
+      })
+  void otherUsersCannotReadTheNodesFiles(String path) throws Exception {
+    awaitEvent("change");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir.resolve(path))))
+        .endsWith("---");
   }
 
   private static AclBinding describe(ResourceType type, String name) {

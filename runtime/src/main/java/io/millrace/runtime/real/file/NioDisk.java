@@ -74,7 +74,7 @@ public final class NioDisk implements Disk {
   private DiskFile open(Path path, boolean writable, OpenOption... options) throws IOException {
     FileChannel channel;
     try {
-      channel = FileChannel.open(path, options);
+      channel = FileChannel.open(path, Set.of(options), FileModes.FILE);
     } catch (IOException e) {
       throw writable && !OpenFiles.areTooMany(e) && isFull(path, e, 0)
           ? new DiskFullException(path, e)
@@ -138,7 +138,7 @@ public final class NioDisk implements Disk {
   @Override
   public void createDirectories(Path directory) throws IOException {
     try {
-      Files.createDirectories(directory);
+      FileModes.createDirectories(directory);
     } catch (IOException e) {
       throw writeFailed("cannot create the directory", directory, e);
     }
@@ -239,7 +239,8 @@ public final class NioDisk implements Disk {
 
   private void replaceOnce(Path path, byte[] content) throws IOException {
     Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
-    try (FileChannel channel = FileChannel.open(temporary, CREATE, WRITE, TRUNCATE_EXISTING)) {
+    try (FileChannel channel =
+        FileChannel.open(temporary, Set.of(CREATE, WRITE, TRUNCATE_EXISTING), FileModes.FILE)) {
       ByteBuffer bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
         channel.write(bytes);
