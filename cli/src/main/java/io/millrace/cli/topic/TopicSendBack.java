@@ -5,15 +5,19 @@ import io.millrace.admin.client.ClusterClients;
 import io.millrace.admin.records.read.ReadPace;
 import io.millrace.admin.records.read.TopicReader;
 import io.millrace.admin.records.sendback.DeadLetters;
+import io.millrace.admin.records.sendback.RoutePolicy;
 import io.millrace.admin.records.sendback.SendBack;
 import io.millrace.admin.records.sendback.Survey;
 import io.millrace.admin.records.view.TopicView;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,6 +46,14 @@ public final class TopicSendBack extends AdminCommand {
       description = "A filter in the console's search syntax, e.g. 'p:3 amount>100'.")
   String query = "";
 
+  @Option(
+      names = "--allow",
+      split = ",",
+      paramLabel = "TOPIC",
+      description =
+          "Accept this source or destination, although only the records' headers name it.")
+  List<String> allowed = new ArrayList<>();
+
   @Option(names = "--execute", description = "Write them; otherwise they are only counted.")
   boolean execute;
 
@@ -62,11 +74,34 @@ public final class TopicSendBack extends AdminCommand {
     try {
       DeadLetters letters = DeadLetters.of(TopicView.plain(from), to, query);
       try (TopicReader reader = TopicReader.open(clients, ReadPace.UNLIMITED, from)) {
-        Survey survey = Survey.of(letters, admin, reader);
+        Survey survey =
+            Survey.of(
+                letters,
+                admin,
+                reader,
+                () -> {
+                  Deadline.current().renew();
+                  return true;
+                });
         if (survey.homeless() > 0) {
           throw CommandFailure.failed(
               survey.homeless() + " records do not say where they came from",
               "name a topic by --to, or choose records by --query");
+        }
+        var unverified = RoutePolicy.unverified(admin, letters, survey.counts().keySet(), allowed);
+        if (!unverified.isEmpty()) {
+          String problem =
+              "any producer of "
+                  + from
+                  + " can write its headers, and only they name "
+                  + String.join(", ", unverified);
+          String remedy =
+              "check the plan, then add --allow TOPIC for each, or choose records by --query";
+          if (execute) {
+            printRoutes(survey, false);
+            throw CommandFailure.failed(problem, remedy);
+          }
+          console.note("warning: " + problem + ": " + remedy);
         }
         long sent = 0;
         if (execute) {
@@ -74,7 +109,7 @@ public final class TopicSendBack extends AdminCommand {
               new SendBack(clients, letters, _ -> {}, (_, _) -> {})
                   .run(
                       reader,
-                      survey.ranges(),
+                      survey,
                       (done, total) -> progress = done + " of " + total + " records");
         }
         print(survey, sent);
@@ -90,26 +125,37 @@ public final class TopicSendBack extends AdminCommand {
     }
   }
 
-  private void print(Survey survey, long sent) {
+  private void printRoutes(Survey survey, boolean sent) {
     survey
         .counts()
-        .forEach((topic, count) -> {
+        .forEach((route, count) -> {
           if (json.wanted()) {
             console.json(
                 Json.object(
                     "topic",
-                    topic,
+                    route.destination(),
+                    "source",
+                    route.source(),
                     "records",
                     count,
                     "complete",
                     survey.complete(),
                     "sent",
-                    execute));
+                    sent));
           } else {
             console.line(
-                topic + "  " + (survey.complete() ? "" : "at least ") + count + " records");
+                "%s  %s%s records from %s"
+                    .formatted(
+                        route.destination(),
+                        survey.complete() ? "" : "at least ",
+                        count,
+                        route.source()));
           }
         });
+  }
+
+  private void print(Survey survey, long sent) {
+    printRoutes(survey, execute);
     if (!json.wanted()) {
       console.note(
           survey.total() == 0

@@ -7,6 +7,8 @@ import io.millrace.admin.plan.PlannedChange;
 import io.millrace.admin.records.read.TopicLayout;
 import io.millrace.admin.records.read.TopicReader;
 import io.millrace.admin.records.sendback.DeadLetters;
+import io.millrace.admin.records.sendback.Route;
+import io.millrace.admin.records.sendback.RoutePolicy;
 import io.millrace.admin.records.sendback.SendBack;
 import io.millrace.admin.records.sendback.Survey;
 import io.millrace.admin.text.ShellCommand;
@@ -65,15 +67,17 @@ final class SendBackPlanner implements Planner {
 
     DeadLetters letters = DeadLetters.of(reading.view(from), question.to, filter);
     Survey survey = survey(question, letters);
-    for (String topic : survey.counts().keySet()) {
-      require(visitor, from, topic);
+    for (Route route : survey.counts().keySet()) {
+      require(visitor, from, route.destination());
+      Reading.requireRead(visitor, route.source());
+      reading.requireAsHidden(visitor, route.source(), route.destination());
     }
     return new Plan(
             "Send records of " + from + " back",
             rows(question, survey),
             selectsLikeTheCommand(letters) ? command(question) : null,
             null,
-            blocked(visitor, survey))
+            blocked(visitor, letters, survey))
         .with(progress -> run(visitor, letters, survey, progress));
   }
 
@@ -106,10 +110,12 @@ final class SendBackPlanner implements Planner {
     String more = survey.complete() ? "" : "at least ";
     survey
         .counts()
-        .forEach((topic, count) ->
+        .forEach((route, count) ->
             rows.add(
                 new Plan.Row(
-                    topic,
+                    route.source().equals(question.from)
+                        ? route.destination()
+                        : route.destination() + " (read from " + route.source() + ")",
                     null,
                     more + count + (count == 1 ? " more record" : " more records"),
                     "Consumers receive them again. They stay in " + question.from + ", too",
@@ -117,7 +123,7 @@ final class SendBackPlanner implements Planner {
     return rows;
   }
 
-  private @Nullable String blocked(Visitor visitor, Survey survey)
+  private @Nullable String blocked(Visitor visitor, DeadLetters letters, Survey survey)
       throws CallFailure, InterruptedException {
     if (visitor.readOnly()) {
       return "This console is read-only";
@@ -126,12 +132,20 @@ final class SendBackPlanner implements Planner {
       return survey.homeless()
           + " records do not say where they came from. Choose a topic, or search for some of them";
     }
-    for (String topic : survey.counts().keySet()) {
+    for (Route route : survey.counts().keySet()) {
       try {
-        TopicLayout.of(reading.clients().admin(), topic);
+        TopicLayout.of(reading.clients().admin(), route.destination());
       } catch (CallFailure e) {
         return e.getMessage();
       }
+    }
+    var unverified =
+        RoutePolicy.unverified(
+            reading.clients().admin(), letters, survey.counts().keySet(), List.of());
+    if (!unverified.isEmpty()) {
+      return "Any producer can write these headers, and only they name "
+          + String.join(", ", unverified)
+          + ". Search for some of the records and choose a topic, or run millrace topic send-back with --allow";
     }
     return survey.total() > 0 ? null : "Nothing is left to send back";
   }
@@ -177,7 +191,7 @@ final class SendBackPlanner implements Planner {
               reading.requireAsHidden(visitor, original, to);
             });
     try (TopicReader reader = reading.open(letters.from())) {
-      long sent = back.run(reader, survey.ranges(), progress);
+      long sent = back.run(reader, survey, progress);
 
       return new Plan.Done(sent + (sent == 1 ? " record" : " records") + " went back", null);
     }

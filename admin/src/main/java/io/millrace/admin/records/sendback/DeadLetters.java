@@ -16,6 +16,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /// Which records of a topic go back, and where to.
@@ -63,6 +64,22 @@ public record DeadLetters(TopicView view, @Nullable String to, String group, Que
                 .filter(header -> view.masks().header(header.name()).isNone())
                 .toList());
     return origin == null || origin.topic().equals(from()) ? null : origin;
+  }
+
+  /// Null if a header that it depends on is missing, masked or not a topic name.
+  @Nullable Route route(StoredRecord record) {
+    Origin destination = destination(record);
+    if (destination == null || (to == null && !Topic.isValid(destination.topic()))) {
+      return null;
+    }
+    Origin original = Origin.referencedBy(record);
+    if (original == null) {
+      return new Route(from(), destination.topic());
+    }
+    return Topic.isValid(original.topic())
+            && view.masks().header(Origin.SHARE_PREFIX + "topic").isNone()
+        ? new Route(original.topic(), destination.topic())
+        : null;
   }
 
   /// The ranges that did not go back yet.

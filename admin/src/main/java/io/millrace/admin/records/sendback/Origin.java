@@ -49,6 +49,13 @@ public record Origin(String topic, int partition) {
     return null;
   }
 
+  /// The partition that a share group's letter without key and value refers to; otherwise null.
+  static @Nullable Origin referencedBy(StoredRecord letter) {
+    return letter.key().size() >= 0 || letter.value().size() >= 0
+        ? null
+        : of(letter.headers().stream().filter(it -> it.name().startsWith(SHARE_PREFIX)).toList());
+  }
+
   /// The offset in a share group's dead letter; -1 if it is missing or invalid.
   static long shareOffset(List<StoredRecord.Header> headers) {
     byte[] value = last(headers, SHARE_PREFIX + "offset");

@@ -23,10 +23,9 @@ final class Originals implements AutoCloseable {
 
   /// Returns the original of a header-only letter, and any other letter itself.
   StoredRecord resolve(StoredRecord letter, String destination) throws CallFailure, IOException {
-    List<StoredRecord.Header> headers =
-        letter.headers().stream().filter(it -> it.name().startsWith(Origin.SHARE_PREFIX)).toList();
-    Origin origin = Origin.of(headers);
-    if (origin == null || letter.key().bytes() != null || letter.value().bytes() != null) {
+    List<StoredRecord.Header> headers = letter.headers();
+    Origin origin = Origin.referencedBy(letter);
+    if (origin == null) {
       return letter;
     }
     right.require(origin.topic(), destination);

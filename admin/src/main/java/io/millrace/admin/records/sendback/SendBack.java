@@ -57,10 +57,9 @@ public final class SendBack {
     this.right = right;
   }
 
-  /// @param ranges that were planned
+  /// @param plan only its ranges are read, and only its routes are used
   /// @return how many records went back now
-  public long run(
-      TopicReader reader, Map<Integer, TopicReader.Range> ranges, Plan.Progress progress)
+  public long run(TopicReader reader, Survey plan, Plan.Progress progress)
       throws CallFailure, IOException, InterruptedException {
     Map<String, Object> settings =
         Map.of(
@@ -79,16 +78,17 @@ public final class SendBack {
       producer.initTransactions();
       // Only now is the last transaction of whoever was at it before over.
       Map<Integer, Long> before = letters.sent(clients.admin());
-      long total = ranges.values().stream().mapToLong(range -> range.until() - range.from()).sum();
+      long total =
+          plan.ranges().values().stream().mapToLong(range -> range.until() - range.from()).sum();
       long done = 0;
-      for (TopicReader.Range range : ranges.values()) {
+      for (TopicReader.Range range : plan.ranges().values()) {
         long next = Math.max(range.from(), before.getOrDefault(range.partition(), 0L));
         done += next - range.from();
         while (next < range.until()) {
           progress.tell(done, total);
           long until = Math.min(range.until(), next + RECORDS);
           transaction(
-              producer, group, reader, new TopicReader.Range(range.partition(), next, until));
+              producer, group, reader, plan, new TopicReader.Range(range.partition(), next, until));
           done += until - next;
           next = until;
         }
@@ -116,6 +116,7 @@ public final class SendBack {
       Producer<byte[], byte[]> producer,
       ConsumerGroupMetadata group,
       TopicReader reader,
+      Survey plan,
       TopicReader.Range step)
       throws CallFailure, IOException, InterruptedException {
     producer.beginTransaction();
@@ -126,8 +127,8 @@ public final class SendBack {
           step,
           Reach.WHOLE,
           record -> {
-            Origin to = letters.destination(record);
-            if (to != null && letters.include(record)) {
+            if (letters.include(record)) {
+              Origin to = plannedDestination(record, plan);
               producer.send(copy(originals.resolve(record, to.topic()), to));
               count[0]++;
             }
@@ -145,6 +146,19 @@ public final class SendBack {
         abort(producer);
       }
     }
+  }
+
+  /// A survey may have stopped early, and reads only the first headers of a record.
+  private Origin plannedDestination(StoredRecord record, Survey plan) throws CallFailure {
+    if (letters.route(record) instanceof Route route
+        && plan.counts().containsKey(route)
+        && letters.destination(record) instanceof Origin to) {
+      return to;
+    }
+    throw new CallFailure(
+        409,
+        "The plan lacks the topics of the record at partition %s, offset %s. Plan again, or leave it out by a query with p: and o:"
+            .formatted(record.partition(), record.offset()));
   }
 
   private static void abort(Producer<byte[], byte[]> producer) {

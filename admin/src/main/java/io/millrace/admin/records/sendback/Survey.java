@@ -5,17 +5,18 @@ import io.millrace.admin.records.read.TopicReader;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 
 /// What is going to go back, counted before anything does.
 ///
 /// @param ranges that were looked at; newer records are not part of it
-/// @param counts by destination
+/// @param counts by source and destination
 /// @param homeless records that do not say where they came from
 /// @param complete false where there are more than could be counted in a moment
 public record Survey(
     Map<Integer, TopicReader.Range> ranges,
-    Map<String, Long> counts,
+    Map<Route, Long> counts,
     long homeless,
     boolean complete) {
 
@@ -27,13 +28,21 @@ public record Survey(
 
   public static Survey of(DeadLetters letters, Admin admin, TopicReader reader)
       throws CallFailure, IOException, InterruptedException {
+    long startNanos = System.nanoTime();
+    return of(letters, admin, reader, () -> System.nanoTime() - startNanos < PATIENCE_NANOS);
+  }
+
+  /// @param proceed asked before each step but the first
+  public static Survey of(
+      DeadLetters letters, Admin admin, TopicReader reader, BooleanSupplier proceed)
+      throws CallFailure, IOException, InterruptedException {
     Map<Integer, TopicReader.Range> open = letters.open(admin, reader);
-    Map<String, Long> counts = new TreeMap<>();
+    Map<Route, Long> counts = new TreeMap<>(Route.ORDER);
     long[] homeless = {0};
-    long untilNanos = System.nanoTime() + PATIENCE_NANOS;
+    int steps = 0;
     for (TopicReader.Range range : open.values()) {
       for (long from = range.from(); from < range.until(); from += STEP) {
-        if (System.nanoTime() > untilNanos || counts.size() > MOST_TOPICS) {
+        if ((steps++ > 0 && !proceed.getAsBoolean()) || counts.size() > MOST_TOPICS) {
           return new Survey(open, counts, homeless[0], false);
         }
         long until = Math.min(range.until(), from + STEP);
@@ -43,11 +52,11 @@ public record Survey(
             letters.reach(),
             record -> {
               if (letters.include(record)) {
-                Origin to = letters.destination(record);
-                if (to == null) {
+                Route route = letters.route(record);
+                if (route == null) {
                   homeless[0]++;
                 } else {
-                  counts.merge(to.topic(), 1L, Long::sum);
+                  counts.merge(route, 1L, Long::sum);
                 }
               }
             });
