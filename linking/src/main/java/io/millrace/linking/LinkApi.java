@@ -14,6 +14,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.LeaseGrantor;
 import io.millrace.linking.lease.LeaseRemoval;
 import io.millrace.linking.operation.HandshakeHandler;
+import io.millrace.linking.operation.LinkAccess;
 import io.millrace.linking.operation.LinkChanges;
 import io.millrace.linking.operation.PeerHandler;
 import io.millrace.linking.operation.ReportReader;
@@ -31,9 +32,11 @@ import io.millrace.network.management.ChangeHandler;
 import io.millrace.network.management.OperationContext;
 import io.millrace.network.management.OperationHandler;
 import io.millrace.network.management.OperationRegistry;
+import io.millrace.network.request.ErrorResponses;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -118,7 +121,25 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
         new ChangeHandler<>() {
           @Override
           public CompletionStage<LinkPlan> plan(OperationContext context, Q request) {
-            return completedFuture(request).thenComposeAsync(planner, host.loop());
+            if (request instanceof LinkSpec spec) {
+              new LinkAccess(context, spec).requireCopy();
+            } else if (operation.equals(LinkOperations.REVERSE)) {
+              new LinkAccess(context, Link.require(host.image(), name.apply(request)).spec())
+                  .requireCopy();
+            }
+            return completedFuture(request)
+                .thenComposeAsync(planner, host.loop())
+                .exceptionallyCompose(failure ->
+                    CompletableFuture.failedFuture(
+                        ErrorResponses.unwrap(failure) instanceof InvalidRequestException refusal
+                            ? new InvalidRequestException(
+                                context.redact(String.valueOf(refusal.getMessage())))
+                            : failure));
+          }
+
+          @Override
+          public LinkPlan visible(OperationContext context, LinkPlan plan) {
+            return new LinkAccess(context, plan.link()).visible(plan);
           }
 
           @Override

@@ -4,11 +4,16 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.internals.Plugin;
+import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.security.authorizer.AclEntry;
 import org.apache.kafka.server.authorizer.Authorizer;
 
@@ -63,6 +68,29 @@ public interface Authorization {
 
   /// Whether there may be a resource of this type that the caller may do `operation` on.
   boolean allowsOnAny(Caller caller, AclOperation operation, ResourceType type);
+
+  /// Whether `operation` is allowed on every name with this prefix, including future resources. The
+  /// name `PREFIX*` matches only the wildcard and prefixed ACLs that cover all those names.
+  default boolean allowsOnAll(
+      Caller caller, AclOperation operation, ResourceType type, String prefix) {
+    if (!allows(caller, operation, type, prefix + "*", Refusal.QUIET)) {
+      return false;
+    }
+    // Other authorizers may block or fail when asked for their ACLs.
+    if (!caller.isNode()
+        && plugin().map(Plugin::get).orElse(null) instanceof StandardAuthorizer standard) {
+      for (AclBinding acl : standard.acls(AclBindingFilter.ANY)) {
+        ResourcePattern narrower = acl.pattern();
+        String name = narrower.name() + (narrower.patternType() == PatternType.PREFIXED ? "*" : "");
+        if (narrower.resourceType() == type
+            && name.startsWith(prefix)
+            && !allows(caller, operation, type, name, Refusal.QUIET)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
 
   /// Whether the caller may do `operation` on the resource that it has named.
   default boolean allows(Caller caller, AclOperation operation, ResourceType type, String name) {

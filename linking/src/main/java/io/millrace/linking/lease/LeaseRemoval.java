@@ -61,4 +61,10 @@ public record LeaseRemoval(LinkHost host)
         Resource.CLUSTER_NAME,
         LinkOperations.DROP_LEASE.name() + " " + RequestParser.quote(request.name()));
   }
+
+  @Override
+  public LinkOperations.LeasePlan visible(OperationContext context, LinkOperations.LeasePlan plan) {
+    return new LinkOperations.LeasePlan(
+        plan.name(), plan.topics().stream().filter(context::seesTopic).toList());
+  }
 }

@@ -45,7 +45,9 @@ public record ReportReader(LinkHost host) {
                     LinkReport.of(
                         link.name(),
                         List.of(
-                            "The remote cluster's part is missing. " + Requests.reason(failure)),
+                            "The remote cluster's part is missing. "
+                                + new LinkAccess(context, link.spec())
+                                    .message(Requests.reason(failure))),
                         List.of())),
             (local, remote) ->
                 LinkReport.of(
@@ -197,6 +199,7 @@ public record ReportReader(LinkHost host) {
                           + " were not mirrored and remain at the source.");
                 }
               });
+              pending.replaceAll(context::redact);
               return LinkReport.of(link.name(), pending, List.of());
             });
   }

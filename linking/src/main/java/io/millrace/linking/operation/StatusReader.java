@@ -33,6 +33,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +132,9 @@ public record StatusReader(LinkHost host) {
             .toList();
     List<LinkedTopicStatus> visible =
         topics.stream().filter(topic -> context.seesTopic(topic.topic())).toList();
+    var access = new LinkAccess(context, link.spec());
     List<String> problems = new ArrayList<>(progress.problems());
+    problems.replaceAll(access::message);
     host.broker().quorum().refusal(Capability.LINKS).ifPresent(problems::add);
     problems.addAll(errors(visible));
     if (new LeaseCoordinator(host, link).isIncomplete()) {
@@ -148,7 +151,7 @@ public record StatusReader(LinkHost host) {
                     topic.partitions().stream().filter(LinkedPartitionStatus::writable).count()
                         == topic.partitionCount());
     return new LinkStatus(
-        link.spec(),
+        access.visibleSpec(),
         link.remoteClusterId(),
         link.state(),
         link.epoch(),
@@ -158,10 +161,11 @@ public record StatusReader(LinkHost host) {
         combine(topics, LinkedTopicStatus::rpoMs, Math::max) instanceof Long rpoMs
             ? Long.valueOf(Math.max(rpoMs, progress.cutDelayMs()))
             : null,
-        Atomicity.describe(image, link),
-        progress.waitingFor(),
+        Atomicity.describe(
+            image, link, (type, name) -> context.may(AclOperation.DESCRIBE, type, name)),
+        progress.waitingFor() instanceof String condition ? access.message(condition) : null,
         problems,
-        progress.skipped(),
+        access.lines(progress.skipped()),
         visible);
   }
 

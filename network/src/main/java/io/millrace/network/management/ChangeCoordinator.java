@@ -146,7 +146,7 @@ public final class ChangeCoordinator {
     return CompletableFuture.completedFuture(request)
         .thenCompose(it -> handler.plan(context, it))
         .thenComposeAsync(plan -> handler.apply(context, key.id, plan).thenApply(_ -> plan), loop)
-        .thenApplyAsync(ApiJson::write, loop)
+        .thenApplyAsync(plan -> ApiJson.write(handler.visible(context, plan)), loop)
         .whenCompleteAsync(
             (_, failure) -> {
               if (failure != null) {

@@ -17,5 +17,10 @@ public interface ChangeHandler<Q, P> {
   /// So a request must state a target state, or the handler must store `id` with its effect.
   CompletionStage<?> apply(OperationContext context, String id, P plan);
 
+  /// The part of a plan that the caller may see.
+  default P visible(OperationContext context, P plan) {
+    return plan;
+  }
+
   AuditEntry auditEntry(Q request);
 }

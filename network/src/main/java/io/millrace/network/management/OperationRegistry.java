@@ -89,7 +89,12 @@ public final class OperationRegistry {
   }
 
   public <Q, P> void change(Operation<Q, P> operation, ChangeHandler<Q, P> handler) {
-    add(new Entry<>(operation, handler::plan, handler));
+    add(
+        new Entry<>(
+            operation,
+            (context, request) ->
+                handler.plan(context, request).thenApply(plan -> handler.visible(context, plan)),
+            handler));
   }
 
   private void add(Entry<?, ?> entry) {

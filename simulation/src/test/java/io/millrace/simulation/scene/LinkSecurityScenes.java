@@ -6,16 +6,21 @@ import static io.millrace.simulation.scene.LinkPair.SPEC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.admin.api.KafkaTransport;
+import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
+import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.rights.RightsClients;
+import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Workload;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +31,9 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.requests.DeleteAclsRequest;
 import org.apache.kafka.common.resource.PatternType;
@@ -204,6 +212,52 @@ public final class LinkSecurityScenes {
     pair.runSeconds(300);
 
     assertThat(pair.west.batches(ORDERS)).isEqualTo(pair.east.batches(ORDERS));
+  }
+
+  public static void aUserNeitherCopiesNorSeesTopicsWithoutAcls() {
+    LinkPair pair = secured();
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    pair.east.createTopic("payroll", 1, Map.of());
+    pair.east.createTopic("payslips", 1, Map.of());
+    pair.west.createTopic("payroll", 1, Map.of());
+    grant(pair.west, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.ALTER);
+    grant(pair.west, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    for (String topic : List.of("payroll", "payslips")) {
+      addAcl(pair.west, USER, ResourceType.TOPIC, topic, AclOperation.ALL, AclPermissionType.DENY);
+    }
+    assertThatThrownBy(
+            () -> readAsUser(pair, LinkOperations.CREATE, LinkSpec.of("dr", "east", List.of())))
+        .hasMessageContaining("requires READ");
+    assertThat(
+            readAsUser(pair, LinkOperations.CREATE, LinkSpec.of("dr", "east", List.of("ord*")))
+                .topics())
+        .containsExactly("orders");
+
+    create(pair, "topics_include=*&topics_include=payslips");
+    pair.runSeconds(3);
+    assertThat(pair.status(pair.west).toString()).contains("payroll", "payslips");
+    assertThat(
+            readAsUser(pair, LinkOperations.STATUS, new LinkOperations.LinkQuery(null)).toString())
+        .contains("orders")
+        .doesNotContain("pay");
+    assertThat(readAsUser(pair, LinkOperations.PROMOTE, LINK).toString())
+        .contains("orders")
+        .doesNotContain("pay");
+  }
+
+  private static <Q, R> R readAsUser(LinkPair pair, Operation<Q, R> operation, Q request) {
+    var machine = pair.clusters.world.node(SimulatedCluster.CLIENTS);
+    var client =
+        ClusterClient.signedIn(
+            machine, machine.loops().getFirst(), USER, List.of("west1:" + SignIn.PORT));
+    List<ApiMessage> responses = new ArrayList<>();
+    client
+        .loop()
+        .execute(() ->
+            client.toAny(
+                ApiKeys.DESCRIBE_CONFIGS, KafkaTransport.read(operation, request), responses::add));
+    pair.await(() -> !responses.isEmpty());
+    return KafkaTransport.response(operation, (DescribeConfigsResponseData) responses.getFirst());
   }
 
   private static LinkPair secured() {
