@@ -63,6 +63,15 @@ public final class QueueHealth {
 
   public static Optional<Problem> problem(SharePartitionStatus status) {
     String group = "share group " + RequestParser.quote(status.group());
+    if (status.failure().equals(SharePartitionStatus.BEYOND_LOG_END)) {
+      return Optional.of(
+          Problem.of(
+                  ProblemKind.SHARE_BEYOND_LOG_END,
+                  group + ": " + status.failure(),
+                  "Stop its members, then: millrace group reset-offsets GROUP")
+              .on(List.of(status.id()))
+              .inGroup(status.group()));
+    }
     if (!status.failure().isEmpty()) {
       return Optional.of(
           Problem.of(

@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 /// @param backoff the records that wait for their retry back-off
 /// @param pendingDeadLetters the records whose dead letter is not stored yet
 /// @param windowFull whether the window prevents the delivery of further records
-/// @param failure why state or dead letters cannot be stored, or empty
+/// @param failure why state or dead letters cannot be stored, [#BEYOND_LOG_END], or empty
 public record SharePartitionStatus(
     String group,
     String topic,
@@ -50,6 +50,10 @@ public record SharePartitionStatus(
           Request.class,
           new TypeReference<>() {},
           null);
+
+  /// The [#failure] after a log has lost delivered records, or after a reset to a future offset.
+  public static final String BEYOND_LOG_END =
+      "its position is beyond the log end, so it skips new records";
 
   public record Request(@JsonPropertyDescription("Default: all groups.") List<String> group) {}
 

@@ -37,6 +37,8 @@ final class WindowStatus {
         ranges.count(RecordState.ARCHIVING),
         window.room() <= 0 && end > ranges.end(),
         window.totals(),
-        failure);
+        failure.isEmpty() && ranges.end() > partition.logEndOffset()
+            ? SharePartitionStatus.BEYOND_LOG_END
+            : failure);
   }
 }

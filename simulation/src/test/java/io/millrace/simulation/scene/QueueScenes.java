@@ -148,6 +148,16 @@ public final class QueueScenes {
     assertThat(member.fetch(100)).containsExactly(0L);
   }
 
+  public static void aPositionBeyondTheLogEndIsReported() {
+    QueueStage queue = new QueueStage().produce(2);
+    queue.reset(5);
+    assertThat(queue.member("a").fetch(2)).isEmpty();
+    assertThat(queue.health()).contains("share_beyond_log_end");
+    queue.reset(2);
+    assertThat(queue.member("b").fetch(2)).isEmpty();
+    assertThat(queue.health()).doesNotContain("share_beyond_log_end");
+  }
+
   public static void aResetReachesALeaderWithAnOpenSession() {
     QueueStage queue = new QueueStage().produce(2);
     var member = queue.member("a");
