@@ -30,6 +30,7 @@ import io.millrace.server.hot.HotPartitions;
 import io.millrace.server.management.AccessCheck;
 import io.millrace.server.management.AuditReports;
 import io.millrace.server.management.ConnectReports;
+import io.millrace.server.management.DeadLetterSourceCheck;
 import io.millrace.server.management.DirectoryProbe;
 import io.millrace.server.management.GroupReports;
 import io.millrace.server.management.HealthService;
@@ -170,7 +171,12 @@ final class ManagementAssembly {
   /// log a management change as a change of topic settings.
   ApiTable around(ApiTable table) {
     var aliases = new LegacyAliases(dispatcher, nodeId);
+    BrokerFanOut coordinators = fanOut(REPORT_TIMEOUT_MS);
     return table
+        .around(
+            Set.of(ApiKeys.ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS),
+            regular ->
+                new DeadLetterSourceCheck(regular, access.authorization(), coordinators, image))
         .around(
             Set.of(ApiKeys.DESCRIBE_CONFIGS),
             regular -> new ReadAdapter(regular, dispatcher, aliases::resolve))

@@ -13,6 +13,7 @@ import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.ClusterView;
+import io.millrace.server.api.controller.DeadLetterAuthorization;
 import io.millrace.server.api.data.ClusterTopics;
 import io.millrace.server.api.data.ShareFetchHandlers;
 import io.millrace.server.config.ConfigView;
@@ -186,6 +187,8 @@ final class ShareAssembly implements FeatureInstance {
                     defaults,
                     deadLettersSupported),
             this::createTopic,
+            (image, group, source) ->
+                new DeadLetterAuthorization(authorization, image).allowsLetters(group, source),
             ShareLimits.of(defaults.shareGroupMaxShareSessions(), world.memory().heapBytes()));
     handlers =
         new ShareFetchHandlers(

@@ -34,7 +34,13 @@ public record ShareContext(
     Supplier<AbstractConfig> config,
     Function<String, ShareSettings> settings,
     Consumer<CreateTopicsRequestData.CreatableTopic> createTopic,
+    LetterAuthorizer letterAuthorizer,
     ShareLimits limits) {
+  /// Decides whether a group may write dead letters for the records of a topic.
+  @FunctionalInterface
+  public interface LetterAuthorizer {
+    boolean allows(MetadataImage image, String group, String source);
+  }
 
   /// The partition if this broker leads it, otherwise null.
   public @Nullable Partition leader(Uuid topicId, int index) {

@@ -51,12 +51,18 @@ final class ManagedNode implements AutoCloseable {
   final int port;
 
   private final Path dir;
+  private final Map<String, String> overrides;
   private final Node node;
   private final WebConsole console;
   private final WebConsole.Token token = WebConsole.Token.of(new KafkaPrincipal("User", "root"));
   private final HttpClient http = HttpClient.newHttpClient();
 
   ManagedNode(Path dir) throws Exception {
+    this(dir, Map.of());
+  }
+
+  ManagedNode(Path dir, Map<String, String> overrides) throws Exception {
+    this.overrides = overrides;
     this.dir = dir;
     node =
         start(
@@ -105,6 +111,7 @@ final class ManagedNode implements AutoCloseable {
     settings.put("group.streams.max.session.timeout.ms", "600000");
     settings.put("authorizer.class.name", StandardAuthorizer.class.getName());
     settings.put("super.users", "User:ANONYMOUS;User:root");
+    settings.putAll(overrides);
     var format = new FormatOptions(new Uuid(17, 1).toString(), null, false, Map.of(), null);
     Node started = Node.start(NodeConfig.parse(settings), format, List.of());
     assertThat(assertTimeoutPreemptively(TIMEOUT, () -> started.awaitReady())).isTrue();
@@ -113,6 +120,10 @@ final class ManagedNode implements AutoCloseable {
 
   Map<String, Object> connection() {
     return new HashMap<>(Map.of("bootstrap.servers", "127.0.0.1:" + port));
+  }
+
+  int port(String listener) {
+    return node.ports().get(new ListenerName(listener));
   }
 
   MetadataImage image() {

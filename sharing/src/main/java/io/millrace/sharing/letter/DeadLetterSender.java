@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.codec.BatchLimits;
+import io.millrace.metadata.config.DeadLetterSettings;
+import io.millrace.metadata.config.QueueSettings;
 import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -105,6 +108,7 @@ public final class DeadLetterSender {
 
   private CompletableFuture<Long> write(Letters letters) {
     MetadataImage image = context.image().get();
+    authorize(letters, image);
     TopicImage topic = target(letters, image);
     Map<String, String> config =
         image
@@ -128,6 +132,24 @@ public final class DeadLetterSender {
                       return batch.lastOffset();
                     }),
             loop);
+  }
+
+  private void authorize(Letters letters, MetadataImage image) {
+    ShareSettings settings = letters.settings();
+    UnaryOperator<String> stored = key -> DeadLetterSettings.value(image, letters.group(), key);
+    // The settings are cached, and the image has only the authors of its own settings.
+    if (!settings.deadLetterTopic().equals(stored.apply(DeadLetterSettings.TOPIC))
+        || settings.copyRecord()
+            != Boolean.parseBoolean(stored.apply(DeadLetterSettings.COPY_RECORD))
+        || settings.queue().copyHeaders()
+            != Boolean.parseBoolean(stored.apply(QueueSettings.COPY_HEADERS))) {
+      throw new ApiException("the group's settings are changing");
+    }
+    if (!context.letterAuthorizer().allows(image, letters.group(), letters.source().id().topic())) {
+      throw new ApiException(
+          "the user that set them up lacks READ on the source or WRITE on the destination."
+              + " Grant both, or set the group's errors.deadletterqueue settings again as a user that has them");
+    }
   }
 
   private TopicImage target(Letters letters, MetadataImage image) {

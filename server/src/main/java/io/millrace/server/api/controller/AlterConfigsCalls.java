@@ -1,5 +1,6 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authorization;
@@ -26,16 +27,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.controller.Controller;
+import org.apache.kafka.controller.DeadLetterRecords;
 import org.apache.kafka.controller.LinkRecords;
-import org.apache.kafka.coordinator.group.GroupConfig;
+import org.apache.kafka.controller.QuorumController;
 import org.jspecify.annotations.Nullable;
 
 /// AlterConfigs and IncrementalAlterConfigs at the controller: each resource once, and only for
 /// those who may. The controller's own validator has the last word on the values.
 final class AlterConfigsCalls {
-
-  private static final String DEAD_LETTER_TOPIC =
-      GroupConfig.ERRORS_DEADLETTERQUEUE_TOPIC_NAME_CONFIG;
 
   private final Controller controller;
   private final ControllerContexts contexts;
@@ -78,12 +77,12 @@ final class AlterConfigsCalls {
       refused.put(resource, error);
     }
 
-    /// @param deadLetterTopic the topic that a change names for dead letters, if any
-    void removeUnauthorized(Request request, Function<C, @Nullable String> deadLetterTopic) {
+    /// @param values the settings that a change assigns
+    void removeUnauthorized(Request request, Function<C, Map<String, String>> values) {
       refuseIf((resource, change) -> {
         ApiError error = authorize(request, resource);
         return error.isSuccess() && resource.type() == ConfigResource.Type.GROUP
-            ? authorizeDeadLetters(request, deadLetterTopic.apply(change))
+            ? deadLetters().checkChange(request.caller(), resource.name(), values.apply(change))
             : error;
       });
     }
@@ -123,15 +122,18 @@ final class AlterConfigsCalls {
           resource.configs().forEach(config -> values.put(config.name(), config.value()));
           changes.add(new ConfigResource(type, resource.resourceName()), values);
         });
-    changes.removeUnauthorized(request, values -> values.get(DEAD_LETTER_TOPIC));
+    changes.removeUnauthorized(request, values -> values);
     changes.refuseIf(mirrors::checkReplacement);
-    return controller
-        .legacyAlterConfigs(contexts.of(request), changes.accepted, body.validateOnly(), forwarded)
-        .thenApply(results -> {
-          changes.refused.forEach((r, e) -> response.responses().add(answer(r, e)));
-          results.forEach((r, e) -> response.responses().add(answer(r, e)));
-          return response;
-        });
+    var decided =
+        !body.validateOnly() && namesDeadLetters(changes.accepted)
+            ? withAuthor(request).replace(changes.accepted, forwarded)
+            : controller.legacyAlterConfigs(
+                contexts.of(request), changes.accepted, body.validateOnly(), forwarded);
+    return decided.thenApply(results -> {
+      changes.refused.forEach((r, e) -> response.responses().add(answer(r, e)));
+      results.forEach((r, e) -> response.responses().add(answer(r, e)));
+      return response;
+    });
   }
 
   CompletionStage<? extends ApiMessage> alterIncrementally(
@@ -175,26 +177,20 @@ final class AlterConfigsCalls {
             }
           }
         });
-    changes.removeUnauthorized(
-        request,
-        operations -> {
-          var operation = operations.get(DEAD_LETTER_TOPIC);
-          return operation == null || operation.getKey() == AlterConfigOp.OpType.DELETE
-              ? null
-              : operation.getValue();
-        });
+    changes.removeUnauthorized(request, AlterConfigsCalls::assignedValues);
     changes.refuseIf(mirrors::checkOperations);
-    return controller
-        .incrementalAlterConfigs(
-            contexts.of(request), changes.accepted, body.validateOnly(), forwarded)
-        .thenApply(results -> {
-          changes.refused.forEach(
-              (r, e) -> response.responses().add(incremental(r.type().id(), r.name(), e)));
-          results.forEach(
-              (r, e) -> response.responses().add(incremental(r.type().id(), r.name(), e)));
-          response.responses().addAll(ofLoggers);
-          return response;
-        });
+    var decided =
+        !body.validateOnly() && namesDeadLetters(changes.accepted)
+            ? withAuthor(request).alter(changes.accepted, forwarded)
+            : controller.incrementalAlterConfigs(
+                contexts.of(request), changes.accepted, body.validateOnly(), forwarded);
+    return decided.thenApply(results -> {
+      changes.refused.forEach(
+          (r, e) -> response.responses().add(incremental(r.type().id(), r.name(), e)));
+      results.forEach((r, e) -> response.responses().add(incremental(r.type().id(), r.name(), e)));
+      response.responses().addAll(ofLoggers);
+      return response;
+    });
   }
 
   private static Map<String, Map.Entry<AlterConfigOp.OpType, String>> operations(
@@ -235,16 +231,28 @@ final class AlterConfigsCalls {
     };
   }
 
-  /// The broker writes dead letters with its own identity, so the caller's right is checked here.
-  private ApiError authorizeDeadLetters(Request request, @Nullable String topic) {
-    return topic == null
-            || topic.isBlank()
-            || authorization.allows(
-                request.caller(), AclOperation.WRITE, ResourceType.TOPIC, topic.trim())
-        ? ApiError.NONE
-        : new ApiError(
-            Errors.TOPIC_AUTHORIZATION_FAILED,
-            "Setting a dead-letter topic requires WRITE on that topic.");
+  private static Map<String, String> assignedValues(
+      Map<String, Map.Entry<AlterConfigOp.OpType, String>> operations) {
+    Map<String, String> values = new LinkedHashMap<>();
+    operations.forEach((key, it) ->
+        values.put(key, it.getKey() == AlterConfigOp.OpType.DELETE ? "" : it.getValue()));
+    return values;
+  }
+
+  private static boolean namesDeadLetters(Map<ConfigResource, ? extends Map<String, ?>> changes) {
+    return changes.values().stream()
+        .anyMatch(settings -> DeadLetterSettings.KEYS.stream().anyMatch(settings::containsKey));
+  }
+
+  private DeadLetterRecords withAuthor(Request request) {
+    return new DeadLetterRecords(
+        (QuorumController) controller,
+        contexts.of(request),
+        deadLetters().author(request.caller()));
+  }
+
+  private DeadLetterAuthorization deadLetters() {
+    return new DeadLetterAuthorization(authorization, mirrors.images().get());
   }
 
   private static ApiError unknownType(byte type) {

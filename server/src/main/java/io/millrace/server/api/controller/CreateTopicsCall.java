@@ -8,6 +8,7 @@ import io.millrace.security.Authorization.Refusal;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.internals.Topic;
@@ -107,6 +108,13 @@ final class CreateTopicsCall implements ControllerCall<CreateTopicsRequestData> 
       var setting = settings.find(TopicOrigin.KEY);
       if (setting != null) {
         authorization.requireOnCluster(request.caller(), AclOperation.ALTER);
+        String topic = body.topics().iterator().next().name();
+        if (!Stream.of(AclOperation.READ, AclOperation.WRITE)
+            .allMatch(
+                it -> authorization.allows(request.caller(), it, ResourceType.TOPIC, topic))) {
+          throw Errors.TOPIC_AUTHORIZATION_FAILED.exception(
+              "Restoring a topic requires READ and WRITE on it.");
+        }
         TopicOrigin origin = TopicOrigin.parse(String.valueOf(setting.value()));
         settings.remove(setting);
         return RestoredTopics.create(

@@ -1,0 +1,51 @@
+package io.millrace.metadata.config;
+
+import io.millrace.metadata.link.LinkStore;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.coordinator.group.GroupConfig;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+
+/// The group settings that make a broker copy data into a dead-letter topic. The metadata log
+/// stores the *author* of each: the user that has set it, unless that user may access all topics.
+public final class DeadLetterSettings {
+  public static final String TOPIC = GroupConfig.ERRORS_DEADLETTERQUEUE_TOPIC_NAME_CONFIG;
+  public static final String COPY_RECORD = "errors.deadletterqueue.copy.record.enable";
+  public static final List<String> KEYS = List.of(TOPIC, COPY_RECORD, QueueSettings.COPY_HEADERS);
+
+  /// A table of the [LinkStore]. Kafka would reject an unknown key among the group's settings.
+  public static final String AUTHORS_TABLE = "dead-letter-authors";
+
+  private DeadLetterSettings() {}
+
+  public static boolean enablesCopy(String key, @Nullable String value) {
+    return value != null
+        && KEYS.contains(key)
+        && (key.equals(TOPIC) ? !value.trim().isEmpty() : Boolean.parseBoolean(value.trim()));
+  }
+
+  /// Empty if the group does not have the setting.
+  public static String value(MetadataImage image, String group, String key) {
+    return image
+        .configs()
+        .configMapForResource(new ConfigResource(ConfigResource.Type.GROUP, group))
+        .getOrDefault(key, "")
+        .trim();
+  }
+
+  public static String authorKey(String group, String key) {
+    return key + " " + group;
+  }
+
+  /// The authors of the settings that are in effect.
+  public static List<String> authors(MetadataImage image, String group) {
+    return KEYS.stream()
+        .filter(key -> enablesCopy(key, value(image, group, key)))
+        .map(key -> LinkStore.get(image, AUTHORS_TABLE, authorKey(group, key)))
+        .filter(Objects::nonNull)
+        .distinct()
+        .toList();
+  }
+}
