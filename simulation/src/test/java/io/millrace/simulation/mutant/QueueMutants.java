@@ -100,6 +100,10 @@ final class QueueMutants {
             "aStartOffsetBeyondTheEndHasNoLag",
             in("coordination.share.ShareLag", "clamp").doesNotCall("forEach")),
         scene(
+            "hides a position beyond the log end",
+            "aPositionBeyondTheLogEndIsReported",
+            in("sharing.partition.WindowStatus", "of").takes("logEndOffset", Long.MAX_VALUE)),
+        scene(
             "accepts any dead-letter topic",
             "anIllegalDeadLetterTopicIsRefused",
             in("metadata.controller.ConfigurationRules", "checkDeadLetterTopic").isEmpty()),
