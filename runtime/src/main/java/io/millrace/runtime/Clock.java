@@ -3,8 +3,23 @@ package io.millrace.runtime;
 /// Time, read-only. Thread-safe.
 public interface Clock {
 
+  /// Stands for a time that is not verified. No stored timestamp is older than it.
+  long UNVERIFIED = 0;
+
   /// Milliseconds since 1970-01-01 UTC; may jump in either direction.
   long wallMs();
+
+  /// Like [#wallMs], but follows a jump only once it is accepted. [#UNVERIFIED] until the clock has
+  /// been compared with those of other nodes.
+  default long acceptedMs() {
+    return wallMs();
+  }
+
+  /// The time to use for every decision that deletes data by its age. [#UNVERIFIED] while the wall
+  /// clock is in doubt, so that nothing expires.
+  default long expiryMs() {
+    return wallMs();
+  }
 
   /// Nanoseconds from an arbitrary origin; never goes back. Deadlines are computed from this one.
   long nanos();

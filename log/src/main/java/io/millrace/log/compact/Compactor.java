@@ -3,20 +3,21 @@ package io.millrace.log.compact;
 import io.millrace.log.CompactionRange;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
-import java.util.Set;
-import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compacts the logs of a node, one at a time: always the one with the largest share of what was
-/// never compacted, from `min.cleanable.dirty.ratio` on, or with a record that has waited for
-/// `max.compaction.lag.ms`.
+/// Compacts the logs of a node, one at a time, in rounds. A round takes every log that has reached
+/// `min.cleanable.dirty.ratio` or `max.compaction.lag.ms`, the most urgent first. Only a round
+/// without progress is followed by a pause, so a log that cannot be compacted neither blocks the
+/// others nor is retried in a busy loop.
 ///
 /// Timed on one loop, done on workers, a piece at a time.
 public final class Compactor {
@@ -31,9 +32,11 @@ public final class Compactor {
   private final KeyTables tables;
   private final CompactorFigures figures = new CompactorFigures();
 
-  /// Had their turn while others wait for theirs: one that cannot be compacted holds up nobody. On
-  /// workers, one at a time.
-  private final Set<TopicPartition> served = new HashSet<>();
+  private record Due(OwnedLog log, double urgency) {}
+
+  // The current round. On workers, one at a time.
+  private Iterator<Due> round = Collections.emptyIterator();
+  private boolean progressed;
 
   private volatile boolean stopped;
 
@@ -70,7 +73,7 @@ public final class Compactor {
   }
 
   private void lookIn(EventLoop loop, long ms) {
-    loop.schedule(ms * 1_000_000L, () -> onWorker(() -> look(loop)));
+    loop.schedule(ms * 1_000_000L, () -> onWorker(() -> beginRound(loop)));
   }
 
   private void onWorker(Runnable step) {
@@ -79,32 +82,31 @@ public final class Compactor {
     }
   }
 
-  private void look(EventLoop loop) {
-    OwnedLog worst = worst();
-    if (worst == null && !served.isEmpty()) {
-      served.clear();
-      worst = worst();
-    }
-    if (worst == null) {
-      loop.execute(() -> lookIn(loop, settings.backoffMs()));
-    } else {
-      served.add(worst.hosted().partition());
-      LogCompaction next = new LogCompaction(worst, host, world.clock().wallMs(), tables);
-      proceed(loop, worst, next);
-    }
+  private void beginRound(EventLoop loop) {
+    progressed = false;
+    round =
+        host.logs().stream()
+            .map(log -> new Due(log, urgency(log)))
+            .filter(due -> due.urgency > 0)
+            .sorted(Comparator.comparingDouble(Due::urgency).reversed())
+            .toList()
+            .iterator();
+    compactNext(loop);
   }
 
-  private @Nullable OwnedLog worst() {
-    OwnedLog worst = null;
-    double highest = 0;
-    for (OwnedLog log : host.logs()) {
-      double ratio = served.contains(log.hosted().partition()) ? 0 : urgency(log);
-      if (ratio > highest) {
-        highest = ratio;
-        worst = log;
+  private void compactNext(EventLoop loop) {
+    // Compaction expires tombstones and stores their deadlines.
+    long nowMs = world.clock().expiryMs();
+    while (nowMs != Clock.UNVERIFIED && round.hasNext()) {
+      OwnedLog log = round.next().log;
+      // Its settings may have changed during the round.
+      if (urgency(log) > 0) {
+        proceed(loop, log, new LogCompaction(log, host, nowMs, tables));
+        return;
       }
     }
-    return worst;
+    long pauseMs = progressed ? 0 : settings.backoffMs();
+    loop.execute(() -> lookIn(loop, pauseMs));
   }
 
   /// 0 where there is nothing to do yet; what is overdue comes first.
@@ -135,18 +137,15 @@ public final class Compactor {
     } catch (RuntimeException e) {
       LOG.error("{} cannot be compacted", target.hosted().partition(), e);
     }
-    boolean over = read < 0;
-    if (over) {
+    if (read < 0) {
       figures.onLog();
+      progressed |= compaction.hasProgressed();
+      loop.execute(() -> onWorker(() -> compactNext(loop)));
     } else {
       figures.onRead(read);
+      long pauseNanos = (long) (read * 1e9 / settings.bytesPerSecond());
+      loop.execute(() -> resume(loop, target, compaction, pauseNanos));
     }
-    long pauseNanos = over ? 0 : (long) (read * 1e9 / settings.bytesPerSecond());
-    Runnable next =
-        over
-            ? () -> lookIn(loop, settings.backoffMs())
-            : () -> resume(loop, target, compaction, pauseNanos);
-    loop.execute(next);
   }
 
   private void resume(EventLoop loop, OwnedLog target, LogCompaction compaction, long pauseNanos) {
