@@ -88,7 +88,7 @@ public final class ShardHosting {
     return loops.loopOf(shard);
   }
 
-  /// The leader epoch in which a shard writes, -1 while it does not. To be called on its loop.
+  /// The leader epoch in which a shard writes, -1 while it does not. Any thread.
   public int leaderEpoch(TopicPartition shard) {
     return writer.leaderEpoch(shard);
   }

@@ -99,7 +99,9 @@ final class MarkerSender {
   void tell(Ending ending) {
     Work work = new Work(ending);
     Work before = works.get(ending.transactionalId());
-    if (before != null && before.marker().equals(work.marker())) {
+    if (before != null
+        && before.marker().equals(work.marker())
+        && before.ending.transaction().isSameDecision(ending.transaction())) {
       return;
     }
     works.put(ending.transactionalId(), work);
@@ -142,6 +144,11 @@ final class MarkerSender {
           }
           return gone;
         });
+  }
+
+  /// False once the transaction is complete, or its shard was unloaded.
+  boolean isPending(Ending ending) {
+    return works.get(ending.transactionalId()) instanceof Work work && work.ending.equals(ending);
   }
 
   /// It is written and committed that the transaction is complete.

@@ -9,6 +9,9 @@ interface ShardSurroundings {
   /// Wall-clock time, which never goes back.
   long nowMs();
 
+  /// See [io.millrace.runtime.Clock#expiryMs].
+  long expiryMs();
+
   /// One that no producer of the cluster has had; −1 where none is at hand yet.
   long nextProducerId();
 

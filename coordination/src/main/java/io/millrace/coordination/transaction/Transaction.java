@@ -69,6 +69,15 @@ final class Transaction {
             .setTransactionLastUpdateTimestampMs(nowMs));
   }
 
+  /// Before KIP-890, a producer's transactions share an epoch, so only their times tell them apart.
+  boolean isSameDecision(Transaction other) {
+    return state() == other.state()
+        && producerId() == other.producerId()
+        && epoch() == other.epoch()
+        && startMs() == other.startMs()
+        && updatedMs() == other.updatedMs();
+  }
+
   TransactionState state() {
     return TransactionState.fromId(value.transactionStatus());
   }

@@ -10,6 +10,7 @@ import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.region.RegionRoutes;
 import io.millrace.replication.region.RoutedConnections;
+import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.time.Duration;
@@ -73,6 +74,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   private final TransactionStateManagerConfig config;
   private final TransactionLogConfig logConfig;
+  private final Clock clock;
   private final ShardHosting hosting;
   private final ShardLeadership leadership;
   private final LongSupplier producerIds;
@@ -107,6 +109,7 @@ public final class TransactionCoordinator implements AutoCloseable {
       MarkerWriter local) {
     this.config = new TransactionStateManagerConfig(config);
     this.logConfig = new TransactionLogConfig(config);
+    this.clock = world.clock();
     this.hosting = new ShardHosting(world, shardLoops, logs);
     this.leadership = new ShardLeadership(Topic.TRANSACTION_STATE_TOPIC_NAME, nodeId);
     this.producerIds = producerIds;
@@ -139,6 +142,11 @@ public final class TransactionCoordinator implements AutoCloseable {
     @Override
     public long nowMs() {
       return hosting.time().milliseconds();
+    }
+
+    @Override
+    public long expiryMs() {
+      return clock.expiryMs();
     }
 
     @Override
@@ -230,10 +238,9 @@ public final class TransactionCoordinator implements AutoCloseable {
         .scheduleWriteOperation(name, shard, operation)
         .handle((decision, failure) -> {
           if (failure != null) {
-            if (Errors.forException(failure) == Errors.REQUEST_TIMED_OUT) {
-              // It is written, and may be committed yet, when nobody waits for it any more.
-              loop.execute(() -> resumeLater(shard));
-            }
+            // A failed write may still be committed. A `resume` writes nothing, but fails together
+            // with the batch of other operations that it waits for.
+            loop.execute(() -> resumeLater(shard));
             return CoordinatorOperationExceptionHelper.handleOperationException(
                 name, shard, failure, refusal, LOG);
           }
@@ -256,7 +263,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   }
 
   private void resumeLater(TopicPartition shard) {
-    if (serving && resuming.add(shard)) {
+    if (serving && hosting.leaderEpoch(shard) >= 0 && resuming.add(shard)) {
       loop.schedule(
           RESUME_NANOS,
           () -> {
@@ -392,10 +399,17 @@ public final class TransactionCoordinator implements AutoCloseable {
                   hosting.time().milliseconds() - ending.transaction().updatedMs());
             }
             loop.execute(() -> markers.forget(ending));
-          } else if (error != Errors.NOT_COORDINATOR && serving) {
-            loop.schedule(RETRY_NANOS, () -> complete(ending));
+          } else {
+            loop.schedule(RETRY_NANOS, () -> retryCompletion(ending));
           }
         });
+  }
+
+  /// Even after NOT_COORDINATOR, which a full disk causes while the shard stays here.
+  private void retryCompletion(Ending ending) {
+    if (serving && markers.isPending(ending)) {
+      complete(ending);
+    }
   }
 
   private void abortTimedOut() {
@@ -421,14 +435,7 @@ public final class TransactionCoordinator implements AutoCloseable {
       new TreeMap<>(topic.partitions())
           .forEach((partition, registration) -> {
             if (registration.leader == leadership.nodeId()) {
-              TopicPartition shard = shard(partition);
-              decide(name, shard, operation, (error, _) -> error)
-                  .thenAccept(error -> {
-                    if (error != Errors.NONE) {
-                      // Some of it may have been written.
-                      loop.execute(() -> resumeLater(shard));
-                    }
-                  });
+              decide(name, shard(partition), operation, (error, _) -> error);
             }
           });
     }

@@ -30,6 +30,8 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   /// @param endings decided with it: their partitions are to be told once it is committed
   record Decision<T>(T answer, List<Ending> endings) {}
 
+  private static final long MAX_START_AHEAD_MS = 3_600_000;
+
   private final TopicPartition shard;
   private final ShardSurroundings surroundings;
   private final TimelineHashMap<String, Transaction> transactions;
@@ -312,11 +314,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   /// All partitions have their markers.
   CoordinatorResult<Decision<Errors>, CoordinatorRecord> complete(Ending ending) {
     Transaction known = find(ending.transactionalId());
-    Transaction ended = ending.transaction();
-    return known == null
-            || !known.isEnding()
-            || known.producerId() != ended.producerId()
-            || known.epoch() != ended.epoch()
+    return known == null || !known.isSameDecision(ending.transaction())
         ? answer(Errors.NONE)
         : write(ending.transactionalId(), known.complete(surroundings.nowMs()), Errors.NONE);
   }
@@ -340,8 +338,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     List<CoordinatorRecord> records = new ArrayList<>();
     List<Ending> endings = new ArrayList<>();
     transactions.forEach((id, transaction) -> {
-      if (transaction.state() == TransactionState.ONGOING
-          && transaction.startMs() + transaction.timeoutMs() < nowMs) {
+      if (transaction.state() == TransactionState.ONGOING && isTimedOut(transaction, nowMs)) {
         Transaction fenced = fence(transaction);
         if (fenced != null) {
           records.add(fenced.record(id, surroundings.valueVersion()));
@@ -353,9 +350,14 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         records, new Decision<>(Errors.NONE, endings), null, true, false);
   }
 
+  /// A start far in the future comes from a wrong clock, and would block readers until then.
+  private static boolean isTimedOut(Transaction open, long nowMs) {
+    return open.startMs() + open.timeoutMs() < nowMs || open.startMs() - nowMs > MAX_START_AHEAD_MS;
+  }
+
   /// Forgets ids that nobody has used for `transactional.id.expiration.ms`.
   CoordinatorResult<Decision<Errors>, CoordinatorRecord> removeExpired(long expirationMs) {
-    long before = surroundings.nowMs() - expirationMs;
+    long before = surroundings.expiryMs() - expirationMs;
     List<CoordinatorRecord> records = new ArrayList<>();
     transactions.forEach((id, transaction) -> {
       if (transaction.state().isExpirationAllowed() && transaction.updatedMs() <= before) {
