@@ -141,6 +141,18 @@ final class ReplayTest {
     assertThat(client.committed(group)).isEqualTo(Map.of(0, 1L));
   }
 
+  @Test
+  void aRecordThatCannotBeDecodedHoldsTheLoadUp() {
+    SimpleRecord intact = commit(group, 0, 1);
+    log.store(plain(intact, new SimpleRecord(1, intact.key(), ByteBuffer.allocate(3))));
+    log.store(plain(commit(group, 1, 2)));
+    cluster.start().advance(60_000);
+    assertThat(commitNow()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    log.deleteUpTo(2);
+    cluster.advance(6_000);
+    assertThat(client.committed(group)).isEqualTo(Map.of(1, 2L));
+  }
+
   /// Whoever can repair it may be away for hours.
   @Test
   void aCorruptBatchHoldsTheLoadUpUntilItIsRepaired() {

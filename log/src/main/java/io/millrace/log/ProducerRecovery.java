@@ -97,7 +97,7 @@ final class ProducerRecovery {
       if (log.producers.restore(
           log.snapshots.read(offset),
           offset,
-          log.nowMs(),
+          log.environment.world().clock().expiryMs(),
           log.environment.producerExpirationMs())) {
         return;
       }

@@ -45,7 +45,7 @@ final class ProducerRepair {
     this.endOffset = endOffset;
     this.logStartOffset = log.logStartOffset;
     this.firstOffset = log.segments.first().baseOffset();
-    this.nowMs = log.nowMs();
+    this.nowMs = log.environment.world().clock().expiryMs();
     this.snapshots = List.copyOf(log.snapshots.offsets().headSet(endOffset, true));
     for (int i = 0; i < log.segments.count(); i++) {
       long end = log.segments.endOffset(i, log.nextOffset);

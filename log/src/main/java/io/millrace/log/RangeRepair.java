@@ -3,10 +3,12 @@ package io.millrace.log;
 import io.millrace.log.Compactable.Workshop;
 import io.millrace.log.append.BatchFraming;
 import io.millrace.log.format.BatchHeader;
+import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.RangeFit;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentSearch;
 import io.millrace.log.segment.StoredIndexes;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.runtime.DiskFile;
@@ -271,5 +273,29 @@ public final class RangeRepair {
     if (log.integrity == Integrity.DAMAGED) {
       log.environment.reports().mended(log.dir);
     }
+  }
+
+  /// Marks a batch as corrupt although its checksum is valid. Reads batch headers.
+  ///
+  /// @return null if no batch has this base offset
+  public @Nullable CorruptRange noteBatch(long baseOffset) throws IOException {
+    Segment segment = log.segments.get(Math.max(0, log.segments.floor(baseOffset)));
+    SegmentSearch.Found batch = segment.search().find(baseOffset);
+    if (batch == null) {
+      return null;
+    }
+    BatchScanner header = segment.scan(batch.position(), BatchHeader.SIZE, false);
+    return header.next() && header.baseOffset() == baseOffset
+        ? segment
+            .corruption()
+            .add(
+                new CorruptRange(
+                    segment.baseOffset(),
+                    baseOffset,
+                    header.lastOffset() + 1,
+                    batch.position(),
+                    batch.position() + batch.size(),
+                    false))
+        : null;
   }
 }

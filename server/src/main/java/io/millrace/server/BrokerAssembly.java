@@ -17,6 +17,7 @@ import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.ClientClusterView;
+import io.millrace.server.clock.ClockCheck;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleSettings;
@@ -53,6 +54,7 @@ final class BrokerAssembly {
   private final QuorumNode quorum;
   private final EventLoop dutyLoop;
   private final World world;
+  private final ClockCheck clocks;
   private final BiConsumer<String, Throwable> onFault;
   private final Partitions partitions;
   private final Coordinators coordinators;
@@ -80,6 +82,7 @@ final class BrokerAssembly {
       Authorization authorization,
       List<FeatureInstance> extensions,
       UserRequests local,
+      ClockCheck clocks,
       EventLoop dutyLoop,
       BiConsumer<String, Throwable> onFault,
       Runnable onServing) {
@@ -87,6 +90,7 @@ final class BrokerAssembly {
     this.quorum = quorum;
     this.dutyLoop = dutyLoop;
     this.world = world;
+    this.clocks = clocks;
     this.onFault = onFault;
     int nodeId = configs.node().nodeId();
     ControllerReports reports =
@@ -204,13 +208,19 @@ final class BrokerAssembly {
     return features;
   }
 
+  ClockCheck clocks() {
+    return clocks;
+  }
+
   Coordinators coordinators() {
     return coordinators;
   }
 
   /// Before the quorum is started.
   void begin() {
-    quorum.lifecycle().whenCaughtUp(() -> dutyLoop.execute(this::onCaughtUp));
+    quorum
+        .lifecycle()
+        .whenCaughtUp(() -> clocks.afterFirstRound(() -> dutyLoop.execute(this::onCaughtUp)));
     hot.start();
     features.forEach(FeatureInstance::start);
     quorum.lifecycle().onRegistration(() -> world.workers().execute(this::noteRegistration));

@@ -1,8 +1,9 @@
 package io.millrace.server;
 
+import io.millrace.admin.report.UnreadableShard;
 import io.millrace.coordination.group.GroupCoordinatorHost;
-import io.millrace.coordination.log.CoordinatorLogs;
 import io.millrace.coordination.log.PartitionLogs;
+import io.millrace.coordination.log.SkippedBatches;
 import io.millrace.coordination.share.GroupStatePersister;
 import io.millrace.coordination.share.LatestOffsets;
 import io.millrace.coordination.share.ShareCoordinatorHost;
@@ -21,9 +22,11 @@ import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.transaction.TransactionRelay;
 import io.millrace.server.config.ConfigView;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +45,8 @@ record Coordinators(
     CoordinatorVerifier verifier,
     ShareCoordinatorHost shares,
     GroupStatePersister shareState,
-    TransactionRelay relay) {
+    TransactionRelay relay,
+    PartitionLogs logs) {
 
   /// @param brokers the way to other brokers
   /// @param image that clients are shown
@@ -57,7 +61,12 @@ record Coordinators(
       LongSupplier producerIds,
       Authorization authorization) {
     int nodeId = configs.node().nodeId();
-    CoordinatorLogs logs = new PartitionLogs(partitions);
+    String key = UnreadableShard.SKIP_SETTING;
+    var skipped =
+        (List<?>)
+            ConfigDef.parseType(
+                key, configs.node().properties().getOrDefault(key, ""), ConfigDef.Type.LIST);
+    var logs = new PartitionLogs(partitions, SkippedBatches.parse(key, skipped));
     // Either needs the other one; nobody asks before both are there.
     AtomicReference<@Nullable CoordinatorVerifier> known = new AtomicReference<>();
     EventLoop loop = world.loops().getFirst();
@@ -104,7 +113,14 @@ record Coordinators(
     var relay =
         new TransactionRelay(
             nodeId, new RoutedConnections(relayed, loop, routes), loop, authorization);
-    return new Coordinators(groups, transactions, markers, verifier, shares, shareState, relay);
+    return new Coordinators(
+        groups, transactions, markers, verifier, shares, shareState, relay, logs);
+  }
+
+  List<UnreadableShard> unreadableShards() {
+    return logs.unreadableOffsets().entrySet().stream()
+        .map(it -> new UnreadableShard(it.getKey(), it.getValue()))
+        .toList();
   }
 
   void start(MetadataImage image) {

@@ -30,6 +30,7 @@ final class ImageRoute {
   static void lay(
       QuorumNode quorum,
       @Nullable ControllerFigures figures,
+      ImageListener clocks,
       ConfigView settings,
       ConnectionLimitsFollower limits,
       ImageListener quotas,
@@ -44,6 +45,8 @@ final class ImageRoute {
     if (figures != null) {
       quorum.addListener(figures);
     }
+    // Compares clocks while the logs load.
+    quorum.addListener(clocks);
     // Partitions and coordinators read their settings as this image has them.
     quorum.addListener(settings);
     // Quotas of IP addresses come on top of the limits that the settings name.

@@ -4,9 +4,11 @@ import io.millrace.admin.api.OpenApi;
 import io.millrace.admin.group.LagReport;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
+import io.millrace.admin.report.ClockStatus;
 import io.millrace.admin.report.ConnectReport;
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.admin.report.UnreadableShard;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.peer.ClusterPeers;
 import io.millrace.metadata.peer.Peers;
@@ -132,6 +134,8 @@ final class ManagementAssembly {
     registry.remote(BrokerReports.GROUPS);
     registry.remote(SharePartitionStatus.OPERATION);
     registry.remote(ShareLimitUsage.OPERATION);
+    registry.remote(ClockStatus.OPERATION);
+    registry.remote(UnreadableShard.OPERATION);
     Features.ALL.forEach(feature -> feature.registerRemoteOperations(registry));
     registry.remote(BrokerReports.CORRUPT);
     registry.remote(BrokerReports.MISSING_LOGS);
@@ -152,6 +156,14 @@ final class ManagementAssembly {
     new PartitionReports(partitions, sessions, image).register(registry);
     var groups = new GroupReports(partitions, broker.coordinators().groups()::groups, loop);
     groups.register(registry);
+    registry.perBroker(
+        ClockStatus.OPERATION,
+        _ -> CompletableFuture.completedFuture(broker.clocks().status()),
+        (_, status) -> status);
+    registry.perBrokerRows(
+        UnreadableShard.OPERATION,
+        _ -> CompletableFuture.completedFuture(broker.coordinators().unreadableShards()),
+        shard -> shard.partition().topic());
     new ConnectReports(partitions, groups, image, world.workers()).register(registry);
     broker.features().forEach(feature -> feature.registerOperations(registry));
     new AuditReports(world, nodeId, AuditSettings.of(configs.node().values().originals()).file())

@@ -29,6 +29,10 @@ import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.audit.AuditLog;
 import io.millrace.server.changes.ChangeLines;
 import io.millrace.server.changes.Lags;
+import io.millrace.server.clock.ClockCheck;
+import io.millrace.server.clock.ClockTag;
+import io.millrace.server.clock.VerifiedClock;
+import io.millrace.server.clock.VerifiedWorld;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleSettings;
@@ -55,6 +59,7 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.server.config.QuotaConfig;
+import org.apache.kafka.server.config.ServerLogConfigs;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +81,7 @@ public final class NodeAssembly {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeAssembly.class);
 
-  private final World world;
+  private final VerifiedWorld world;
   private final NodeConfig config;
   private final FormatOptions format;
   private final String hostName;
@@ -95,6 +100,7 @@ public final class NodeAssembly {
   private @Nullable QuorumNode quorum;
   private @Nullable BrokerAssembly broker;
   private @Nullable NodeApis apis;
+  private @Nullable ClockCheck clockCheck;
   private @Nullable NodeAuthorizer authorizer;
   private @Nullable NodeAudit audit;
   private @Nullable ManagementAssembly management;
@@ -112,12 +118,13 @@ public final class NodeAssembly {
   /// @param hostName what stands for an empty host in `listeners` when it is advertised
   /// @param onFault told of what the node must stop for at once, without a clean close
   public NodeAssembly(
-      World world,
+      World machine,
       NodeConfig config,
       FormatOptions format,
       String hostName,
       BiConsumer<String, Throwable> onFault) {
-    this.world = world;
+    long jumpWaitMs = config.values().getLong(ServerLogConfigs.LOG_CLEANUP_INTERVAL_MS_CONFIG);
+    this.world = new VerifiedWorld(machine, new VerifiedClock(machine.clock(), jumpWaitMs));
     this.config = config;
     this.format = format;
     this.hostName = hostName;
@@ -308,6 +315,8 @@ public final class NodeAssembly {
             quotas,
             peers.controllers());
     apis = nodeApis;
+    var clocks = new ClockCheck(world, config.nodeId(), config.roles().broker(), quorumNode, peers);
+    clockCheck = clocks;
     Class<?> deciding = config.values().getClass(QuotaConfig.CLIENT_QUOTA_CALLBACK_CLASS_CONFIG);
     if (deciding != null) {
       quotas.plug(PluggedQuotas.of(deciding, config.values().originals(), identity.clusterId()));
@@ -319,7 +328,7 @@ public final class NodeAssembly {
     metrics.add(new DiskFigures(logs, world.disk()));
     ControllerFigures figures = null;
     if (config.roles().controller()) {
-      controllerApis = nodeApis.controller();
+      controllerApis = ClockTag.serve(nodeApis.controller(), world.clock());
       metrics.add(BorrowedMetrics.of(quorumNode.controllerHost().metrics()));
       figures = new ControllerFigures();
       metrics.add(figures);
@@ -336,12 +345,13 @@ public final class NodeAssembly {
               rights.authorization(),
               extensions,
               userRequests,
+              clocks,
               dutyLoop,
               onFault,
               () -> serveClients(rights, onReady));
       broker = assembled;
       assembled.isolation().disconnectClientsWith(path::disconnectClients);
-      brokerApis = assembled.apis(nodeApis);
+      brokerApis = ClockTag.serve(assembled.apis(nodeApis), world.clock());
       metrics.addAll(
           BrokerMetrics.of(
               world,
@@ -358,6 +368,7 @@ public final class NodeAssembly {
     ImageRoute.lay(
         quorumNode,
         figures,
+        clocks,
         configs,
         limits,
         quotas,
@@ -521,6 +532,7 @@ public final class NodeAssembly {
     long brokerEpoch = quorumNode.brokerEpoch();
     close(ListenerRole.BROKER);
     management().close();
+    Invariant.present(clockCheck, "clock check").close();
     BrokerAssembly brokerSide = broker;
     if (brokerSide != null) {
 

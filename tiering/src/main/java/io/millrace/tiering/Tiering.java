@@ -1,6 +1,5 @@
 package io.millrace.tiering;
 
-import io.millrace.log.directory.ClockWatch;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
@@ -43,7 +41,6 @@ public final class Tiering {
   private final Turns tasks;
   private final Turns compactions;
   private final Sweeper sweeper;
-  private final ClockWatch clock;
 
   /// A monitor, asked under partitions' guards.
   private final Map<Partition, TieredReplica> replicas = new LinkedHashMap<>();
@@ -56,9 +53,6 @@ public final class Tiering {
 
   private boolean lookDue;
 
-  /// Retention waits until then, after the wall clock has jumped.
-  private long steadyFromNanos;
-
   /// @param createCatalog asks the controller for [Catalog#TOPIC]; called until the topic is there
   public Tiering(
       TierHost host, Peers brokers, Supplier<TopicTable> hosted, Runnable createCatalog) {
@@ -70,8 +64,6 @@ public final class Tiering {
     this.tasks = new Turns(host.control(), () -> host.settings().leadersAtOnce());
     this.compactions = new Turns(host.control(), () -> 1);
     this.sweeper = new Sweeper(host, catalog, tasks);
-    this.clock = new ClockWatch(host.world().clock(), "retention of remote segments");
-    this.steadyFromNanos = host.nanos();
   }
 
   public void start() {
@@ -150,12 +142,9 @@ public final class Tiering {
   private void onTick() {
     TieringSettings settings = host.settings();
     host.control().after(settings.lookMs(), this::onTick);
-    if (!clock.isSteady()) {
-      steadyFromNanos = host.nanos() + TimeUnit.MILLISECONDS.toNanos(settings.retentionCheckMs());
-    }
     catalog.onTick();
     cache.dropIdle();
-    lookAtAll(host.nanos() >= steadyFromNanos);
+    lookAtAll(true);
     catalog.firstNeededOffsets().forEach(this::maybeTrim);
   }
 

@@ -18,7 +18,12 @@ public record FeatureCheck<Q, R>(
     String name, Operation<Q, R> operation, Q request, Function<R, List<Problem>> problems) {
   public static final List<FeatureCheck<?, ?>> ALL =
       List.of(
-          LinkHealth.check(), QueueHealth.check(), QueueHealth.limitCheck(), ConnectHealth.check());
+          LinkHealth.check(),
+          QueueHealth.check(),
+          QueueHealth.limitCheck(),
+          ConnectHealth.check(),
+          ClockHealth.check(),
+          CoordinatorHealth.check());
 
   /// Calls a management operation.
   public interface Reader {

@@ -27,6 +27,7 @@ public enum ProblemKind {
   DISK_FULL(Impact.OUTAGE, Visibility.CLUSTER),
   DISK_SCARCE(Impact.ADVISORY, Visibility.CLUSTER),
   CORRUPT_RECORDS(Impact.ADVISORY, Visibility.PUBLIC),
+  COORDINATOR_UNREADABLE(Impact.DATA_UNAVAILABLE, Visibility.CLUSTER),
   LINK_FAILING(Impact.ADVISORY, Visibility.CLUSTER),
   LINK_LAGGING(Impact.ADVISORY, Visibility.CLUSTER),
   LINK_PAUSED(Impact.ADVISORY, Visibility.CLUSTER),

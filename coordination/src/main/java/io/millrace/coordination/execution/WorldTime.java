@@ -15,11 +15,10 @@ public final class WorldTime implements Time {
   private final Clock clock;
 
   /// How far the wall was ahead of the steady clock, at most, in milliseconds.
-  private final AtomicLong ahead;
+  private final AtomicLong ahead = new AtomicLong(Long.MIN_VALUE);
 
   public WorldTime(Clock clock) {
     this.clock = clock;
-    this.ahead = new AtomicLong(clock.wallMs() - steadyMs());
   }
 
   private long steadyMs() {
@@ -28,8 +27,13 @@ public final class WorldTime implements Time {
 
   @Override
   public long milliseconds() {
+    long acceptedMs = clock.acceptedMs();
+    if (acceptedMs == Clock.UNVERIFIED) {
+      // A wrong time at startup must not become the lower bound.
+      return clock.wallMs();
+    }
     long steady = steadyMs();
-    long now = clock.wallMs() - steady;
+    long now = acceptedMs - steady;
     long most = ahead.get();
     return steady + (now > most ? ahead.accumulateAndGet(now, Math::max) : most);
   }

@@ -120,7 +120,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         hosting.runtime(
             settings,
             () ->
-                new GroupCoordinatorShard.Builder(this.config, groupConfigs)
+                new GroupShardBuilder(this.config, groupConfigs, world.clock())
                     .withAuthorizerPlugin(authorizer),
             records,
             new PastAssignments(records, time),

@@ -45,6 +45,18 @@ public interface CoordinatorLog {
   /// The batch at `offset` cannot be used. The scrub should check it for corruption.
   default void suspect(long offset) {}
 
+  /// The batch at `offset` has a valid checksum but cannot be decoded. Requests another replica's
+  /// copy. Blocks: on workers only.
+  default void replace(long offset) {}
+
+  /// Records for `health` where the load is blocked; -1 if it is not.
+  default void blockedAt(long offset) {}
+
+  /// Whether the operator has given up the batch with this base offset.
+  default boolean skips(long offset) {
+    return false;
+  }
+
   /// Moves the log start to a committed offset. A compacted log refuses.
   default Errors deleteBefore(long offset) {
     return Errors.POLICY_VIOLATION;

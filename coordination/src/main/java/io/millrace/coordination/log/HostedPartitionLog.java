@@ -2,6 +2,7 @@ package io.millrace.coordination.log;
 
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.format.BatchHeader;
+import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.partition.AppendAnswer;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionQuery;
@@ -13,6 +14,7 @@ import io.millrace.runtime.FileSlice;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -32,6 +34,8 @@ final class HostedPartitionLog implements CoordinatorLog {
 
   private final Partition partition;
   private final int leaderEpoch;
+  private final Set<Long> skipped;
+  private volatile long blockedAt = -1;
   private final HighWatermarkListeners listeners = new HighWatermarkListeners();
 
   /// Belongs to the shard's loop, as appends do.
@@ -39,9 +43,10 @@ final class HostedPartitionLog implements CoordinatorLog {
 
   private final AppendAnswer answer = new AppendAnswer();
 
-  HostedPartitionLog(Partition partition, int leaderEpoch) {
+  HostedPartitionLog(Partition partition, int leaderEpoch, Set<Long> skipped) {
     this.partition = partition;
     this.leaderEpoch = leaderEpoch;
+    this.skipped = skipped;
   }
 
   Partition partition() {
@@ -112,6 +117,11 @@ final class HostedPartitionLog implements CoordinatorLog {
     if (found.error() == Errors.OFFSET_OUT_OF_RANGE) {
       return offset < partition.logStartOffset() ? new Found.BeforeStart() : new Found.BehindEnd();
     }
+    if (found.error() != Errors.NONE
+        && skips(offset)
+        && partition.corruption().rangeAt(offset) instanceof CorruptRange range) {
+      return new Found.Batches(range.nextOffset());
+    }
     if (found.error() != Errors.NONE) {
       throw found.error().exception();
     }
@@ -154,6 +164,25 @@ final class HostedPartitionLog implements CoordinatorLog {
   @Override
   public void suspect(long offset) {
     partition.suspect(offset);
+  }
+
+  @Override
+  public void replace(long offset) {
+    partition.corruption().replaceBatch(offset);
+  }
+
+  @Override
+  public void blockedAt(long offset) {
+    blockedAt = offset;
+  }
+
+  long blockedAt() {
+    return blockedAt;
+  }
+
+  @Override
+  public boolean skips(long offset) {
+    return !skipped.isEmpty() && skipped.contains(offset);
   }
 
   @Override

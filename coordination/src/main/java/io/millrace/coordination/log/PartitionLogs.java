@@ -2,7 +2,9 @@ package io.millrace.coordination.log;
 
 import io.millrace.replication.Partitions;
 import io.millrace.replication.partition.Partition;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// The coordinator's logs among this broker's partitions.
 public final class PartitionLogs implements CoordinatorLogs {
   private final Partitions partitions;
+  private final SkippedBatches skipped;
 
   /// One a partition and leader epoch, since it remembers who listens. Shards of several loops look
   /// here.
   private final Map<TopicPartition, HostedPartitionLog> known = new ConcurrentHashMap<>();
 
-  public PartitionLogs(Partitions partitions) {
+  public PartitionLogs(Partitions partitions, SkippedBatches skipped) {
     this.partitions = partitions;
+    this.skipped = skipped;
   }
 
   @Override
@@ -32,11 +36,24 @@ public final class PartitionLogs implements CoordinatorLogs {
         (_, log) ->
             log != null && log.partition() == partition && log.leaderEpoch() == epoch
                 ? log
-                : new HostedPartitionLog(partition, epoch));
+                : new HostedPartitionLog(partition, epoch, skipped.of(id)));
   }
 
   @Override
   public boolean isElected(TopicPartition id) {
     return partitions.isElected(id);
+  }
+
+  /// The offsets at which loads are blocked now. Any thread.
+  public Map<TopicPartition, Long> unreadableOffsets() {
+    Map<TopicPartition, Long> offsets =
+        new TreeMap<>(Comparator.comparing(TopicPartition::toString));
+    known.forEach((id, log) -> {
+      long offset = log.blockedAt();
+      if (offset >= 0 && log.equals(leading(id))) {
+        offsets.put(id, offset);
+      }
+    });
+    return offsets;
   }
 }

@@ -4,7 +4,6 @@ import io.millrace.coordination.log.CoordinatorLog;
 import io.millrace.runtime.EventLoop;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -55,6 +54,7 @@ final class LogReplay {
   private static final long COMMIT_INTERVAL_OFFSETS = 16_384;
   private static final long RETRY_NANOS = 250_000_000L;
   private static final int RETRIES_BEFORE_REST = 120;
+  private static final int RETRIES_PER_REPLACEMENT = 20;
   private static final long REST_NANOS = 5_000_000_000L;
   private static final long LEADER_NANOS = 20_000_000L;
 
@@ -87,6 +87,15 @@ final class LogReplay {
 
   /// It has let others load, and has no turn.
   private boolean resting;
+
+  /// Raised when a replay fails, which invalidates the window that is being read ahead.
+  private int attempt;
+
+  /// Where a failed replay continues.
+  private long replayedBelow;
+
+  /// The offset that could not be read; -1 once the replay has passed it.
+  private long blockedAt = -1;
 
   private int retries;
   private long logEndOffset;
@@ -151,11 +160,16 @@ final class LogReplay {
 
   private void readFrom(long offset) {
     LogWindow into = reading;
+    int started = attempt;
     loader
         .workers()
         .execute(() -> {
           Found found = find(offset, into);
-          loop.execute(() -> onFound(found));
+          loop.execute(() -> {
+            if (started == attempt) {
+              onFound(found);
+            }
+          });
         });
   }
 
@@ -173,16 +187,21 @@ final class LogReplay {
         return new Found.End(into.nextOffset());
       }
       try {
-        return new Found.Window(ScannedWindow.of(shard.topic(), into.bytes(), into.nextOffset()));
+        return new Found.Window(
+            ScannedWindow.of(shard, into.bytes(), into.nextOffset(), log::skips));
       } catch (CorruptRecordException e) {
-        log.suspect(ScannedWindow.firstCorrupt(into.bytes(), offset));
-        return new Found.Unreadable(offset, e);
+        long corrupt = ScannedWindow.firstCorrupt(into.bytes(), offset);
+        log.suspect(corrupt);
+        return new Found.Unreadable(offset, corrupt, e);
+      } catch (UnreadableRecordException e) {
+        return new Found.Unreadable(offset, e.batchOffset, e);
       }
     } catch (IOException e) {
-      log.suspect(offset);
-      return new Found.Unreadable(offset, new KafkaStorageException("Cannot read " + shard, e));
+      log.suspect(into.nextOffset());
+      return new Found.Unreadable(
+          offset, into.nextOffset(), new KafkaStorageException("Cannot read " + shard, e));
     } catch (KafkaStorageException | CorruptRecordException e) {
-      return new Found.Unreadable(offset, e);
+      return new Found.Unreadable(offset, into.nextOffset(), e);
     } catch (RuntimeException e) {
       return new Found.Nothing(e);
     }
@@ -194,7 +213,8 @@ final class LogReplay {
 
     record End(long offset) implements Found {}
 
-    record Unreadable(long offset, RuntimeException reason) implements Found {}
+    record Unreadable(long windowOffset, long batchOffset, RuntimeException reason)
+        implements Found {}
 
     record Nothing(RuntimeException reason) implements Found {}
   }
@@ -220,19 +240,50 @@ final class LogReplay {
           finish();
         }
       }
-      case Found.Unreadable(var offset, var reason) -> retry(offset, reason);
+      case Found.Unreadable(var offset, var batchOffset, var reason) ->
+          onUnreadable(offset, batchOffset, reason);
       case Found.Nothing(var reason) -> fail(reason);
     }
   }
 
+  private void onUnreadable(long offset, long batchOffset, RuntimeException reason) {
+    if (reason instanceof UnreadableRecordException
+        && retries % RETRIES_PER_REPLACEMENT == 0
+        && loader.leading(shard) instanceof CoordinatorLog log) {
+      loader.workers().execute(() -> log.replace(batchOffset));
+    }
+    setBlockedAt(batchOffset);
+    retry(offset, reason);
+  }
+
+  private void setBlockedAt(long offset) {
+    blockedAt = offset;
+    if (loader.leading(shard) instanceof CoordinatorLog log) {
+      log.blockedAt(offset);
+    }
+  }
+
+  /// Discards what was read ahead, and continues at the failed record.
+  private void onReplayFailed(UnreadableRecordException failure) {
+    attempt++;
+    current = null;
+    ahead = null;
+    allRead = false;
+    // A worker may still be filling the old window.
+    reading = new LogWindow(loader.readBytes());
+    replayedBelow = failure.recordOffset;
+    onUnreadable(failure.batchOffset, failure.batchOffset, failure);
+  }
+
   private void retry(long offset, RuntimeException reason) {
-    if (++retries > RETRIES_BEFORE_REST) {
+    int started = attempt;
+    if (++retries > RETRIES_BEFORE_REST && current == null) {
       rest(offset, reason);
     } else {
       loop.schedule(
           RETRY_NANOS,
           () -> {
-            if (!ended) {
+            if (!ended && started == attempt) {
               readFrom(offset);
             }
           });
@@ -245,7 +296,7 @@ final class LogReplay {
       LOG.error(
           "{} cannot be read from offset {} on, and its groups are not served before it can be",
           shard,
-          offset,
+          blockedAt,
           reason);
     }
     resumeAt = offset;
@@ -272,8 +323,9 @@ final class LogReplay {
   }
 
   private void begin(ScannedWindow window) {
-    retries = 0;
-    current = new WindowReplay(shard, window, loader.deserializer(), playback, this::onBatch);
+    current =
+        new WindowReplay(
+            shard, window, replayedBelow, loader.deserializer(), playback, this::onBatch);
     LogWindow free = replaying;
     replaying = reading;
     reading = free;
@@ -293,10 +345,8 @@ final class LogReplay {
     boolean through;
     try {
       through = replay.step();
-    } catch (RuntimeException e) {
-      fail(
-          new KafkaException(
-              "Cannot replay " + shard + " up to " + replay.window().nextOffset(), e));
+    } catch (UnreadableRecordException e) {
+      onReplayFailed(e);
       return;
     }
     if (through) {
@@ -307,6 +357,10 @@ final class LogReplay {
   }
 
   private void onBatch(long nextOffset) {
+    if (blockedAt >= 0 && nextOffset > blockedAt) {
+      retries = 0;
+      setBlockedAt(-1);
+    }
     if (nextOffset - reached >= COMMIT_INTERVAL_OFFSETS) {
       advanceTo(nextOffset);
     }
@@ -335,6 +389,7 @@ final class LogReplay {
 
   /// All is replayed.
   private void finish() {
+    setBlockedAt(-1);
     CoordinatorLog log = loader.leading(shard);
     if (log == null) {
       fail(notLeading());

@@ -7,6 +7,8 @@ import io.millrace.log.codec.UnreadableBatchException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.LongPredicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -20,58 +22,56 @@ import org.slf4j.LoggerFactory;
 /// @param bytes whole batches between position and limit
 /// @param nextOffset where the log goes on behind them
 /// @param superseded ordinals of records in plain batches (see [#isPlain])
-/// @param unreadable base offsets of compressed batches that cannot be opened
+/// @param skipped base offsets of the batches that the operator has given up
 record ScannedWindow(
-    ByteBuffer bytes, long nextOffset, SupersededCommits superseded, Set<Long> unreadable) {
+    ByteBuffer bytes, long nextOffset, SupersededCommits superseded, Set<Long> skipped) {
 
   private static final Logger LOG = LoggerFactory.getLogger(ScannedWindow.class);
 
-  /// @throws CorruptRecordException where a batch's checksum is wrong, or a record is malformed
-  static ScannedWindow of(String topic, ByteBuffer bytes, long nextOffset) {
+  /// @throws CorruptRecordException where a batch's checksum is wrong
+  /// @throws UnreadableRecordException where a batch is malformed
+  static ScannedWindow of(
+      TopicPartition shard, ByteBuffer bytes, long nextOffset, LongPredicate skips) {
     ScannedWindow window =
         new ScannedWindow(bytes, nextOffset, new SupersededCommits(bytes), new HashSet<>());
     RecordCursor cursor = new RecordCursor(bytes);
     // Share updates have the same record type as offset commits, but each of them counts.
-    boolean hasCommits = topic.equals(Topic.GROUP_METADATA_TOPIC_NAME);
+    boolean hasCommits = shard.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME);
     int ordinal = 0;
     int at = bytes.position();
     for (RecordBatch batch : window.batches()) {
       batch.ensureValid();
-      if (window.isPlain(batch)) {
-        cursor.begin(at, batch.sizeInBytes());
-        while (cursor.next()) {
-          if (hasCommits) {
-            window.superseded.add(cursor, ordinal++);
+      try {
+        if (skips.test(batch.baseOffset())) {
+          window.skipped.add(batch.baseOffset());
+          LOG.warn(
+              "{} is loaded without offsets {} to {}, as configured",
+              shard,
+              batch.baseOffset(),
+              batch.lastOffset());
+        } else if (window.isPlain(batch)) {
+          cursor.begin(at, batch.sizeInBytes());
+          while (cursor.next()) {
+            if (hasCommits) {
+              window.superseded.add(cursor, ordinal++);
+            }
           }
+        } else {
+          check(batch, bytes.slice(at, batch.sizeInBytes()));
         }
-      } else if (batch.isCompressed()) {
-        window.look(batch, at);
+      } catch (UnreadableBatchException | RuntimeException e) {
+        throw new UnreadableRecordException(batch.baseOffset(), batch.baseOffset(), e);
       }
       at += batch.sizeInBytes();
     }
     return window;
   }
 
-  /// Coordinators write what can be opened. Any client can write here, too, by the name of Kafka's
-  /// admin client, and must not take the groups of this partition down.
-  private void look(RecordBatch batch, int at) {
-    try {
-      ByteBuffer whole = bytes.slice(at, batch.sizeInBytes());
-      if (batch.magic() == RecordBatch.MAGIC_VALUE_V2) {
-        RecordStream.check(whole, BatchLimits.WHOLE_RECORD);
-      } else {
-        OldBatch.check(whole);
-      }
-    } catch (UnreadableBatchException e) {
-      if (e.reason() == UnreadableBatchException.Reason.NO_CODEC) {
-        throw new CorruptRecordException(e.getMessage());
-      }
-      unreadable.add(batch.baseOffset());
-      LOG.error(
-          "Offsets {} to {} of a coordinator's log are left out: {}",
-          batch.baseOffset(),
-          batch.lastOffset(),
-          e.getMessage());
+  private static void check(RecordBatch batch, ByteBuffer whole) throws UnreadableBatchException {
+    if (batch.magic() == RecordBatch.MAGIC_VALUE_V2) {
+      RecordStream.check(whole, BatchLimits.WHOLE_RECORD);
+    } else if (batch.isCompressed()) {
+      OldBatch.check(whole);
     }
   }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /// One window's records on their way into a shard, as Kafka's loader takes them there: control
 /// batches end transactions, records of an unknown type are left out with a warning, anything else
-/// that cannot be read fails the load. Superseded commits are passed over.
+/// that cannot be read throws [UnreadableRecordException]. Superseded commits are passed over.
 ///
 /// Records are decoded here, one at a time, and not by the worker that read them: thousands of them
 /// waiting would outlive the young generation. Belongs to the shard's loop.
@@ -47,9 +47,16 @@ final class WindowReplay {
   private final Iterator<? extends RecordBatch> batches;
   private final RecordCursor cursor;
 
+  /// An earlier attempt has replayed the records below this offset.
+  private final long fromOffset;
+
   /// The plain batch that the cursor is in, if it is in one.
   private @Nullable RecordBatch current;
 
+  /// Records below this offset have been replayed.
+  private long nextOffset;
+
+  private long batchOffset;
   private int batchAt;
   private int ordinal;
   private long records;
@@ -57,11 +64,14 @@ final class WindowReplay {
   WindowReplay(
       TopicPartition shard,
       ScannedWindow window,
+      long fromOffset,
       Deserializer<CoordinatorRecord> deserializer,
       CoordinatorPlayback<CoordinatorRecord> playback,
       Progress progress) {
     this.shard = shard;
     this.window = window;
+    this.fromOffset = fromOffset;
+    this.nextOffset = fromOffset;
     this.deserializer = deserializer;
     this.playback = playback;
     this.progress = progress;
@@ -81,6 +91,14 @@ final class WindowReplay {
 
   /// Takes a step. True when all are through.
   boolean step() {
+    try {
+      return replaySome();
+    } catch (RuntimeException e) {
+      throw new UnreadableRecordException(batchOffset, Math.max(batchOffset, nextOffset), e);
+    }
+  }
+
+  private boolean replaySome() {
     int cost = 0;
     while (cost < STEP_COST) {
       RecordBatch batch = current;
@@ -97,6 +115,11 @@ final class WindowReplay {
 
   /// What it cost.
   private int begin(RecordBatch batch) {
+    batchOffset = batch.baseOffset();
+    if (window.skipped().contains(batchOffset)) {
+      end(batch);
+      return 1;
+    }
     if (window.isPlain(batch)) {
       cursor.begin(batchAt, batch.sizeInBytes());
       current = batch;
@@ -142,9 +165,7 @@ final class WindowReplay {
   }
 
   private int replayWhole(RecordBatch batch) {
-    if (window.unreadable().contains(batch.baseOffset())) {
-      return 1;
-    }
+
     ByteBuffer bytes = window.bytes().slice(batchAt, batch.sizeInBytes());
     int cost = 0;
     try {
@@ -191,6 +212,9 @@ final class WindowReplay {
   }
 
   private void replay(RecordBatch batch, long offset, ByteBuffer key, @Nullable ByteBuffer value) {
+    if (offset < fromOffset) {
+      return;
+    }
     CoordinatorRecord record;
     try {
       record = deserializer.deserialize(key, value);
@@ -202,9 +226,8 @@ final class WindowReplay {
           offset,
           shard);
       return;
-    } catch (RuntimeException e) {
-      throw new KafkaException("Cannot read the record at offset " + offset + " of " + shard, e);
     }
     playback.replay(offset, batch.producerId(), batch.producerEpoch(), record);
+    nextOffset = offset + 1;
   }
 }

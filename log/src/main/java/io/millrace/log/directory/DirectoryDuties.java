@@ -30,8 +30,6 @@ final class DirectoryDuties {
   private final LogDirectories owner;
   private final DirectoryCheckpoints checkpoints;
   private final FolderRemoval removal;
-  private final ClockWatch retentionClock;
-  private final ClockWatch producersClock;
   private volatile boolean stopped;
 
   DirectoryDuties(
@@ -45,8 +43,6 @@ final class DirectoryDuties {
     this.owner = owner;
     this.checkpoints = checkpoints;
     this.removal = removal;
-    this.retentionClock = new ClockWatch(world.clock(), "retention");
-    this.producersClock = new ClockWatch(world.clock(), "the expiration of producers");
   }
 
   void start(EventLoop loop) {
@@ -205,11 +201,7 @@ final class DirectoryDuties {
   }
 
   private void retain(Runnable done) {
-    if (!retentionClock.isSteady()) {
-      done.run();
-      return;
-    }
-    long now = world.clock().wallMs();
+    long now = world.clock().expiryMs();
     Step retention =
         entry -> {
           LogOwner guardian = entry.owner;
@@ -217,7 +209,7 @@ final class DirectoryDuties {
             return;
           }
           guardian.guarded(log -> {
-            RetentionResult result = log.applyRetention(now, guardian.highWatermark());
+            RetentionResult result = log.applyRetention(now, guardian.retentionLimit());
             if (!result.files().isEmpty()) {
               removal.removeFiles(
                   entry.hosted.directory(), result.files(), log.config().fileDeleteDelayMs());
@@ -228,11 +220,7 @@ final class DirectoryDuties {
   }
 
   private void expireProducers(Runnable done) {
-    if (!producersClock.isSteady()) {
-      done.run();
-      return;
-    }
-    long now = world.clock().wallMs();
+    long now = world.clock().expiryMs();
     Step expiration =
         entry -> {
           LogOwner guardian = entry.owner;

@@ -13,6 +13,11 @@ public interface LogOwner {
   /// Bounds what retention may take and what `replication-offset-checkpoint` says. Any thread.
   long highWatermark();
 
+  /// Retention deletes only below this offset. Under the guard.
+  default long retentionLimit() {
+    return highWatermark();
+  }
+
   /// Runs a step that moves [PartitionLog#durableEnd], as [#guarded] does. Then the calling thread
   /// ends the waits for that.
   default void makeDurable(LogStep step) throws IOException {

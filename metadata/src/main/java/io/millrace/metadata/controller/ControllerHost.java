@@ -37,7 +37,6 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
-import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
 import org.apache.kafka.controller.BrokerSessions;
 import org.apache.kafka.controller.ControllerRequestContext;
@@ -157,7 +156,7 @@ public final class ControllerHost implements AutoCloseable {
     KafkaConfigSchema schema = configSchema();
     MetricsRegistry registry = new MetricsRegistry();
     int sessionTimeoutMs = config.getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
-    DelegationTokenCache tokens = new DelegationTokenCache(ScramMechanism.mechanismNames());
+    DelegationTokenCache tokens = new ExpirableTokens(world.clock());
     var topicPolicy =
         Plugins.create(
             config,

@@ -74,7 +74,9 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       }
       effects = replica.begin();
       outcome = fetched.recordsLength == 0 ? FetchedOutcome.TAKEN : take(follower, fetched, bytes);
-      if (outcome == FetchedOutcome.TAKEN) {
+      // On a full disk, retention needs the leader's log start offset to free space.
+      if (outcome == FetchedOutcome.TAKEN
+          || (replica.log.shortage() != null && replica.log.firstDamage() == null)) {
         follower.follow(fetched);
       }
       effects.end(replica);

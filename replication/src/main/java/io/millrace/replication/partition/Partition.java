@@ -267,6 +267,15 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     }
   }
 
+  /// A follower may be elected, so it keeps all records of its leader, whatever its own clock and
+  /// settings say. Local retention of a tiered log deletes only what the store has.
+  @Override
+  public long retentionLimit() {
+    return isLeader() || replica.log.config().tier().enabled()
+        ? highWatermark()
+        : Math.min(highWatermark(), replica.log.logStartOffset());
+  }
+
   @Override
   public void guarded(LogStep step) throws IOException {
     synchronized (replica) {

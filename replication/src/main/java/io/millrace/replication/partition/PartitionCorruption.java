@@ -211,4 +211,36 @@ public final class PartitionCorruption {
           && (replica.cutting || replica.log.corruption().contains(range));
     }
   }
+
+  /// The corrupt range that contains an offset, if any.
+  public @Nullable CorruptRange rangeAt(long offset) {
+    synchronized (replica) {
+      return replica.isUsable()
+          ? replica.log.corruption().stream()
+              .filter(range -> range.firstOffset() <= offset && offset < range.nextOffset())
+              .findFirst()
+              .orElse(null)
+          : null;
+    }
+  }
+
+  /// Repairs a batch that has a valid checksum but cannot be decoded. Followers cannot fetch it
+  /// meanwhile, so this does nothing unless one of them has it already. Blocks.
+  public void replaceBatch(long baseOffset) {
+    @Nullable CorruptRange[] noted = new CorruptRange[1];
+    try {
+      partition.guarded(log -> {
+        if (baseOffset < replica.highWatermark()
+            && replica.others().stream().anyMatch(replica.state::isInSync)) {
+          noted[0] = log.repairs().noteBatch(baseOffset);
+        }
+      });
+    } catch (IOException e) {
+      // The scrub tells corruption from a failed disk.
+      partition.suspect(baseOffset);
+    }
+    if (noted[0] instanceof CorruptRange range) {
+      replica.host.repair(partition, range);
+    }
+  }
 }

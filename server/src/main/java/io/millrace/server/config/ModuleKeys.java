@@ -1,9 +1,12 @@
 package io.millrace.server.config;
 
+import io.millrace.admin.report.UnreadableShard;
+import io.millrace.coordination.log.SkippedBatches;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.server.feature.builtin.Features;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
@@ -51,6 +54,13 @@ public final class ModuleKeys {
     text(all, LOG_FILE, "", null);
     all.define(
         LOG_FILE_BYTES, Type.LONG, 100L << 20, Range.between(4_096, 1L << 40), Importance.LOW, "");
+    all.define(
+        UnreadableShard.SKIP_SETTING,
+        Type.LIST,
+        "",
+        (key, value) -> SkippedBatches.parse(key, (List<?>) value),
+        Importance.LOW,
+        "");
     all.define(PIPELINING, Type.BOOLEAN, true, Importance.LOW, "");
     all.define(LOG_FILES, Type.INT, 10, Range.between(1, 1_000), Importance.LOW, "");
     all.define(

@@ -83,7 +83,7 @@ public final class Catalog {
       shard
           .partitions()
           .removeIf(segments -> segments.handOn(shard.leftovers, image, host.nanos()));
-      shard.leftovers.removeIf(leftover -> host.nowMs() - leftover.writtenMs() > LEFTOVER_MS);
+      shard.leftovers.removeIf(leftover -> host.expiryMs() - leftover.writtenMs() > LEFTOVER_MS);
     }
   }
 

@@ -52,6 +52,11 @@ public record TierHost(
     return world.clock().wallMs();
   }
 
+  /// See [io.millrace.runtime.Clock#expiryMs].
+  public long expiryMs() {
+    return world.clock().expiryMs();
+  }
+
   public long nanos() {
     return world.clock().nanos();
   }

@@ -9,7 +9,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 /// A broker's settings for tiered storage, by Kafka's names where Kafka has one.
 ///
 /// @param lookMs how often each partition is looked at
-/// @param retentionCheckMs how long retention waits after the wall clock has jumped
+/// @param retentionCheckMs `log.retention.check.interval.ms`
 /// @param leadersAtOnce how many partitions upload or delete at a time
 /// @param cacheIdleMs after how long the cache drops what nobody reads
 /// @param startsAtLastTiered whether a new follower leaves out all that is remote (KIP-1023)

@@ -3,6 +3,7 @@ package io.millrace.tiering.lead;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.producer.ProducerSnapshot;
 import io.millrace.log.tier.SegmentExport;
+import io.millrace.runtime.Clock;
 import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.catalog.RemoteSegment;
@@ -64,16 +65,17 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
   /// A live segment beside the chain could come to serve later, with values whose tombstones are
   /// gone.
   private @Nullable CompactionPlan plan(TierView view) {
+    long nowMs = reign.host().expiryMs();
     boolean possible =
-        isCompacted(view)
+        nowMs != Clock.UNVERIFIED
+            && isCompacted(view)
             && reign.host().settings().compaction().enabled()
             && view.isWhole()
             && view.isStartSettled()
             && view.segments().all().stream().filter(RemoteSegment::isLive).count()
                 == view.chain().links().size();
     return possible
-        ? CompactionPlan.decide(
-            view.chain(), stableOffset(view), view.config(), reign.host().nowMs())
+        ? CompactionPlan.decide(view.chain(), stableOffset(view), view.config(), nowMs)
         : null;
   }
 

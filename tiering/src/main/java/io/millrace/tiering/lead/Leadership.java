@@ -108,7 +108,7 @@ public final class Leadership {
   public void expire() {
     TierView view = reign.view();
     if (view != null) {
-      Expiry.apply(view, reign.host().nowMs());
+      Expiry.apply(view, reign.host().expiryMs());
     }
   }
 

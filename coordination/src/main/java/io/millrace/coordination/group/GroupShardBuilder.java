@@ -1,0 +1,114 @@
+package io.millrace.coordination.group;
+
+import io.millrace.metadata.raft.KafkaTime;
+import io.millrace.runtime.Clock;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorShardBuilder;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
+import org.apache.kafka.coordinator.group.GroupConfigManager;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
+
+/// Builds a group shard that expires offsets by [Clock#expiryMs]. Kafka's shard has one clock for
+/// all purposes, so that clock is switched while the expiry timer runs. Confined to the shard's
+/// loop.
+final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
+  private static final String EXPIRY_TIMER = "expire-group-metadata";
+
+  private final Clock clock;
+  private boolean expiring;
+
+  GroupShardBuilder(GroupCoordinatorConfig config, GroupConfigManager groupConfigs, Clock clock) {
+    super(config, groupConfigs);
+    this.clock = clock;
+  }
+
+  @Override
+  public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withTime(Time time) {
+    return super.withTime(
+        KafkaTime.wall(
+            new Clock() {
+              @Override
+              public long wallMs() {
+                return expiring ? clock.expiryMs() : time.milliseconds();
+              }
+
+              @Override
+              public long nanos() {
+                return time.nanoseconds();
+              }
+            }));
+  }
+
+  @Override
+  public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withTimer(
+      CoordinatorTimer<CoordinatorRecord> timer) {
+    return super.withTimer(new SwitchingTimer(timer));
+  }
+
+  private final class SwitchingTimer implements CoordinatorTimer<CoordinatorRecord> {
+    private final CoordinatorTimer<CoordinatorRecord> timer;
+
+    SwitchingTimer(CoordinatorTimer<CoordinatorRecord> timer) {
+      this.timer = timer;
+    }
+
+    private TimeoutOperation<CoordinatorRecord> wrap(
+        String key, TimeoutOperation<CoordinatorRecord> task) {
+      if (!key.equals(EXPIRY_TIMER)) {
+        return task;
+      }
+      return () -> {
+        expiring = true;
+        try {
+          return task.generateRecords();
+        } finally {
+          expiring = false;
+        }
+      };
+    }
+
+    @Override
+    public void schedule(
+        String key,
+        long delay,
+        TimeUnit unit,
+        boolean retry,
+        TimeoutOperation<CoordinatorRecord> task) {
+      timer.schedule(key, delay, unit, retry, wrap(key, task));
+    }
+
+    @Override
+    public void schedule(
+        String key,
+        long delay,
+        TimeUnit unit,
+        boolean retry,
+        long backoff,
+        TimeoutOperation<CoordinatorRecord> task) {
+      timer.schedule(key, delay, unit, retry, backoff, wrap(key, task));
+    }
+
+    @Override
+    public void scheduleIfAbsent(
+        String key,
+        long delay,
+        TimeUnit unit,
+        boolean retry,
+        TimeoutOperation<CoordinatorRecord> task) {
+      timer.scheduleIfAbsent(key, delay, unit, retry, wrap(key, task));
+    }
+
+    @Override
+    public void cancel(String key) {
+      timer.cancel(key);
+    }
+
+    @Override
+    public boolean isScheduled(String key) {
+      return timer.isScheduled(key);
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package io.millrace.server.clock;
+
+import io.millrace.admin.report.ClockStatus;
+import io.millrace.metadata.QuorumNode;
+import io.millrace.metadata.image.ImageListener;
+import io.millrace.metadata.peer.ClusterPeers;
+import io.millrace.runtime.Clock;
+import io.millrace.runtime.EventLoop;
+import io.millrace.server.clock.ClockProbe.Reading;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.image.ClusterImage;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.loader.LoaderManifest;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Compares this node's clock with the voters' in rounds, from the first image on. With fewer than
+/// three voters, a broker also asks two other brokers, so that a wrong controller is outvoted.
+///
+/// The public methods are thread-safe. All state is confined to one connection loop.
+public final class ClockCheck implements ImageListener {
+  private static final Logger LOG = LoggerFactory.getLogger(ClockCheck.class);
+
+  /// Also the interval while the clock is in doubt, and the longest delay of a broker's start.
+  private static final long TICK_NANOS = 1_000_000_000L;
+
+  private static final long INTERVAL_MS = 10_000;
+  private static final int ENOUGH_VOTERS = 3;
+  private static final int EXTRA_BROKERS = 2;
+
+  private final int nodeId;
+  private final boolean isBroker;
+  private final VerifiedClock clock;
+  private final QuorumNode quorum;
+  private final EventLoop loop;
+  private final ClockProbe controllers;
+  private final ClockProbe brokers;
+  private final AtomicBoolean started = new AtomicBoolean();
+  private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
+  private volatile ClusterImage cluster = ClusterImage.EMPTY;
+  private volatile List<ClockStatus.Skew> skews = List.of();
+  private boolean polling;
+  private long nextRoundMs = Long.MIN_VALUE;
+  private boolean warned;
+  private boolean closed;
+
+  public ClockCheck(
+      VerifiedWorld world, int nodeId, boolean isBroker, QuorumNode quorum, ClusterPeers peers) {
+    this.nodeId = nodeId;
+    this.isBroker = isBroker;
+    this.clock = world.clock();
+    this.quorum = quorum;
+    this.loop = world.loops().getLast();
+    this.controllers = new ClockProbe(peers.controllers(), loop, clock);
+    this.brokers = new ClockProbe(peers.brokers(), loop, clock);
+  }
+
+  @Override
+  public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+    cluster = image.cluster();
+    if (!started.getAndSet(true)) {
+      loop.execute(this::onTick);
+      loop.schedule(TICK_NANOS, () -> firstRound.complete(null));
+    }
+  }
+
+  /// A broker waits for this before it leads partitions and writes timestamps.
+  public void afterFirstRound(Runnable step) {
+    firstRound.thenRun(step);
+  }
+
+  public ClockStatus status() {
+    long jumpMs = clock.jumpMs();
+    boolean starting =
+        clock.uptimeMs() < VerifiedClock.CONFIRMATION_MS && skews.isEmpty() && jumpMs == 0;
+    return new ClockStatus(clock.expiryMs() == Clock.UNVERIFIED && !starting, jumpMs, skews);
+  }
+
+  public void close() {
+    loop.execute(() -> {
+      closed = true;
+      controllers.retain(List.of());
+      brokers.retain(List.of());
+    });
+  }
+
+  private void onTick() {
+    if (closed) {
+      return;
+    }
+    loop.schedule(TICK_NANOS, this::onTick);
+    boolean inDoubt = clock.expiryMs() == Clock.UNVERIFIED || !skews.isEmpty();
+    if (!polling && (inDoubt || clock.monotonicMs() >= nextRoundMs)) {
+      polling = true;
+      nextRoundMs = clock.monotonicMs() + INTERVAL_MS;
+      new Round().begin();
+    }
+  }
+
+  private void logChange() {
+    ClockStatus status = status();
+    if (status.expiryPaused() && !warned) {
+      LOG.warn("Expiry by age and compaction are paused: {}", status.reason(nodeId));
+    } else if (!status.expiryPaused() && warned) {
+      LOG.info("The clock is verified again: expiry by age and compaction resume");
+    }
+    warned = status.expiryPaused();
+  }
+
+  private final class Round {
+    private final Set<Integer> voters = new TreeSet<>(quorum.raft().voterIds());
+
+    /// The nodes that count, whether or not they respond.
+    private final Set<Integer> members = new TreeSet<>(voters);
+
+    private final SortedMap<Integer, Long> origins = new TreeMap<>();
+    private int outstanding;
+
+    void begin() {
+      List<Node> otherVoters =
+          voters.stream()
+              .filter(id -> id != nodeId)
+              .map(quorum.controllers()::locate)
+              .filter(Objects::nonNull)
+              .toList();
+      List<BrokerRegistration> extra = extraBrokers();
+      List<Node> serving =
+          extra.stream()
+              .filter(broker -> !broker.fenced())
+              .flatMap(broker -> broker.node(brokers.listener()).stream())
+              .toList();
+      members.add(nodeId);
+      extra.forEach(broker -> members.add(broker.id()));
+      controllers.retain(otherVoters);
+      brokers.retain(serving);
+
+      outstanding = 1 + otherVoters.size() + serving.size();
+      onReading(nodeId, new Reading.Origin(clock.machineOrigin()));
+      otherVoters.forEach(node -> read(controllers, node));
+      serving.forEach(node -> read(brokers, node));
+    }
+
+    private List<BrokerRegistration> extraBrokers() {
+      return cluster.brokers().values().stream()
+          .filter(broker -> broker.id() != nodeId && !voters.contains(broker.id()))
+          .sorted(
+              Comparator.comparing(BrokerRegistration::fenced)
+                  .thenComparing(BrokerRegistration::id))
+          .limit(isBroker && voters.size() < ENOUGH_VOTERS ? EXTRA_BROKERS : 0)
+          .toList();
+    }
+
+    private void read(ClockProbe probe, Node node) {
+      boolean leads = quorum.raft().client().leaderAndEpoch().isLeader(node.id());
+      probe.read(node, leads, reading -> onReading(node.id(), reading));
+    }
+
+    private void onReading(int node, Reading reading) {
+      if (closed) {
+        return;
+      }
+      switch (reading) {
+        case Reading.Origin(long ms) -> origins.put(node, ms);
+        case Reading.Unsupported _ -> {
+          voters.remove(node);
+          members.remove(node);
+        }
+        case Reading.Failed _ -> {}
+      }
+      polling = --outstanding > 0;
+      var vote =
+          new ClockVote(nodeId, new TreeMap<>(origins), new TreeSet<>(voters), members.size() > 1);
+      // An unresponsive node does not delay a result that it cannot change.
+      if (!polling || vote.quorum().stream().anyMatch(origin -> vote.isMajority(origin, members))) {
+        clock.onVote(vote);
+        firstRound.complete(null);
+      }
+      if (!polling) {
+        skews = vote.skews();
+        logChange();
+      }
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.millrace.server.clock;
+
+import static io.millrace.server.clock.ClockVote.agree;
+
+import io.millrace.runtime.Clock;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// The machine's clock while it agrees with the cluster's, and the cluster's time otherwise.
+///
+/// 1. Every read compares the wall clock with the monotonic one, so a jump is noticed before any
+///    decision can use it.
+/// 2. Expiry needs a recent confirmation.
+/// 3. A jump of the majority is accepted only after a waiting period.
+///
+/// Readable from any thread; [#onVote] is confined to one loop.
+public final class VerifiedClock implements Clock {
+
+  static final long CONFIRMATION_MS = 60_000;
+
+  /// The waiting period if there is no second clock.
+  static final long UNWITNESSED_WAIT_MS = 3_600_000;
+
+  /// @param current the origin for timestamps
+  /// @param accepted differs from `current` during a waiting period
+  /// @param confirmedUntilMs monotonic
+  /// @param alone whether the cluster has no other clock
+  private record State(long current, long accepted, long confirmedUntilMs, boolean alone) {}
+
+  private record Jump(long origin, long sinceMs) {}
+
+  private final Clock machine;
+  private final long majorityWaitMs;
+  private final long startedMs;
+  private volatile @Nullable State state;
+  private @Nullable Jump pending;
+
+  /// Whether two clocks have ever agreed.
+  private boolean witnessed;
+
+  public VerifiedClock(Clock machine, long majorityWaitMs) {
+    this.machine = machine;
+    this.majorityWaitMs = majorityWaitMs;
+    this.startedMs = monotonicMs();
+  }
+
+  @Override
+  public long nanos() {
+    return machine.nanos();
+  }
+
+  @Override
+  public long wallMs() {
+    State now = state;
+    if (now == null) {
+      return machine.wallMs();
+    }
+    // A suspended machine wakes up with a jump, and must accept its clients' timestamps at once.
+    return now.alone ? Math.max(machine.wallMs(), timeAt(now.accepted)) : timeAt(now.current);
+  }
+
+  @Override
+  public long acceptedMs() {
+    State now = state;
+    return now == null ? UNVERIFIED : timeAt(now.accepted);
+  }
+
+  @Override
+  public long expiryMs() {
+    State now = state;
+    long wallMs = machine.wallMs();
+    long monotonicMs = monotonicMs();
+    return now != null
+            && monotonicMs < now.confirmedUntilMs
+            && agree(wallMs, monotonicMs + now.accepted)
+        ? wallMs
+        : UNVERIFIED;
+  }
+
+  private long timeAt(long origin) {
+    long wallMs = machine.wallMs();
+    long expectedMs = monotonicMs() + origin;
+    return agree(wallMs, expectedMs) ? wallMs : expectedMs;
+  }
+
+  long monotonicMs() {
+    return Math.floorDiv(machine.nanos(), 1_000_000L);
+  }
+
+  long machineMs() {
+    return machine.wallMs();
+  }
+
+  long machineOrigin() {
+    return machine.wallMs() - monotonicMs();
+  }
+
+  long uptimeMs() {
+    return monotonicMs() - startedMs;
+  }
+
+  /// How far the machine's clock is ahead of the accepted time; 0 within the tolerance.
+  long jumpMs() {
+    State now = state;
+    return now == null || agree(machineOrigin(), now.accepted) ? 0 : machineOrigin() - now.accepted;
+  }
+
+  void onVote(ClockVote vote) {
+    State before = state;
+    if (vote.isAlone() && !mayDecideAlone(vote)) {
+      return;
+    }
+    // A node that has no time yet follows the quorum in a tie. A running node keeps its own.
+    OptionalLong majority =
+        vote.majority().isEmpty() && before == null ? vote.quorum() : vote.majority();
+    if (majority.isEmpty()) {
+      pending = null;
+      state =
+          before == null
+              ? null
+              : new State(before.accepted, before.accepted, Long.MIN_VALUE, false);
+      return;
+    }
+    long origin = majority.getAsLong();
+    long accepted =
+        before == null || accepts(origin, before.accepted, vote) ? origin : before.accepted;
+    witnessed |= !vote.isAlone() && vote.majority().isPresent();
+    long current = vote.isAlone() ? accepted : origin;
+    state =
+        new State(
+            current,
+            accepted,
+            vote.confirms() ? monotonicMs() + CONFIRMATION_MS : Long.MIN_VALUE,
+            !vote.hasPeers());
+  }
+
+  /// The only voter starts before its brokers, and waits for their clocks.
+  private boolean mayDecideAlone(ClockVote vote) {
+    return vote.confirms() && (witnessed || !vote.hasPeers() || uptimeMs() >= UNWITNESSED_WAIT_MS);
+  }
+
+  private boolean accepts(long origin, long accepted, ClockVote vote) {
+    if (agree(origin, accepted) || (!witnessed && !vote.isAlone())) {
+      pending = null;
+      return true;
+    }
+    if (pending == null || !agree(origin, pending.origin)) {
+      pending = new Jump(origin, monotonicMs());
+    }
+    return monotonicMs() - pending.sinceMs
+        >= (vote.isAlone() ? UNWITNESSED_WAIT_MS : majorityWaitMs);
+  }
+}

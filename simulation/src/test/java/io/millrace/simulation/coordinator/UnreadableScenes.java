@@ -1,0 +1,116 @@
+package io.millrace.simulation.coordinator;
+
+import static io.millrace.simulation.coordinator.CoordinatorCluster.OFFSETS;
+import static io.millrace.simulation.coordinator.CoordinatorCluster.replica;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.health.ProblemKind;
+import io.millrace.admin.report.UnreadableShard;
+import io.millrace.log.format.BatchHeader;
+import io.millrace.log.format.LogFiles;
+import io.millrace.simulation.cluster.SimulatedNode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.zip.CRC32C;
+
+/// A batch of `__consumer_offsets` that cannot be read, between two that can.
+public final class UnreadableScenes {
+  private static final int CRC_AT = 17;
+  private static final int ATTRIBUTES_AT = 21;
+
+  /// The length of the group's name in the first record.
+  private static final int NAME_LENGTH_AT = 69;
+
+  private enum Defect {
+    CHECKSUM,
+    COMPRESSION,
+    KEY
+  }
+
+  private UnreadableScenes() {}
+
+  private static CoordinatorCluster filled(int nodes) {
+    var cluster = new CoordinatorCluster(nodes, Map.of());
+    cluster.commit("a", 1);
+    cluster.commit("a", 2);
+    cluster.commit("b", 3);
+    cluster.pass(1);
+    return cluster;
+  }
+
+  private static Path segment(SimulatedNode node) {
+    return LogFiles.file(replica(node, OFFSETS).hosted().log().dir(), 0, LogFiles.LOG);
+  }
+
+  private static void damageSecondBatch(SimulatedNode node, Defect defect) throws IOException {
+    byte[] before = node.machine().disk().peek(segment(node));
+    ByteBuffer after = ByteBuffer.wrap(before.clone());
+    int at = BatchHeader.sizeInBytes(after, 0);
+    after.put(at + (defect == Defect.COMPRESSION ? ATTRIBUTES_AT + 1 : NAME_LENGTH_AT), (byte) 1);
+    if (defect != Defect.CHECKSUM) {
+      var crc = new CRC32C();
+      crc.update(
+          after.array(), at + ATTRIBUTES_AT, BatchHeader.sizeInBytes(after, at) - ATTRIBUTES_AT);
+      after.putInt(at + CRC_AT, (int) crc.getValue());
+    }
+    BitSet changed = BitSet.valueOf(before);
+    changed.xor(BitSet.valueOf(after));
+    for (int bit : changed.stream().toArray()) {
+      node.machine().disk().flipBit(segment(node), bit);
+    }
+  }
+
+  public static void aBatchIsRepairedFromAReplica() throws IOException {
+    for (Defect defect : Defect.values()) {
+      var cluster = filled(3);
+      SimulatedNode first = cluster.leader(OFFSETS);
+      byte[] intact = first.machine().disk().peek(segment(first));
+      cluster.restart(first);
+      damageSecondBatch(first, defect);
+      cluster.restart(cluster.leader(OFFSETS));
+
+      assertThat(cluster.leader(OFFSETS)).isSameAs(first);
+      assertThat(cluster.committed("a")).as("%s", defect).isEqualTo("2");
+      assertThat(cluster.committed("b")).isEqualTo("3");
+      assertThat(first.machine().disk().peek(segment(first))).isEqualTo(intact);
+      assertThat(cluster.problems(ProblemKind.COORDINATOR_UNREADABLE)).isEmpty();
+    }
+  }
+
+  public static void healthNamesARemedyForTheOnlyCopy() throws IOException {
+    for (Defect defect : Defect.values()) {
+      applyRemedy(filled(1), defect);
+    }
+  }
+
+  public static void healthNamesARemedyIfNoCopyIsReadable() throws IOException {
+    for (Defect defect : Defect.values()) {
+      applyRemedy(filled(3), defect);
+    }
+  }
+
+  private static void applyRemedy(CoordinatorCluster cluster, Defect defect) throws IOException {
+    for (SimulatedNode node : cluster.nodes()) {
+      damageSecondBatch(node, defect);
+    }
+    cluster.restart(cluster.leader(OFFSETS));
+    cluster.pass(40);
+    assertThat(cluster.committed("a")).as("%s", defect).isEqualTo("COORDINATOR_LOAD_IN_PROGRESS");
+    String entry = OFFSETS + "@1";
+    assertThat(cluster.problems(ProblemKind.COORDINATOR_UNREADABLE))
+        .singleElement()
+        .matches(it -> it.remedy().endsWith(UnreadableShard.SKIP_SETTING + "=" + entry));
+
+    for (SimulatedNode node : cluster.nodes()) {
+      node.configure(Map.of(UnreadableShard.SKIP_SETTING, entry));
+      cluster.restart(node);
+    }
+    assertThat(cluster.committed("a")).as("%s", defect).isEqualTo("1");
+    assertThat(cluster.committed("b")).isEqualTo("3");
+    cluster.commit("a", 4);
+    assertThat(cluster.problems(ProblemKind.COORDINATOR_UNREADABLE)).isEmpty();
+  }
+}
