@@ -1,12 +1,17 @@
 package io.millrace.acceptance.releases;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -15,6 +20,9 @@ import java.util.zip.ZipOutputStream;
 /// Log directories in one compressed file. An entry's first name is the directory's place in the
 /// list.
 final class Archive {
+  /// The only file with absolute paths. In an archive they are `/data/0`, `/data/1` and so on.
+  private static final String INVENTORY = ".millrace_replicas";
+
   private Archive() {}
 
   static void pack(List<Path> directories, Path archive) throws IOException {
@@ -26,7 +34,11 @@ final class Archive {
         try (Stream<Path> files = Files.walk(directory)) {
           for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
             zip.putNextEntry(new ZipEntry(i + "/" + directory.relativize(file)));
-            Files.copy(file, zip);
+            if (file.endsWith(INVENTORY)) {
+              zip.write(relocate(Files.readString(file), directories, neutral(directories)));
+            } else {
+              Files.copy(file, zip);
+            }
           }
         }
       }
@@ -41,7 +53,26 @@ final class Archive {
         Path file = directories.get(Integer.parseInt(place[0])).resolve(place[1]);
         Files.createDirectories(file.getParent());
         Files.copy(zip, file);
+        if (file.endsWith(INVENTORY)) {
+          Files.write(file, relocate(Files.readString(file), neutral(directories), directories));
+        }
       }
     }
+  }
+
+  private static List<Path> neutral(List<Path> directories) {
+    return IntStream.range(0, directories.size()).mapToObj(i -> Path.of("/data/" + i)).toList();
+  }
+
+  /// Replaces the directories of an inventory, and updates its checksum.
+  private static byte[] relocate(String inventory, List<Path> from, List<Path> to) {
+    assertThat(inventory).as("the inventory's version").startsWith("1 ");
+    String body = inventory.substring(inventory.indexOf('\n') + 1);
+    for (int i = 0; i < from.size(); i++) {
+      body = body.replace(" " + from.get(i) + "\n", " " + to.get(i) + "\n");
+    }
+    var checksum = new CRC32C();
+    checksum.update(body.getBytes(UTF_8));
+    return "1 %08x\n%s".formatted(checksum.getValue(), body).getBytes(UTF_8);
   }
 }

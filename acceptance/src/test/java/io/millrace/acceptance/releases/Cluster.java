@@ -1,12 +1,23 @@
 package io.millrace.acceptance.releases;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.NodeInPlace;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.migration.Contents;
+import java.io.Closeable;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.Uuid;
 
 /// Nodes with two log directories each, whose data may come from another commit. Ports and paths
@@ -70,6 +81,55 @@ final class Cluster implements AutoCloseable {
     nodes.forEach(node -> node.begin(Software.MILLRACE));
     nodes.forEach(node -> node.awaitAnswer(Software.MILLRACE, nodes.size()));
     return this;
+  }
+
+  /// Records what the cluster serves, stops it with `end`, and packs its directories.
+  void save(Release release, String name, Closeable end) throws IOException {
+    release.writeJson(name + ".json", Contents.of(clients()));
+    end.close();
+    Archive.pack(logDirs(), release.file(name + ".zip"));
+  }
+
+  /// Starts on saved directories, and asserts that the cluster serves the recorded contents.
+  void open(Release release, String name) throws IOException {
+    Archive.unpack(release.file(name + ".zip"), logDirs());
+    with("log.cleaner.backoff.ms", "3600000").start();
+    Contents.same(
+        "today's build", lasting(Contents.of(clients())), lasting(release.contents(name)));
+  }
+
+  /// Without producers that are known by the end of a transaction only: they are forgotten after a
+  /// day.
+  private static SortedMap<String, List<String>> lasting(SortedMap<String, List<String>> contents) {
+    SortedMap<String, List<String>> lasting = new TreeMap<>();
+    contents.forEach((heading, lines) ->
+        lasting.put(
+            heading, lines.stream().filter(line -> !line.endsWith("sequence -1")).toList()));
+    return lasting;
+  }
+
+  /// Runs a command that must succeed, and returns its output.
+  String run(String line, String... more) {
+    List<String> words = new ArrayList<>(List.of(line.split(" ")));
+    words.addAll(List.of(more));
+    words.addAll(List.of("--timeout", "60", "-b", node(1).bootstrap()));
+    return Commands.run(words).expectSuccess().out();
+  }
+
+  /// Repeats a command until it succeeds and prints `text`.
+  void awaitOutput(String line, String text) {
+    Await.untilAsserted(line, () -> assertThat(run(line)).contains(text));
+  }
+
+  /// Writes two records in one batch.
+  void append(String topic) {
+    new Writing(clients(), nodes.size()).records(topic, 1, 100, 102, "linger.ms", 10_000);
+  }
+
+  /// The committed records; none if the topic does not exist.
+  List<ConsumerRecord<String, String>> read(String topic) {
+    return clients()
+        .readAll(topic, "isolation.level", "read_committed", "allow.auto.create.topics", false);
   }
 
   NodeInPlace node(int id) {

@@ -4,7 +4,6 @@ import static io.millrace.acceptance.harness.Clients.get;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -12,7 +11,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -50,7 +48,7 @@ final class FormatTwoNode implements AutoCloseable {
 
   /// The releases that have such data; a source of parameters.
   static Stream<Release> releases() {
-    return Release.all().stream().filter(each -> Files.exists(each.file(NAME + ".zip")));
+    return Release.having(NAME + ".zip");
   }
 
   Cluster cluster() {
@@ -84,14 +82,6 @@ final class FormatTwoNode implements AutoCloseable {
                 .formatted(password)));
   }
 
-  /// Runs a command against the node and returns its output.
-  String run(String line, String... more) {
-    List<String> words = new ArrayList<>(List.of(line.split(" ")));
-    words.addAll(List.of(more));
-    words.addAll(List.of("-b", cluster.node(1).bootstrap()));
-    return Commands.run(words).expectSuccess().out();
-  }
-
   /// Starts a new node and writes all data.
   ///
   /// @return the size of the synced topic's segment before the records that the journal holds
@@ -102,11 +92,11 @@ final class FormatTwoNode implements AutoCloseable {
         .with("log.initial.task.delay.ms", "0")
         .start();
     Writing writing = new Writing(cluster.clients(), 1);
-    run(
+    cluster.run(
         "user add alice --mechanism SCRAM-SHA-256 --password-file",
         release.file("files/password.txt").toString());
-    run("acl allow alice read topic plain");
-    run("quota set user alice producer_byte_rate=1234567");
+    cluster.run("acl allow alice read topic plain");
+    cluster.run("quota set user alice producer_byte_rate=1234567");
 
     tiered(writing, "plain", "delete");
     writing.records("plain", 1, 0, 3, "batch.size", 0);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.LinkedNode;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -12,16 +13,20 @@ import io.millrace.acceptance.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// Nodes of the last release without links, as a link's source and in its mirror cluster.
+/// Nodes of earlier releases, linked with a node of today's build.
 @OnlyMillrace
 @Tag("long")
 class PreviousReleaseLinkTest {
+  private static final Release WITHOUT_LINKS = Release.of("8f32e8e5");
   private static final String SOURCE_ID = "MkU3OEVBNTcwNTJENDM2Qg";
 
   @TempDir private static Path directory;
@@ -31,9 +36,9 @@ class PreviousReleaseLinkTest {
   private final LinkedNode mirror = new LinkedNode().withRemote("old", source.bootstrap());
 
   @Test
-  void canBeASourceButNotPartOfAMirror() throws IOException {
+  void aReleaseWithoutLinksCanBeASourceButNotPartOfAMirror() throws IOException {
     String store = "file:" + directory.resolve("bucket");
-    try (var _ = startSource(store)) {
+    try (var _ = startSource(WITHOUT_LINKS, "tier.store=" + store)) {
       mirror
           .node
           .with("controller.quorum.voters", "1@" + mirror.node.controller())
@@ -60,6 +65,33 @@ class PreviousReleaseLinkTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("io.millrace.acceptance.releases.StoredLinksTest#releases")
+  void aReleaseWithLinksSwitchesInBothDirections(Release release) throws IOException {
+    try (var _ =
+        startSource(
+            release,
+            "link.remote.new.bootstrap.servers=" + mirror.node.bootstrap(),
+            "offsets.topic.replication.factor=1")) {
+      mirror.start();
+      String topic = source.topic("orders", 1);
+      assertThat(write(source, topic)).isZero();
+      mirror.execute("create old");
+      mirror.awaitOutput("link status old", topic);
+
+      mirror.execute("reverse old");
+      assertThat(write(mirror.clients(), topic)).isOne();
+      Await.untilTrue("the release mirrors", () -> source.readAll(topic).size() == 2);
+
+      Commands.run(
+              List.of(
+                  "link", "reverse", "old", "--execute", "--timeout=60", "-b", source.bootstrap()))
+          .expectSuccess();
+      assertThat(write(source, topic)).isEqualTo(2);
+      Await.untilTrue("today's build mirrors", () -> mirror.clients().readAll(topic).size() == 3);
+    }
+  }
+
   private void assertRefused(String change, String reason) {
     Program.Ended result = mirror.run("link " + change + " --execute");
     assertThat(result.exitCode()).as(result.toString()).isIn(1, 2);
@@ -72,19 +104,21 @@ class PreviousReleaseLinkTest {
     }
   }
 
-  private Program.Running startSource(String store) throws IOException {
+  private Program.Running startSource(Release release, String... settings) throws IOException {
     String controller = freeAddress();
     return start(
+        release,
         1,
         SOURCE_ID,
         controller,
         "process.roles=broker,controller",
         "listeners=PLAINTEXT://" + source.bootstrap() + ",CONTROLLER://" + controller,
-        "tier.store=" + store);
+        String.join("\n", settings));
   }
 
   private Program.Running startBroker() throws IOException {
     return start(
+        WITHOUT_LINKS,
         2,
         get(mirror.clients().admin().describeCluster().clusterId()),
         mirror.node.controller(),
@@ -93,7 +127,8 @@ class PreviousReleaseLinkTest {
   }
 
   private static Program.Running start(
-      int id, String clusterId, String controller, String... settings) throws IOException {
+      Release release, int id, String clusterId, String controller, String... settings)
+      throws IOException {
     Path home = Files.createTempDirectory(directory, "node");
     Path properties =
         Files.writeString(
@@ -106,7 +141,7 @@ class PreviousReleaseLinkTest {
                 "controller.quorum.voters=1@" + controller,
                 String.join("\n", settings)));
     return Program.ofJava(
-            ReleaseBuild.classPath(Release.of("8f32e8e5")),
+            ReleaseBuild.classPath(release),
             "io.millrace.cli.Main",
             "start",
             "-c",

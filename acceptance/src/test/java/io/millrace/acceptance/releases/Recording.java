@@ -2,18 +2,16 @@ package io.millrace.acceptance.releases;
 
 import static io.millrace.acceptance.harness.Clients.get;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import io.millrace.acceptance.ecosystem.DatabaseServer;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.NodeInPlace;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
 import io.millrace.acceptance.harness.Suite;
-import io.millrace.acceptance.migration.Contents;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +107,7 @@ class Recording {
       writing.openTransaction("to-commit", "open");
       writing.openTransaction("to-abort", "open");
       writing.records("open", 1, 3, 6);
-      keep("one-node", cluster, () -> cluster.node(1).kill());
+      cluster.save(release, "one-node", () -> cluster.node(1).kill());
     }
   }
 
@@ -212,9 +210,9 @@ class Recording {
       writing.openTransaction("to-abort", "open");
       cluster.node(2).kill();
       writing.records("replicated", 3, 24, 30, "compression.type", "lz4", "linger.ms", 50);
-      keep(
+      cluster.save(
+          release,
           "three-nodes",
-          cluster,
           () -> {
             cluster.node(3).stop();
             cluster.node(1).stop();
@@ -226,18 +224,44 @@ class Recording {
   void powerCut() throws IOException {
     try (FormatTwoNode node = new FormatTwoNode(release)) {
       long durableBytes = node.write();
-      keep(FormatTwoNode.NAME, node.cluster(), () -> node.cutPower(durableBytes));
+      node.cluster().save(release, FormatTwoNode.NAME, () -> node.cutPower(durableBytes));
       Archive.pack(List.of(node.store()), release.file("store.zip"));
     }
   }
 
-  /// Writes down what the cluster serves, ends it, and packs its directories.
-  private void keep(String name, Cluster cluster, Closeable end) throws IOException {
-    Map<String, List<String>> contents = Contents.of(cluster.clients());
-    new ObjectMapper()
-        .enable(SerializationFeature.INDENT_OUTPUT)
-        .writeValue(release.file(name + ".json").toFile(), contents);
-    end.close();
-    Archive.pack(cluster.logDirs(), release.file(name + ".zip"));
+  @Test
+  void links() throws IOException {
+    try (var clusters = new LinkedClusters()) {
+      clusters.record(release);
+    }
+  }
+
+  @Test
+  void regionalQueue() throws IOException {
+    try (Cluster cluster = RegionalQueue.cluster("eu", "us", "ap").asNew().start()) {
+      RegionalQueue.write(cluster);
+      cluster.save(
+          release,
+          RegionalQueue.NAME,
+          () -> List.of(3, 2, 1).forEach(id -> cluster.node(id).kill()));
+    }
+  }
+
+  @Test
+  void captures() throws IOException {
+    try (var postgres = DatabaseServer.postgres();
+        var mariaDb = DatabaseServer.mariaDb();
+        var captures = new Captures(release, postgres, mariaDb)) {
+      release.writeJson(Captures.FILE, captures.record());
+    }
+  }
+
+  @Test
+  void chart() throws IOException {
+    Files.copy(
+        ChartValuesTest.chart().resolve("values.yaml"),
+        release.file(ChartValuesTest.DEFAULTS),
+        StandardCopyOption.REPLACE_EXISTING);
+    Files.write(release.file(ChartValuesTest.RENDERED), ChartValuesTest.render(release));
   }
 }

@@ -1,11 +1,14 @@
 package io.millrace.acceptance.releases;
 
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /// A commit whose data directories and answers are kept.
@@ -26,6 +29,24 @@ record Release(Path files) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// The releases whose recording has this file.
+  static Stream<Release> having(String file) {
+    return all().stream().filter(release -> Files.exists(release.file(file)));
+  }
+
+  boolean hasTopicSetting(String name) throws IOException {
+    return Files.readAllLines(file("settings.txt")).contains("TOPIC " + name);
+  }
+
+  /// The contents that a saved cluster served.
+  SortedMap<String, List<String>> contents(String name) throws IOException {
+    return new ObjectMapper().readValue(file(name + ".json").toFile(), new TypeReference<>() {});
+  }
+
+  void writeJson(String name, Object value) throws IOException {
+    new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(file(name).toFile(), value);
   }
 
   Path file(String name) {

@@ -35,8 +35,12 @@ class RollingUpgradeTest {
       assertThat(second.out()).contains("NOT safe", "2 of 3 voters", "partition");
       cluster.start(1, Software.CURRENT);
       load.roll(List.of(2), Software.CURRENT);
-      assertThatThrownBy(cluster::validateMinInSyncRacks)
-          .isInstanceOf(InvalidConfigurationException.class);
+      if (release.hasTopicSetting("min.insync.racks")) {
+        Await.untilAsserted("region settings are accepted", cluster::validateMinInSyncRacks);
+      } else {
+        assertThatThrownBy(cluster::validateMinInSyncRacks)
+            .isInstanceOf(InvalidConfigurationException.class);
+      }
       load.roll(List.of(3), Software.CURRENT);
       Await.untilAsserted("region settings are accepted", cluster::validateMinInSyncRacks);
 

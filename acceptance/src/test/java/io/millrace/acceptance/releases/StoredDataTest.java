@@ -4,8 +4,6 @@ import static io.millrace.acceptance.harness.Clients.at;
 import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -17,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.Producer;
@@ -38,7 +35,7 @@ class StoredDataTest {
   @MethodSource("io.millrace.acceptance.releases.Release#all")
   void oneNodeServesWhatItHeldAndEndsItsTransactions(Release release) throws IOException {
     try (Cluster cluster = Cluster.ofOne()) {
-      serves(cluster, release, "one-node");
+      cluster.open(release, "one-node");
       endsTransactions(cluster);
       goesOn(cluster, "codec-zstd", "segments", "compacted", "trimmed");
     }
@@ -48,7 +45,7 @@ class StoredDataTest {
   @MethodSource("io.millrace.acceptance.releases.Release#all")
   void threeNodesServeWhatTheyHeldAndAgree(Release release) throws IOException {
     try (Cluster cluster = Cluster.ofThree()) {
-      serves(cluster, release, "three-nodes");
+      cluster.open(release, "three-nodes");
       Await.until(
           "all replicas are in sync",
           () ->
@@ -73,12 +70,12 @@ class StoredDataTest {
   void journalStoreUsersAclsAndQuotasOutlastAPowerCut(Release release) throws IOException {
     try (FormatTwoNode node = new FormatTwoNode(release)) {
       Archive.unpack(release.file("store.zip"), List.of(node.store()));
-      serves(node.encrypting(), release, FormatTwoNode.NAME);
+      node.encrypting().open(release, FormatTwoNode.NAME);
 
       try (Clients alice = node.alice()) {
         assertThat(get(alice.admin().listTopics().names())).containsExactly("plain");
       }
-      assertThat(node.run("quota list --json")).contains("alice", "1234567");
+      assertThat(node.cluster().run("quota list --json")).contains("alice", "1234567");
       goesOn(node.cluster(), "synced", "plain", "encrypted");
     }
   }
@@ -90,15 +87,16 @@ class StoredDataTest {
       Archive.unpack(release.file("store.zip"), List.of(node.store()));
       Cluster cluster = node.encrypting().with("log.cleaner.backoff.ms", "3600000").start();
 
-      node.run(
-          "tier restore --execute",
-          "--store",
-          node.store().toUri().toString(),
-          "--set",
-          "tier.encryption.key.file=" + node.keys());
+      node.cluster()
+          .run(
+              "tier restore --execute",
+              "--store",
+              node.store().toUri().toString(),
+              "--set",
+              "tier.encryption.key.file=" + node.keys());
 
       SortedMap<String, List<String>> restored = Contents.of(cluster.clients());
-      SortedMap<String, List<String>> written = recorded(release, FormatTwoNode.NAME);
+      SortedMap<String, List<String>> written = release.contents(FormatTwoNode.NAME);
       for (String topic : FormatTwoNode.TIERED) {
         for (String heading : List.of("records " + topic, "committed offsets " + topic)) {
           // The active segment, with two records at most, was only local.
@@ -112,29 +110,18 @@ class StoredDataTest {
     }
   }
 
-  private static SortedMap<String, List<String>> recorded(Release release, String name)
-      throws IOException {
-    return new ObjectMapper()
-        .readValue(
-            release.file(name + ".json").toFile(),
-            new TypeReference<TreeMap<String, List<String>>>() {});
-  }
+  @ParameterizedTest
+  @MethodSource("io.millrace.acceptance.releases.RegionalQueue#releases")
+  void regionSettingsApplyAndOnlyUnfinishedJobsAreDelivered(Release release) throws IOException {
+    // The preferred region is now that of another node.
+    try (Cluster cluster = RegionalQueue.cluster("eu", "ap", "us")) {
+      cluster.open(release, RegionalQueue.NAME);
+      RegionalQueue.awaitLeader(cluster, 3);
+      cluster.run("topic send-back dlq.jobs --execute");
 
-  private static void serves(Cluster cluster, Release release, String name) throws IOException {
-    SortedMap<String, List<String>> expected = recorded(release, name);
-    Archive.unpack(release.file(name + ".zip"), cluster.logDirs());
-    cluster.with("log.cleaner.backoff.ms", "3600000").start();
-    Contents.same("today's build", lasting(Contents.of(cluster.clients())), lasting(expected));
-  }
-
-  /// Without producers that are known by the end of a transaction only: they are forgotten after a
-  /// day.
-  private static SortedMap<String, List<String>> lasting(SortedMap<String, List<String>> contents) {
-    SortedMap<String, List<String>> lasting = new TreeMap<>();
-    contents.forEach((heading, lines) ->
-        lasting.put(
-            heading, lines.stream().filter(line -> !line.endsWith("sequence -1")).toList()));
-    return lasting;
+      assertThat(RegionalQueue.queue(cluster).accept(3))
+          .containsExactlyInAnyOrder("value 1 of 6#2", "value 4 of 6#2", "value 3 of 6#1");
+    }
   }
 
   /// One is committed as its producer would have done, the other aborted by the producer's
@@ -185,9 +172,7 @@ class StoredDataTest {
   private static void goesOn(Cluster cluster, String... topics) {
     for (String topic : topics) {
       int before = cluster.clients().readAll(topic).size();
-      try (Producer<String, String> producer = cluster.clients().producer()) {
-        Writing.send(producer, topic, 1, 100, 102);
-      }
+      cluster.append(topic);
       assertThat(cluster.clients().readAll(topic)).as(topic).hasSize(before + 2);
     }
   }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,13 @@ class OpenApiTest {
 
   @Test
   void releasedSchemasStayCompatible() throws IOException {
-    Set<String> broken = new TreeSet<>(Files.readAllLines(RELEASED));
+    Set<String> broken = new TreeSet<>();
+    try (Stream<Path> copies =
+        Files.find(RELEASED.getParent(), 2, (file, _) -> file.endsWith(RELEASED.getFileName()))) {
+      for (Path copy : copies.toList()) {
+        broken.addAll(Files.readAllLines(copy));
+      }
+    }
     broken.removeAll(contract(served));
 
     assertThat(broken).as("removed or changed without a new version").isEmpty();

@@ -1,0 +1,141 @@
+package io.millrace.acceptance.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.acceptance.harness.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Two single-node clusters with a link in each resting state, and a witness. All links were
+/// created in `west`, and each mirrors the topic that has its name.
+final class LinkedClusters implements AutoCloseable {
+  static final String EAST = "links-east";
+  static final String WEST = "links-west";
+  static final String WITNESS = "links-witness";
+
+  /// The fields of `link status` that depend on the time or on the remote cluster.
+  private static final List<String> VOLATILE =
+      List.of(
+          "lag",
+          "rpo_ms",
+          "atomicity",
+          "waiting_for",
+          "problems",
+          "skipped",
+          "writable",
+          "drained",
+          "verified",
+          "error");
+
+  final Cluster east = cluster();
+  final Cluster west = cluster();
+  final Cluster witness = cluster();
+
+  LinkedClusters() {
+    connect(east, west);
+    connect(west, east);
+  }
+
+  private static Cluster cluster() {
+    return Cluster.ofOne()
+        .with("link.sync.interval.ms", "200")
+        .with("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+        .with("super.users", "User:ANONYMOUS");
+  }
+
+  private void connect(Cluster local, Cluster peer) {
+    local.with("link.remote.peer.bootstrap.servers", peer.node(1).bootstrap());
+    local.with("link.remote.witness.bootstrap.servers", witness.node(1).bootstrap());
+  }
+
+  /// Records new clusters. They are killed after a failover that `east` has not learned of.
+  void record(Release release) throws IOException {
+    List.of(east, west, witness).forEach(cluster -> cluster.asNew().start());
+    var writing = new Writing(east.clients(), 1);
+    for (String topic :
+        List.of(
+            "mirroring",
+            "leased",
+            "prefixed",
+            "paused",
+            "reversed",
+            "promoted",
+            "deleted",
+            "healed",
+            "unhealed")) {
+      writing.topic(topic, 1);
+      writing.records(topic, 1, 0, 3);
+    }
+    writing.endedTransactions("mirroring");
+    east.run("group reset-offsets billing --topic mirroring --to-offset 2");
+    east.run("acl allow alice read topic mirroring");
+    east.run("quota set user alice producer_byte_rate=1234567");
+
+    link("mirroring", " --acls --quotas --exclude-groups local-* --exclude-settings segment.ms");
+    link("leased", " --witness witness");
+    west.run("link create prefixed --remote peer --topics prefixed --prefix east. --execute");
+    List.of("paused", "reversed", "promoted", "deleted", "healed", "unhealed")
+        .forEach(name -> link(name, ""));
+    west.awaitOutput("group list", "billing");
+    west.awaitOutput("acl list", "alice");
+    west.awaitOutput("quota list", "alice");
+
+    west.run("link reverse reversed --execute");
+    west.run("link promote promoted --execute");
+    west.run("link delete deleted --execute");
+    for (String name : List.of("paused", "healed", "unhealed")) {
+      west.run("link pause " + name + " --execute");
+      writing.records(name, 1, 3, 5);
+    }
+    west.run("link failover healed --execute");
+    for (String name : List.of("reversed", "healed")) {
+      west.append(name);
+      awaitEqual(name);
+    }
+    west.awaitOutput("link report healed", "healed.diverged");
+
+    save(release, EAST, east);
+    west.run("link failover unhealed --execute");
+    west.append("unhealed");
+    save(release, WEST, west);
+    save(release, WITNESS, witness);
+  }
+
+  private void link(String name, String options) {
+    west.run("link create " + name + " --remote peer --execute --topics " + name + options);
+    awaitEqual(name);
+  }
+
+  private static void save(Release release, String name, Cluster cluster) throws IOException {
+    Files.write(release.file(name + ".txt"), status(cluster));
+    cluster.save(release, name, () -> cluster.node(1).kill());
+  }
+
+  /// The stored part of each link's status, as lines `LINK/PATH=VALUE`.
+  static List<String> status(Cluster cluster) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (String json : cluster.run("link status --json").lines().toList()) {
+      JsonNode link = new ObjectMapper().readTree(json);
+      Leaves.of(link.at("/link/name").asText(), link)
+          .filter(line -> VOLATILE.stream().noneMatch(field -> line.contains("/" + field)))
+          .forEach(lines::add);
+    }
+    return lines;
+  }
+
+  /// Waits until both clusters have the same records, with the same offsets and epochs.
+  void awaitEqual(String topic) {
+    Await.untilAsserted(
+        topic + " is mirrored",
+        () -> assertThat(west.read(topic)).isNotEmpty().hasToString(east.read(topic).toString()));
+  }
+
+  @Override
+  public void close() {
+    List.of(east, west, witness).forEach(Cluster::close);
+  }
+}
