@@ -20,12 +20,16 @@ import org.apache.kafka.metadata.Replicas;
 ///   fault does not affect.
 /// - Each of those leaders commits all that it had appended at the start of that period.
 /// - The metadata advances on every healthy node.
+/// - A node with one faulty data directory is not fenced, so its other directories serve.
+///
+/// A partition may stay offline only if its last eligible replica is on the faulty node, and a healthy node has restarted too: an unclean registration ends eligibility (KIP-966).
 final class MajorityProgresses {
   private static final long PERIOD_NANOS = 3_000_000_000L;
 
   private final List<SimulatedNode> healthy;
   private final SimulatedNode faulty;
   private final Path affected;
+  private final long faultNanos;
   private final long deadlineNanos;
 
   /// The offset that each log must commit in this period.
@@ -36,10 +40,11 @@ final class MajorityProgresses {
 
   /// @param affected the directory of the faulty node whose replicas cannot serve
   MajorityProgresses(
-      List<SimulatedNode> healthy, SimulatedNode faulty, Path affected, long deadlineNanos) {
+      List<SimulatedNode> healthy, SimulatedNode faulty, Path affected, long faultNanos, long deadlineNanos) {
     this.healthy = healthy;
     this.faulty = faulty;
     this.affected = affected;
+    this.faultNanos = faultNanos;
     this.deadlineNanos = deadlineNanos;
   }
 
@@ -59,11 +64,14 @@ final class MajorityProgresses {
               && running.image() instanceof MetadataImage image)) {
         return restartPeriod(node + " does not serve");
       }
+      if (faulty.spareableDirectories().contains(affected) && image.cluster().broker(faulty.id()).fenced()) {
+        return restartPeriod("its healthy directories do not serve");
+      }
       committed &= reaches("the metadata on " + node.name(), image.offset(), image.offset() + 1);
       for (Partition partition : running.hosted().partitions()) {
         PartitionRegistration state =
             image.topics().getPartition(partition.id().topicId(), partition.id().partition());
-        if (state == null || Replicas.copyWithout(state.replicas, faulty.id()).length < 2) {
+        if (state == null || Replicas.copyWithout(state.replicas, faulty.id()).length < 2 || mayStayOffline(state)) {
           continue;
         }
         TopicPartition id = partition.topicPartition();
@@ -79,6 +87,10 @@ final class MajorityProgresses {
       }
     }
     return committed && nowNanos - periodStartNanos >= PERIOD_NANOS;
+  }
+
+  private boolean mayStayOffline(PartitionRegistration state) {
+    return state.isr.length == 0 && Arrays.equals(state.elr, new int[] {faulty.id()}) && !healthy.stream().allMatch(node -> node.hasServedSince(faultNanos));
   }
 
   private boolean hasHealthyLeader(TopicPartition id, PartitionRegistration state) {

@@ -79,7 +79,7 @@ final class PermanentFault extends Incident {
   @Override
   void heal() {
     apply();
-    progress = new MajorityProgresses(others(), target, directory, deadlineNanos);
+    progress = new MajorityProgresses(others(), target, directory, fault.atNanos(), deadlineNanos);
   }
 
   private void repair() {
