@@ -22,7 +22,8 @@ import org.apache.kafka.metadata.Replicas;
 /// - The metadata advances on every healthy node.
 /// - A node with one faulty data directory is not fenced, so its other directories serve.
 ///
-/// A partition may stay offline only if its last eligible replica is on the faulty node, and a healthy node has restarted too: an unclean registration ends eligibility (KIP-966).
+/// A partition may stay offline only if its last eligible replica is on the faulty node, and a
+/// healthy node has restarted too: an unclean registration ends eligibility (KIP-966).
 final class MajorityProgresses {
   private static final long PERIOD_NANOS = 3_000_000_000L;
 
@@ -40,7 +41,11 @@ final class MajorityProgresses {
 
   /// @param affected the directory of the faulty node whose replicas cannot serve
   MajorityProgresses(
-      List<SimulatedNode> healthy, SimulatedNode faulty, Path affected, long faultNanos, long deadlineNanos) {
+      List<SimulatedNode> healthy,
+      SimulatedNode faulty,
+      Path affected,
+      long faultNanos,
+      long deadlineNanos) {
     this.healthy = healthy;
     this.faulty = faulty;
     this.affected = affected;
@@ -64,14 +69,17 @@ final class MajorityProgresses {
               && running.image() instanceof MetadataImage image)) {
         return restartPeriod(node + " does not serve");
       }
-      if (faulty.spareableDirectories().contains(affected) && image.cluster().broker(faulty.id()).fenced()) {
+      if (faulty.spareableDirectories().contains(affected)
+          && image.cluster().broker(faulty.id()).fenced()) {
         return restartPeriod("its healthy directories do not serve");
       }
       committed &= reaches("the metadata on " + node.name(), image.offset(), image.offset() + 1);
       for (Partition partition : running.hosted().partitions()) {
         PartitionRegistration state =
             image.topics().getPartition(partition.id().topicId(), partition.id().partition());
-        if (state == null || Replicas.copyWithout(state.replicas, faulty.id()).length < 2 || mayStayOffline(state)) {
+        if (state == null
+            || Replicas.copyWithout(state.replicas, faulty.id()).length < 2
+            || mayStayOffline(state)) {
           continue;
         }
         TopicPartition id = partition.topicPartition();
@@ -90,7 +98,9 @@ final class MajorityProgresses {
   }
 
   private boolean mayStayOffline(PartitionRegistration state) {
-    return state.isr.length == 0 && Arrays.equals(state.elr, new int[] {faulty.id()}) && !healthy.stream().allMatch(node -> node.hasServedSince(faultNanos));
+    return state.isr.length == 0
+        && Arrays.equals(state.elr, new int[] {faulty.id()})
+        && !healthy.stream().allMatch(node -> node.hasServedSince(faultNanos));
   }
 
   private boolean hasHealthyLeader(TopicPartition id, PartitionRegistration state) {

@@ -225,6 +225,8 @@ final class ClassicMember extends GroupMember {
         || error == Errors.REBALANCE_IN_PROGRESS
         || coordinator.isGone(error)) {
       afterInterval(this::commit);
+    } else if (isExpired(error)) {
+      recover("OffsetCommit", Errors.UNKNOWN_MEMBER_ID);
     } else {
       recover("OffsetCommit", error);
     }

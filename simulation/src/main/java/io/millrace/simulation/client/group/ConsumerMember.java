@@ -132,7 +132,7 @@ final class ConsumerMember extends GroupMember {
       return true;
     }
     Errors error = Errors.forCode(data.errorCode());
-    switch (error) {
+    switch (isExpired(error) ? Errors.UNKNOWN_MEMBER_ID : error) {
       case NONE -> {
         epoch = data.memberEpoch();
         learn(data.assignment());
@@ -210,6 +210,9 @@ final class ConsumerMember extends GroupMember {
 
   /// A stale epoch is followed by a heartbeat that says more.
   private void checkRetriable(String what, Errors error) {
+    if (isExpired(error)) {
+      return;
+    }
     switch (error) {
       case NONE,
           NETWORK_EXCEPTION,

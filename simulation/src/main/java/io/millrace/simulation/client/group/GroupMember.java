@@ -153,4 +153,9 @@ public abstract sealed class GroupMember permits ClassicMember, ConsumerMember {
       throw EveryRequestAnswered.refused(cluster.name(), what + " " + error);
     }
   }
+
+  /// As in Kafka, a group without members and offsets is deleted at the next retention check.
+  final boolean isExpired(Errors error) {
+    return error == Errors.GROUP_ID_NOT_FOUND && ledger.commits() == 0;
+  }
 }
