@@ -2,22 +2,29 @@ package io.millrace.acceptance.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.releases.Names;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Every command that connects to a cluster ends by its `--timeout`. The Kafka clients' own
+/// Every command that connects to a server ends by its `--timeout`. The Kafka clients' own
 /// time-outs are set to an hour, so a command that relies on them fails this test by hanging.
 @OnlyMillrace
 class CommandTimeoutTest {
@@ -47,16 +54,85 @@ class CommandTimeoutTest {
           broker list; broker cordon 3; broker uncordon 3; broker drain 3; broker remove 3
           quorum describe; quorum add 9 --endpoint 127.0.0.1:9; quorum remove 9
           link create l --execute; link status; link failover l --execute; link report l
+          link pause l --execute; link resume l --execute; link promote l --execute
+          link reverse l --execute; link drop-lease l --execute; link delete l --execute
+          consume d --share-group s -n 1
           txn list; txn describe t; txn abort --hanging; tier status
           """
               .strip()
               .split("; |\n", -1));
+
+  /// Commands that also use a worker, a database or a store.
+  private static final List<String> WORKER_COMMANDS =
+      List.of(
+          """
+          connect list URL; connect status c URL; connect create c --set connector.class=C URL
+          connect pause c URL; connect resume c URL; connect restart c URL
+          connect offsets c URL; connect delete c URL; connect start -b SERVER --dir DIR
+          cdc add postgresql://u:p@SERVER/d --tables t -b SERVER URL
+          cdc add mariadb://u:p@SERVER/d --tables t -b SERVER URL
+          cdc status -b SERVER URL; cdc remove c --keep-slot URL
+          tier restore --store file:DIR -b SERVER
+          """
+              .strip()
+              .split("; |\n", -1));
+
+  /// Their `--timeout` limits the wait for local processes.
+  private static final List<String> LOCAL_COMMANDS =
+      List.of("cluster start", "cluster restart", "cluster stop");
 
   private static final Commands PROCESS = new Commands("");
 
   @AfterAll
   static void stop() {
     PROCESS.close();
+  }
+
+  @Test
+  void everyCommandWithATimeoutIsListed() {
+    List<String> listed =
+        Stream.of(COMMANDS, WORKER_COMMANDS, LOCAL_COMMANDS).flatMap(List::stream).toList();
+
+    assertThat(Names.options(Names.commands()))
+        .filteredOn(option -> option.endsWith(" --timeout"))
+        .map(option -> option.replace("--timeout", ""))
+        .isNotEmpty()
+        .allMatch(command -> listed.stream().anyMatch(line -> (line + " ").startsWith(command)));
+  }
+
+  /// The worker sends a part of each response. The cluster and the databases send nothing.
+  @Test
+  void aWorkerThatStallsInItsResponse(@TempDir Path directory) throws IOException {
+    var server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 1_000);
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 100);
+          exchange.getResponseBody().write('{');
+          exchange.getResponseBody().flush();
+        });
+    server.start();
+    try (var silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
+      Map<String, Program.Ended> results =
+          run(
+              WORKER_COMMANDS,
+              command ->
+                  command
+                          .replace(
+                              "URL", "--dir DIR --url 127.0.0.1:" + server.getAddress().getPort())
+                          .replace("SERVER", "127.0.0.1:" + silent.getLocalPort())
+                          .replace("DIR", directory.toString())
+                      + " --timeout 3");
+
+      assertAllFail(results);
+      assertThat(results)
+          .allSatisfy((command, ended) ->
+              assertThat(ended.err())
+                  .as(command)
+                  .containsPattern("(?i)timed out|cannot connect to (postgresql|mariadb)"));
+    } finally {
+      server.stop(0);
+    }
   }
 
   @Test
@@ -106,16 +182,19 @@ class CommandTimeoutTest {
   }
 
   private static Map<String, Program.Ended> runAll(String bootstrap) {
+    return run(COMMANDS, line -> line + OPTIONS + bootstrap);
+  }
+
+  private static Map<String, Program.Ended> run(
+      List<String> commands, UnaryOperator<String> complete) {
     List<Program.Ended> ended =
         PROCESS.runConcurrently(
-            COMMANDS.stream()
-                .map(command -> List.of((command + OPTIONS + bootstrap).split(" ")))
-                .toList(),
+            commands.stream().map(command -> List.of(complete.apply(command).split(" "))).toList(),
             "a-record-or-password\n");
     Map<String, Program.Ended> results = new LinkedHashMap<>();
     for (int i = 0; i < ended.size(); i++) {
-      assertThat(ended.get(i).err()).as(COMMANDS.get(i)).doesNotContain("unexpected failure");
-      results.put(COMMANDS.get(i), ended.get(i));
+      assertThat(ended.get(i).err()).as(commands.get(i)).doesNotContain("unexpected failure");
+      results.put(commands.get(i), ended.get(i));
     }
     return results;
   }

@@ -26,7 +26,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /// The names that scripts, dashboards and configurations use: options of commands, metrics with
 /// their labels, settings.
-final class Names {
+public final class Names {
   /// At the start of an option's own line: `-b, --bootstrap-server=HOST:PORT`, `--json`.
   private static final Pattern OPTION =
       Pattern.compile("(?m)^ {2,6}(-\\w)?(?:, )?(--[\\w-]+)?(?=[ =]|$)");
@@ -42,7 +42,7 @@ final class Names {
   private Names() {}
 
   /// All commands, the ones below others too.
-  static List<String> commands() {
+  public static List<String> commands() {
     List<String> commands = new ArrayList<>(PROGRAMS);
     List<String> asked = List.of("");
     while (!asked.isEmpty()) {
@@ -64,7 +64,7 @@ final class Names {
   }
 
   /// Lines `COMMAND OPTION` for every option in the `--help` of these commands.
-  static SortedSet<String> options(List<String> commands) {
+  public static SortedSet<String> options(List<String> commands) {
     SortedSet<String> options = new TreeSet<>();
     commands.forEach(command -> addOptions(command, help(command), options));
     return options;

@@ -20,12 +20,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests to one worker. Failures are thrown as [CommandFailure]s.
 public final class ConnectClient {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(250);
+  private static final int MAX_RESPONSE_BYTES = 32 << 20;
   private static final int MAX_ERROR_CHARS = 2_000;
 
   private final HttpClient http =
@@ -172,7 +176,6 @@ public final class ConnectClient {
       throws InterruptedException {
     var request =
         HttpRequest.newBuilder(URI.create(url + path))
-            .timeout(timeout)
             .header("Content-Type", "application/json")
             .method(
                 method,
@@ -184,17 +187,32 @@ public final class ConnectClient {
           "Basic "
               + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
     }
+    // A request's own time-out ends when the headers arrive, so it would not cover the body.
+    var response =
+        http.sendAsync(
+            request.build(),
+            HttpResponse.BodyHandlers.limiting(
+                HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES));
     try {
-      return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-    } catch (IOException e) {
+      return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw new CommandFailure(
+          ExitCode.UNREACHABLE,
+          "timed out after " + timeout.toSeconds() + " s waiting for the Connect worker at " + url,
+          "see the worker's log; --timeout waits longer",
+          e);
+    } catch (ExecutionException e) {
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
       throw new CommandFailure(
           ExitCode.UNREACHABLE,
           "no Connect worker responds at "
               + url
               + ": "
-              + Objects.requireNonNullElse(e.getMessage(), "cannot connect"),
+              + Objects.requireNonNullElse(cause.getMessage(), "cannot connect"),
           "start one with millrace connect start, or select one with --url",
-          e);
+          cause);
+    } finally {
+      response.cancel(true);
     }
   }
 
