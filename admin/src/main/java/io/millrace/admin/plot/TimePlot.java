@@ -7,12 +7,18 @@ import java.util.Locale;
 /// A value over time, with what happened meanwhile.
 ///
 /// @param name what the value is, with its unit
+/// @param unit the short label of the vertical axis
 /// @param logarithmic whether a step upwards is ten times as much
 /// @param stepSeconds the time between two values
 /// @param values one a step; `NaN` leaves a gap
 /// @param marks what happened, in the order of time; they are numbered from 1
 public record TimePlot(
-    String name, boolean logarithmic, double stepSeconds, double[] values, List<Mark> marks) {
+    String name,
+    String unit,
+    boolean logarithmic,
+    double stepSeconds,
+    double[] values,
+    List<Mark> marks) {
   private static final int WIDTH = 960;
   private static final int HEIGHT = 210;
   private static final int LEFT = 48;
@@ -35,6 +41,7 @@ public record TimePlot(
       parts.add(line("grid", LEFT, y, WIDTH - RIGHT, y));
       parts.add(label("end", LEFT - 6, y + 4, number(tick)));
     }
+    parts.add(label("end", LEFT - 6, TOP - LABEL, unit));
     double step = Scale.step(seconds / 10);
     for (double second = 0; second <= seconds; second += step) {
       parts.add(label("middle", x(second, seconds), HEIGHT - 4, number(second) + " s"));

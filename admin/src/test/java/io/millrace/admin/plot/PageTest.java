@@ -20,7 +20,7 @@ class PageTest {
   @Test
   void textStaysTextWhereverItStands() {
     var mark = new TimePlot.Mark(1, HOSTILE);
-    var plot = new TimePlot(HOSTILE, false, 1, new double[] {1, 2}, List.of(mark));
+    var plot = new TimePlot(HOSTILE, HOSTILE, false, 1, new double[] {1, 2}, List.of(mark));
     String source =
         new Page(HOSTILE)
             .lead(HOSTILE, true)
@@ -33,7 +33,7 @@ class PageTest {
     assertThat(source)
         .doesNotContain("<script", "\007")
         .contains("&lt;/style&gt;&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;&amp;&quot;\ufffd");
-    assertThat(source.split("&lt;script&gt;", -1)).hasSize(10);
+    assertThat(source.split("&lt;script&gt;", -1)).hasSize(11);
   }
 
   @Test
@@ -47,11 +47,12 @@ class PageTest {
   void aPlotHasItsValuesWithGapsAndNumberedMarks() throws Exception {
     double[] values = {10, 1_000, Double.NaN, 100};
     var marks = List.of(new TimePlot.Mark(0.5, "a dies"), new TimePlot.Mark(0.5, "b dies"));
-    Element svg = parse(new TimePlot("ms", true, 0.5, values, marks).svg());
+    Element svg = parse(new TimePlot("Latency", "ms", true, 0.5, values, marks).svg());
 
     String path = ((Element) svg.getElementsByTagName("path").item(0)).getAttribute("d");
     assertThat(path).isEqualTo("M161.0 190.0h1L387.0 42.0M839.0 116.0h1");
-    assertThat(svg.getTextContent()).contains("10", "100", "1,000", "a dies", "b dies", "2 s");
+    assertThat(svg.getTextContent())
+        .contains("10", "100", "1,000", "ms", "a dies", "b dies", "2 s");
   }
 
   @Test

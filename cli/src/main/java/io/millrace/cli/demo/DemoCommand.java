@@ -50,7 +50,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Option(
       names = "--orders-per-second",
-      paramLabel = "N",
+      paramLabel = "N/S",
       defaultValue = "100",
       description = "For each of the three partitions (default: ${DEFAULT-VALUE}).")
   int ordersPerSecond;

@@ -53,13 +53,13 @@ public final class Timeline {
   public synchronized TimePlot throughput() {
     double[] values = new double[Math.max(0, steps - 1)];
     Arrays.setAll(values, step -> acknowledged[step] / STEP_SECONDS);
-    return new TimePlot("Orders a second", false, STEP_SECONDS, values, marks());
+    return new TimePlot("Orders a second", "per s", false, STEP_SECONDS, values, marks());
   }
 
   /// Milliseconds from sending to the acknowledgement; nothing where none came.
   public synchronized TimePlot latency() {
     double[] values = new double[Math.max(0, steps - 1)];
     Arrays.setAll(values, step -> acknowledged[step] == 0 ? Double.NaN : slowestNs[step] / 1e6);
-    return new TimePlot("Milliseconds", true, STEP_SECONDS, values, marks());
+    return new TimePlot("Milliseconds", "ms", true, STEP_SECONDS, values, marks());
   }
 }

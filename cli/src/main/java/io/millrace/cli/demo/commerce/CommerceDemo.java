@@ -41,11 +41,11 @@ public final class CommerceDemo implements Callable<Integer> {
 
   @Option(
       names = "--seconds",
-      paramLabel = "N",
+      paramLabel = "SECONDS",
       description = "Total time of undisturbed load between the faults (default: 30).")
   int seconds = 30;
 
-  @Option(names = "--orders-per-second", paramLabel = "N", description = "Default: 50.")
+  @Option(names = "--orders-per-second", paramLabel = "N/S", description = "Default: 50.")
   int ordersPerSecond = 50;
 
   @Option(

@@ -96,7 +96,7 @@ final class Deployment {
     standbySettings.add("link.remote." + PRIMARY + ".bootstrap.servers=" + bootstrap());
     LocalCluster.start(console, root.resolve(STANDBY), 1, standbySettings);
     writeConfig();
-    processes.run("setup", Example.command("setup"));
+    processes.run("setup", example.command("setup"));
     // The Streams group is left out: its offsets are valid only together with its regional state.
     millrace(
         STANDBY,
@@ -159,14 +159,14 @@ final class Deployment {
   }
 
   void startCheckout() throws IOException {
-    processes.start(CHECKOUT, Example.command(CHECKOUT));
+    processes.start(CHECKOUT, example.command(CHECKOUT));
   }
 
   /// Stops the checkout, and compares the stores once they have caught up.
   Result.Audit audit() throws IOException, InterruptedException {
     processes.kill(CHECKOUT);
     String name = "audit-" + region;
-    processes.exitCode(name, Example.command("audit", AUDIT_SECONDS));
+    processes.exitCode(name, example.command("audit", AUDIT_SECONDS));
     for (String line : Files.readAllLines(processes.log(name))) {
       if (line.startsWith("{")) {
         return Result.Audit.parse(region, line);
@@ -225,7 +225,7 @@ final class Deployment {
   }
 
   private void startApplication() throws IOException {
-    processes.start(APPLICATION, Example.command("totals", "indexer", "notifier", "pruner"));
+    processes.start(APPLICATION, example.command("totals", "indexer", "notifier", "pruner"));
   }
 
   private void millrace(String cluster, String... arguments)

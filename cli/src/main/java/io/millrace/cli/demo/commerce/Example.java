@@ -1,6 +1,5 @@
 package io.millrace.cli.demo.commerce;
 
-import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Jars;
 import io.millrace.cli.command.Json;
@@ -17,11 +16,10 @@ import java.util.stream.Stream;
 
 /// The sources in `examples`, and the jars that they need. The demo compiles them at each start, so
 /// it runs a user's changes.
-record Example(Path examples, Jars dependencies, Jars openSearch) {
+record Example(Jdk jdk, Path examples, Jars dependencies, Jars openSearch) {
   static final String CONFIG = "commerce.properties";
 
   private static final String ARGUMENT_FILE = "commerce.args";
-  private static final Path JAVAC = Path.of(System.getProperty("java.home"), "bin", "javac");
   private static final Pattern DEPENDENCY =
       Pattern.compile(
           "<dependency>\\s*<groupId>(.+?)</groupId>\\s*<artifactId>(.+?)</artifactId>\\s*<version>(.+?)</version>");
@@ -32,12 +30,8 @@ record Example(Path examples, Jars dependencies, Jars openSearch) {
           "org.apache.logging.log4j:log4j-core:2.25.5");
 
   /// Downloads everything before a server starts.
-  static Example fetch(Console console) throws IOException {
-    if (!Files.isExecutable(JAVAC)) {
-      throw CommandFailure.failed(
-          "the demo compiles its example, but " + JAVAC + " is missing",
-          "install a JDK: sudo apt install openjdk-25-jdk-headless");
-    }
+  static Example fetch(Console console) throws IOException, InterruptedException {
+    Jdk jdk = Jdk.find(Path.of(System.getProperty("java.home")), System.getenv());
     Path inCheckout =
         Path.of(System.getProperty("millrace.launcher", "")).resolveSibling("examples");
     Path examples =
@@ -53,15 +47,15 @@ record Example(Path examples, Jars dependencies, Jars openSearch) {
     ConnectRuntime.locate(console, Version.kafka());
     Plugins.locate(console, LocalPostgres.NAME);
     return new Example(
+        jdk,
         examples.toAbsolutePath(),
         Jars.fetch(console, coordinates),
         Jars.fetch(console, OPENSEARCH));
   }
 
   /// Runs the example's main class, in the demo's directory.
-  static List<String> command(String... arguments) {
-    return Stream.concat(Processes.java("@" + ARGUMENT_FILE).stream(), Stream.of(arguments))
-        .toList();
+  List<String> command(String... arguments) {
+    return Stream.concat(jdk.java("@" + ARGUMENT_FILE).stream(), Stream.of(arguments)).toList();
   }
 
   void compile(Processes processes) throws IOException, InterruptedException {
@@ -69,7 +63,7 @@ record Example(Path examples, Jars dependencies, Jars openSearch) {
     processes.run(
         "javac",
         List.of(
-            JAVAC.toString(),
+            jdk.javac(),
             "-J-XX:TieredStopAtLevel=1",
             "-proc:none",
             "-d",
@@ -95,7 +89,7 @@ record Example(Path examples, Jars dependencies, Jars openSearch) {
   }
 
   List<String> openSearchCommand(Path home, int port) throws IOException {
-    return Processes.java(
+    return jdk.java(
         "-cp",
         openSearch.classPath(),
         examples.resolve("opensearch/OpenSearchNode.java").toString(),

@@ -21,20 +21,6 @@ record Processes(Path directory) {
   private static final int LOG_TAIL_LINES = 15;
   private static final long STOP_TIMEOUT_MS = 20_000;
 
-  /// The quick compiler starts ten JVMs on a small machine much sooner.
-  static List<String> java(String... arguments) {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    return Stream.concat(
-            Stream.of(
-                java,
-                "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED"),
-            Stream.of(arguments))
-        .toList();
-  }
-
   Path log(String name) {
     return directory.resolve(name + ".log");
   }
