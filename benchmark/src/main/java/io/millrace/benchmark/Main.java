@@ -1,6 +1,7 @@
 package io.millrace.benchmark;
 
 import io.millrace.admin.plot.Page;
+import io.millrace.admin.text.Unit;
 import io.millrace.benchmark.report.HtmlReport;
 import io.millrace.benchmark.report.Json;
 import io.millrace.benchmark.report.KnownRatios;
@@ -8,6 +9,7 @@ import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.Table;
 import io.millrace.benchmark.row.Row;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,9 +52,18 @@ public final class Main implements Callable<Integer> {
     }
     System.exit(
         new CommandLine(new Main())
+            .registerConverter(Integer.class, text -> parse(Unit.COUNT, text).intValueExact())
+            .registerConverter(double.class, text -> parse(Unit.PERCENT, text).doubleValue())
             .setCaseInsensitiveEnumValuesAllowed(true)
             .setExecutionExceptionHandler(Main::failed)
             .execute(args));
+  }
+
+  private static BigDecimal parse(Unit unit, String text) {
+    if (unit.parse(text) instanceof BigDecimal value) {
+      return value;
+    }
+    throw new CommandLine.TypeConversionException("expected a number such as " + unit.examples());
   }
 
   /// What the user can understand is said in a line, what is a bug with its stack trace.

@@ -10,6 +10,7 @@ import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.Examples;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.QuantityOptions;
 import io.millrace.cli.completion.CompletionCommand;
 import io.millrace.cli.connect.ConnectCommands;
 import io.millrace.cli.demo.DemoCommand;
@@ -96,6 +97,7 @@ final class CommandLines {
       root.addSubcommand(name, command(console, name));
     }
     Examples.addTo(root);
+    QuantityOptions.addTo(root);
     root.setOut(writer(console.out()));
     root.setErr(writer(console.err()));
     root.setUsageHelpWidth(100);

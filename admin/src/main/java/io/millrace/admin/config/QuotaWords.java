@@ -2,14 +2,14 @@ package io.millrace.admin.config;
 
 import io.millrace.admin.text.InvalidInput;
 import io.millrace.admin.text.ShellWords;
+import io.millrace.admin.text.Unit;
+import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +44,6 @@ public record QuotaWords(Map<String, @Nullable String> entity, List<String> rest
           "controller_mutation_rate");
 
   private static final Set<String> OF_ADDRESSES = Set.of("connection_creation_rate");
-
-  private static final Pattern AMOUNT =
-      Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(?:([KMG])(i?)B)?(?:/s)?", Pattern.CASE_INSENSITIVE);
 
   /// Takes the names that come first.
   public static QuotaWords parse(List<String> words) {
@@ -123,18 +120,14 @@ public record QuotaWords(Map<String, @Nullable String> entity, List<String> rest
 
   /// `10MB` are ten million bytes, `10MiB` some more.
   public static double amount(String key, String text) {
-    Matcher matcher = AMOUNT.matcher(text);
     boolean bytes = key.endsWith("_byte_rate");
-    if (!matcher.matches() || matcher.group(2) != null && !bytes) {
+    BigDecimal parsed = (bytes ? Unit.BYTES_PER_SECOND : Unit.PER_SECOND).parse(text);
+    if (parsed == null || parsed.signum() < 0) {
       throw new InvalidInput(
           key + "=" + text + " is no amount",
           bytes ? "for example: 10485760, 10MB or 10MiB, all a second" : "for example: 50 or 0.5");
     }
-    double amount = Double.parseDouble(matcher.group(1));
-    if (matcher.group(2) != null) {
-      int power = "KMG".indexOf(Character.toUpperCase(matcher.group(2).charAt(0))) + 1;
-      amount *= Math.pow(matcher.group(3).isEmpty() ? 1000 : 1024, power);
-    }
+    double amount = parsed.doubleValue();
     if (amount <= 0) {
       throw new InvalidInput(
           key + " must be more than 0", "to keep a client out: millrace acl deny");

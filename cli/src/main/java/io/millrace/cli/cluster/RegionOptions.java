@@ -1,6 +1,8 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.admin.text.Unit;
 import io.millrace.cli.command.CommandFailure;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -61,10 +63,11 @@ final class RegionOptions {
     if (delay == null) {
       return 0;
     }
-    int ms = delay.matches("\\d{1,3}(ms)?") ? Integer.parseInt(delay.replace("ms", "")) : -1;
-    if (ms < 0 || ms > MAX_DELAY_MS) {
+    double ms =
+        Unit.MILLISECONDS.parse(delay) instanceof BigDecimal parsed ? parsed.doubleValue() : -1;
+    if (ms < 0 || ms > MAX_DELAY_MS || ms != Math.rint(ms)) {
       throw CommandFailure.usage("--delay " + delay, "allowed: 0ms to " + MAX_DELAY_MS + "ms");
     }
-    return ms;
+    return (int) ms;
   }
 }

@@ -1,8 +1,9 @@
 package io.millrace.cli.input;
 
+import io.millrace.admin.text.Unit;
 import io.millrace.cli.command.CommandFailure;
+import java.math.BigDecimal;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -10,15 +11,13 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.Locale;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A moment as people write it: `2026-12-21T10:00`, `2026-12-21`, `10:00` (today), `-2h`, `now`, or
 /// the seconds or milliseconds since 1970. Without a zone it is the time of this machine.
 public final class TimeText {
-  private static final Pattern AGO =
-      Pattern.compile("-?(?:(\\d+)d)?(?:(\\d+)h)?(?:(\\d+)m)?(?:(\\d+)s)?");
+  private static final Pattern AGO = Pattern.compile("-?\\d.*[a-z]");
   private static final Pattern EPOCH = Pattern.compile("\\d{10}|\\d{13}");
 
   private TimeText() {}
@@ -35,13 +34,9 @@ public final class TimeText {
       long number = Long.parseLong(written);
       return written.length() == 10 ? Instant.ofEpochSecond(number) : Instant.ofEpochMilli(number);
     }
-    Matcher ago = AGO.matcher(written);
-    if (written.length() > 1 && ago.matches()) {
-      return now.toInstant()
-          .minus(Duration.ofDays(number(ago.group(1))))
-          .minus(Duration.ofHours(number(ago.group(2))))
-          .minus(Duration.ofMinutes(number(ago.group(3))))
-          .minusSeconds(number(ago.group(4)));
+    if (AGO.matcher(written).matches()
+        && Unit.MILLISECONDS.parse(written) instanceof BigDecimal ms) {
+      return now.toInstant().minusMillis((long) Math.abs(ms.doubleValue()));
     }
     return calendar(written.toUpperCase(Locale.ROOT), now);
   }
@@ -74,9 +69,5 @@ public final class TimeText {
     } catch (DateTimeException _) {
       return null;
     }
-  }
-
-  private static long number(@Nullable String digits) {
-    return digits == null ? 0 : Long.parseLong(digits);
   }
 }

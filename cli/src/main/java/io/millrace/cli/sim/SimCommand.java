@@ -61,12 +61,15 @@ final class SimCommand implements Callable<Integer> {
   @Option(names = "--seeds", paramLabel = "K", description = "Number of seeds to explore.")
   @Nullable Long seeds;
 
-  @Option(names = "--minutes", paramLabel = "M", description = "Explore for this many minutes.")
+  @Option(
+      names = "--minutes",
+      paramLabel = "MINUTES",
+      description = "Explore for this many minutes.")
   @Nullable Double minutes;
 
   @Option(
       names = "--virtual-days",
-      paramLabel = "D",
+      paramLabel = "DAYS",
       description = "Explore until the runs total this many virtual days.")
   @Nullable Double virtualDays;
 
@@ -124,7 +127,7 @@ final class SimCommand implements Callable<Integer> {
 
   @Option(
       names = "--seconds",
-      paramLabel = "S",
+      paramLabel = "SECONDS",
       description = "Virtual seconds of fault injection.")
   @Nullable Integer seconds;
 

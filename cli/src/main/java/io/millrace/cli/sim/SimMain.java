@@ -4,6 +4,7 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Examples;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.QuantityOptions;
 import io.millrace.simulation.RunLoader;
 import io.millrace.simulation.explore.SeedRunner;
 import java.io.PrintWriter;
@@ -35,6 +36,7 @@ public final class SimMain {
     line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
     Examples.addTo(line);
+    QuantityOptions.addTo(line);
     line.setUsageHelpWidth(100);
     line.setExecutionExceptionHandler((thrown, _, _) -> {
       if (thrown instanceof CommandFailure failure) {

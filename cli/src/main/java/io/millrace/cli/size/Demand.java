@@ -4,7 +4,7 @@ package io.millrace.cli.size;
 /// costs from benchmark rows.
 ///
 /// @param replicas online replicas per partition, on average
-record Demand(Workload workload, double replicas, boolean tiered) {
+record Demand(Workload workload, long partitions, double replicas, boolean tiered) {
   private static final double CPU_SECONDS_PER_REQUEST = 19.7e-6;
   private static final double CPU_SECONDS_PER_GB_WRITTEN = 1.26;
   private static final double CPU_SECONDS_PER_GB_SENT = 0.37;
@@ -17,7 +17,7 @@ record Demand(Workload workload, double replicas, boolean tiered) {
   /// Followers connect with the JDK's TLS provider instead of BoringSSL.
   private static final double FOLLOWER_TLS_FACTOR = 4;
 
-  private static final double BYTES_PER_REPLICA = 6_200;
+  static final double BYTES_PER_REPLICA = 6_200;
 
   /// In bytes, bytes per second or cores.
   double of(Resource resource) {
@@ -26,7 +26,7 @@ record Demand(Workload workload, double replicas, boolean tiered) {
       case DISK_WRITES, NETWORK_IN -> workload.bytesPerSecond() * replicas;
       case NETWORK_OUT -> workload.bytesPerSecond() * (fetchers() + (tiered ? 1 : 0));
       case CPU -> cores();
-      case HEAP -> workload.partitions() * replicas * BYTES_PER_REPLICA;
+      case HEAP -> partitions * replicas * BYTES_PER_REPLICA;
     };
   }
 

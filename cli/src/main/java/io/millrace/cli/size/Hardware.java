@@ -10,19 +10,19 @@ final class Hardware {
   @Option(names = "--cores", paramLabel = "N", description = "Per node.")
   double cores = 16;
 
-  @Option(names = "--heap-gb", paramLabel = "N", description = "Per node.")
+  @Option(names = "--heap-gb", paramLabel = "GB", description = "Per node.")
   double heapGb = 4;
 
-  @Option(names = "--network-gbit", paramLabel = "N", description = "Per node and direction.")
+  @Option(names = "--network-gbit", paramLabel = "GBIT/S", description = "Per node and direction.")
   double networkGbit = 25;
 
   @Option(names = "--disks", paramLabel = "N", description = "Per node.")
   int disks = 4;
 
-  @Option(names = "--disk-tb", paramLabel = "N", description = "Per disk.")
+  @Option(names = "--disk-tb", paramLabel = "TB", description = "Per disk.")
   double diskTb = 7.5;
 
-  @Option(names = "--disk-mb-per-second", paramLabel = "N", description = "Sustained, per disk.")
+  @Option(names = "--disk-mb-per-second", paramLabel = "MB/S", description = "Sustained, per disk.")
   double diskMbPerSecond = 250;
 
   /// The capacity of one node, in the unit of [Demand#of].

@@ -27,7 +27,6 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = "Estimate nodes, disks, network and partitions, with and without tiering.")
 public final class SizeCommand implements Callable<Integer> {
-  private static final int MAX_NODES = 1_000_000;
   private static final String ROW = "  %-12s %14s %13s %6s %15s";
 
   private final Console console;
@@ -46,11 +45,7 @@ public final class SizeCommand implements Callable<Integer> {
   public Integer call() {
     spec.options().forEach(SizeCommand::validate);
     List<Sizing> both =
-        List.of(new Sizing(workload, hardware, false), new Sizing(workload, hardware, true));
-    if (!both.stream().allMatch(sizing -> sizing.nodesFor(sizing.limit()) <= MAX_NODES)) {
-      throw CommandFailure.usage(
-          "this needs more than " + Counts.of(MAX_NODES, "node"), "check the options' units");
-    }
+        List.of(Sizing.of(workload, hardware, false), Sizing.of(workload, hardware, true));
     if (json.wanted()) {
       both.forEach(sizing -> console.json(toJson(sizing)));
     } else {
@@ -66,7 +61,7 @@ public final class SizeCommand implements Callable<Integer> {
     boolean mayBeZero = name.equals("--readers") || name.endsWith("-price");
     if (option.getValue() instanceof Number number) {
       double value = number.doubleValue();
-      if (!Double.isFinite(value) || value < 0 || (value == 0 && !mayBeZero)) {
+      if (value < 0 || (value == 0 && !mayBeZero)) {
         throw CommandFailure.usage(
             name + " " + Counts.plain(value),
             mayBeZero ? "allowed: 0 or more" : "allowed: more than 0");
@@ -80,7 +75,7 @@ public final class SizeCommand implements Callable<Integer> {
         sizing.tiered() ? "With" : "Without",
         Counts.of(sizing.nodes(), "node"),
         Counts.of(sizing.nodes() * hardware.disks, "disk"),
-        Counts.of(workload.partitions(), "partition"),
+        Counts.of(sizing.partitions(), "partition"),
         sizing.limit().label());
     line(ROW, "", "cluster total", "nodes needed", "used", "one zone lost");
     for (Resource resource : Resource.values()) {
@@ -124,7 +119,7 @@ public final class SizeCommand implements Callable<Integer> {
             "tiered", sizing.tiered(),
             "nodes", sizing.nodes(),
             "disks", sizing.nodes() * hardware.disks,
-            "partitions", workload.partitions(),
+            "partitions", sizing.partitions(),
             "limit", sizing.limit().key(),
             "survives_zone_loss", sizing.survivesZoneLoss(),
             "resources", resources,

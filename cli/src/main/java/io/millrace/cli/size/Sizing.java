@@ -1,14 +1,80 @@
 package io.millrace.cli.size;
 
+import io.millrace.admin.text.Counts;
+import io.millrace.cli.command.CommandFailure;
 import java.util.Arrays;
 import java.util.Comparator;
 
 /// The smallest cluster that carries a workload, also while one zone is lost.
-record Sizing(Workload workload, Hardware hardware, boolean tiered) {
+///
+/// The totals give the number of nodes. A replica cannot span disks and a leader cannot span nodes,
+/// so partitions are then added until the busiest disk and node are within their limits too.
+record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, long partitions) {
+  private static final int MAX_NODES = 1_000_000;
 
-  long nodes() {
-    double needed = Math.max(nodesFor(limit()), workload.replicas);
-    return (long) Math.ceil(needed / hardware.zones) * hardware.zones;
+  /// @throws CommandFailure if no cluster of a plausible size suffices
+  static Sizing of(Workload workload, Hardware hardware, boolean tiered) {
+    var totals = new Sizing(workload, hardware, tiered, 0, workload.partitions());
+    double needed = Math.max(totals.nodesFor(totals.limit()), workload.replicas);
+    for (double nodes = Math.ceil(needed / hardware.zones) * hardware.zones;
+        nodes <= MAX_NODES;
+        nodes += hardware.zones) {
+      Sizing sizing = totals.with((long) nodes, totals.partitions).withEnoughPartitions();
+      if (sizing.fitsHeap()) {
+        return sizing;
+      }
+    }
+    throw CommandFailure.usage(
+        "this needs more than " + Counts.of(MAX_NODES, "node"), "check the options' units");
+  }
+
+  private Sizing with(long newNodes, long newPartitions) {
+    return new Sizing(workload, hardware, tiered, newNodes, newPartitions);
+  }
+
+  /// Ends at the latest when the partitions divide evenly among the disks and nodes.
+  private Sizing withEnoughPartitions() {
+    Sizing sizing = this;
+    while (true) {
+      long needed =
+          Arrays.stream(Resource.values()).mapToLong(sizing::partitionsFor).max().orElseThrow();
+      if (needed <= sizing.partitions) {
+        return sizing;
+      }
+      sizing = with(nodes, needed);
+    }
+  }
+
+  private long partitionsFor(Resource resource) {
+    double load = utilization(resource) / resource.maxUtilization;
+    return switch (resource) {
+      case DISK_SPACE, DISK_WRITES ->
+          partitionsFor(load, nodes * hardware.disks, workload.replicas);
+      case NETWORK_IN -> partitionsFor(load, nodes, workload.replicas);
+      // At worst the leader does all the work of its partition.
+      case NETWORK_OUT, CPU ->
+          Math.max(
+              partitionsFor(load, nodes, 1),
+              partitionsFor(
+                  utilizationAfterZoneLoss(resource) / resource.maxUtilization,
+                  Math.round(nodes * survivingShare()),
+                  1));
+      case HEAP -> partitions;
+    };
+  }
+
+  /// The partition count at which the busiest device can carry its present number of copies.
+  ///
+  /// @param load of an average disk or node, as a share of its limit
+  private long partitionsFor(double load, long devices, int copies) {
+    double onBusiest = Math.ceil((double) partitions * copies / devices);
+    return (long) Math.ceil(onBusiest * devices * Math.min(1, load) / copies);
+  }
+
+  private boolean fitsHeap() {
+    double onBusiest = Math.ceil((double) partitions * workload.replicas / nodes);
+    return onBusiest * Demand.BYTES_PER_REPLICA
+        <= hardware.capacity(Resource.HEAP) * Resource.HEAP.maxUtilization;
   }
 
   /// The resource that needs the most nodes.
@@ -24,7 +90,7 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered) {
   }
 
   double demand(Resource resource) {
-    return new Demand(workload, workload.replicas, tiered).of(resource);
+    return new Demand(workload, partitions, workload.replicas, tiered).of(resource);
   }
 
   double utilization(Resource resource) {
@@ -71,7 +137,7 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered) {
   /// The cluster size at which the online nodes are fully utilized. They serve all clients; the
   /// replicas of offline nodes are not moved to them.
   private double busyNodes(Resource resource, double onlineShare) {
-    Demand demand = new Demand(workload, workload.replicas * onlineShare, tiered);
+    Demand demand = new Demand(workload, partitions, workload.replicas * onlineShare, tiered);
     return demand.of(resource) / hardware.capacity(resource) / onlineShare;
   }
 }

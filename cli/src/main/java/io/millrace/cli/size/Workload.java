@@ -6,15 +6,15 @@ import picocli.CommandLine.Option;
 final class Workload {
   @Option(
       names = "--messages-per-second",
-      paramLabel = "N",
+      paramLabel = "N/S",
       required = true,
       description = "Produced messages.")
   double messagesPerSecond;
 
-  @Option(names = "--message-bytes", paramLabel = "N", description = "After compression.")
+  @Option(names = "--message-bytes", paramLabel = "BYTES", description = "After compression.")
   double messageBytes = 1_000;
 
-  @Option(names = "--batch-bytes", paramLabel = "N", description = "Per produce request.")
+  @Option(names = "--batch-bytes", paramLabel = "BYTES", description = "Per produce request.")
   double batchBytes = 16_384;
 
   @Option(names = "--readers", paramLabel = "N", description = "Groups that read every message.")
@@ -23,15 +23,18 @@ final class Workload {
   @Option(names = "--replicas", paramLabel = "N", description = "The replication factor.")
   int replicas = 3;
 
-  @Option(names = "--retention-days", paramLabel = "N", description = "Total retention.")
+  @Option(names = "--retention-days", paramLabel = "DAYS", description = "Total retention.")
   double retentionDays = 7;
 
-  @Option(names = "--local-hours", paramLabel = "N", description = "Local retention with tiering.")
+  @Option(
+      names = "--local-hours",
+      paramLabel = "HOURS",
+      description = "Local retention with tiering.")
   double localHours = 6;
 
   @Option(
       names = "--partition-mb-per-second",
-      paramLabel = "N",
+      paramLabel = "MB/S",
       description = "Throughput of one partition; usually that of one consumer.")
   double partitionMbPerSecond = 5;
 
@@ -61,6 +64,7 @@ final class Workload {
         : retainedBytes();
   }
 
+  /// The number that the clients need. A [Sizing] may have more.
   long partitions() {
     return Math.max(minPartitions, (long) Math.ceil(bytesPerSecond() / 1e6 / partitionMbPerSecond));
   }

@@ -40,6 +40,19 @@ class SizeCommandTest {
   }
 
   @Test
+  void aYearOfASlowTopicIsSplitIntoPartitionsThatFitOnADisk() throws IOException {
+    JsonNode sizing =
+        new ObjectMapper()
+            .readTree(
+                CommandRun.of(
+                        "size", "--messages-per-second=5,000", "--retention-days=1y", "--json")
+                    .out());
+
+    assertThat(sizing.path("nodes").asInt()).isEqualTo(21);
+    assertThat(sizing.path("partitions").asInt()).as("158 TB in parts of 6 TB").isEqualTo(27);
+  }
+
+  @Test
   void twoZonesDoNotSurviveTheLossOfOne() {
     assertThat(size("--zones 2").out()).contains("a lost zone can stop writes");
   }
@@ -58,7 +71,7 @@ class SizeCommandTest {
     CommandRun run = size(option);
 
     assertThat(run.status()).isEqualTo(2);
-    assertThat(run.err()).contains(option);
+    assertThat(run.err()).contains(option.split(" "));
   }
 
   @Test
