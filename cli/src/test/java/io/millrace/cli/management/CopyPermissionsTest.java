@@ -80,7 +80,7 @@ class CopyPermissionsTest {
     user = Admin.create(credentials);
     node.admin
         .createTopics(
-            Stream.of("mail", "salaries", "dlq.mail", "dlq.a", "dlq.b")
+            Stream.of("mail", "salaries", "dlq.mail", "dlq.a", "dlq.b", "dlq.salaries")
                 .map(name ->
                     new NewTopic(name, 1, (short) 1)
                         .configs(Map.of("errors.deadletterqueue.group.enable", "true")))
@@ -137,12 +137,13 @@ class CopyPermissionsTest {
   @Test
   void headersChooseNeitherTheSourceNorTheDestinationOfASendBack() throws Exception {
     forge(
+        "dlq.mail",
         null,
         "__dlq.errors.topic=salaries",
         "__dlq.errors.partition=0",
         "__dlq.errors.offset=0",
         "__connect.errors.topic=mail");
-    forge("raise", "__connect.errors.topic=salaries");
+    forge("dlq.mail", "raise", "__connect.errors.topic=salaries");
     String command = "millrace topic send-back dlq.mail ";
 
     assertThat(node.run(command).out().lines())
@@ -157,6 +158,25 @@ class CopyPermissionsTest {
     assertThat(end("salaries")).isOne();
     assertThat(node.run(command + "--execute --to mail --allow salaries").err())
         .contains("2 records went back");
+  }
+
+  @Test
+  void headersCannotMoveARecordBetweenTwoVerifiedTopics() throws Exception {
+    set(user, "own-c", TOPIC, "dlq.salaries");
+    try (var worker = worker("own-c", "mail")) {
+      rejectOne(worker);
+    }
+    forge(
+        "dlq.salaries",
+        null,
+        "__dlq.errors.topic=salaries",
+        "__dlq.errors.partition=0",
+        "__dlq.errors.offset=0",
+        "__connect.errors.topic=mail");
+
+    CommandRun run = node.run("millrace topic send-back dlq.salaries --execute");
+    assertThat(run.err()).contains("only they name salaries");
+    assertThat(run.status()).isOne();
   }
 
   @Test
@@ -206,8 +226,8 @@ class CopyPermissionsTest {
     worker.commitSync();
   }
 
-  private static void forge(String value, String... headers) throws Exception {
-    var record = new ProducerRecord<String, String>("dlq.mail", value);
+  private static void forge(String topic, String value, String... headers) throws Exception {
+    var record = new ProducerRecord<String, String>(topic, value);
     Stream.of(headers)
         .map(it -> it.split("=", 2))
         .forEach(it -> record.headers().add(it[0], Utils.utf8(it[1])));

@@ -180,6 +180,19 @@ class SendTest {
     assertThat(first.work().run((_, _) -> {}).done()).isEqualTo("0 records went back");
   }
 
+  @Test
+  void aQueuesLetterCannotChooseItsDestinationWithoutAnAuthorizerEither() throws Exception {
+    for (String topic : List.of("mail", "salaries", "dlq.mail")) {
+      node.createTopic(topic, 1);
+    }
+    try (Producer<byte[], byte[]> producer = node.producer(Map.of())) {
+      fail(producer, "dlq.mail", 0, "mail");
+      fail(producer, "dlq.mail", 1, "salaries");
+    }
+    assertThat(plan(ALICE, "{\"kind\":\"send-back\",\"from\":\"dlq.mail\"}").plan().blocked())
+        .contains("only they name salaries.");
+  }
+
   private List<String> all(String topic) throws Exception {
     return HandWrittenCall.of("topic", topic)
         .answeredBy(routes.handler(true, "messages/export"))

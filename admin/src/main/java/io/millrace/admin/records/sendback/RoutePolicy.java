@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
@@ -25,9 +26,14 @@ import org.apache.kafka.common.resource.ResourceType;
 ///
 /// A topic is verified if the operator has named it, if the dead-letter topic is named after it, or
 /// if it is the only topic of the share groups that use the dead-letter topic.
+///
+/// Without an authorizer, a producer can read and write every topic itself. Then all topics of
+/// those groups are verified. So is any destination of a framework's dead-letter topic, whose
+/// sources the cluster does not know.
 public final class RoutePolicy {
   private static final Pattern AFFIX =
       Pattern.compile("(?i)^(?:dlq|dlt|dead-letter-topic)[._-]|[._-](?:dlq|dlt)$");
+  private static final String QUEUE_PREFIX = "dlq.";
   private static final String GROUP_SETTING = "errors.deadletterqueue.topic.name";
 
   private RoutePolicy() {}
@@ -37,30 +43,49 @@ public final class RoutePolicy {
       Admin admin, DeadLetters letters, Collection<Route> routes, Collection<String> allowed)
       throws InterruptedException {
     SortedSet<String> topics = new TreeSet<>();
-    // Without an authorizer, a producer can write to every topic itself.
-    boolean open = lacksAuthorizer(admin, letters.from());
+    Set<String> redirected = new HashSet<>();
     for (Route route : routes) {
       if (!route.source().equals(letters.from()) && !route.source().equals(route.destination())) {
-        topics.add(route.source());
+        (letters.to() == null ? redirected : topics).add(route.source());
       }
-      if (!open && letters.to() == null) {
+      if (letters.to() == null) {
         topics.add(route.destination());
       }
     }
-    topics.removeAll(allowed);
     topics.remove(AFFIX.matcher(letters.from()).replaceFirst(""));
     if (!topics.isEmpty()) {
-      Set<String> consumed = consumedTopics(admin, letters.from());
-      // A group also consumes its retry topic, such as mail.retry beside mail.
-      if (letters.to() instanceof String to
-          && consumed.stream().anyMatch(it -> !to.equals(it) && to.startsWith(it))) {
-        consumed.remove(to);
-      }
-      if (consumed.size() == 1) {
-        topics.removeAll(consumed);
-      }
+      topics.removeIf(expectedTopics(admin, letters));
     }
+    // Headers alone never move a record between two topics, even if each of them is verified.
+    topics.addAll(redirected);
+    topics.removeAll(allowed);
     return topics;
+  }
+
+  private static Predicate<String> expectedTopics(Admin admin, DeadLetters letters)
+      throws InterruptedException {
+    Set<String> consumed = consumedTopics(admin, letters.from());
+    if (lacksAuthorizer(admin, letters.from())) {
+      boolean anyDestination =
+          letters.to() == null && consumed.isEmpty() && !isNamedAfterQueue(admin, letters.from());
+      return topic -> anyDestination || consumed.contains(topic);
+    }
+    // A group also consumes its retry topic, such as mail.retry beside mail.
+    if (letters.to() instanceof String to
+        && consumed.stream().anyMatch(it -> !to.equals(it) && to.startsWith(it))) {
+      consumed.remove(to);
+    }
+    return topic -> consumed.equals(Set.of(topic));
+  }
+
+  /// Whether the name is `dlq.TOPIC` for an existing topic. True if that is unknown.
+  private static boolean isNamedAfterQueue(Admin admin, String name) throws InterruptedException {
+    try {
+      return name.startsWith(QUEUE_PREFIX)
+          && admin.listTopics().names().get().contains(name.substring(QUEUE_PREFIX.length()));
+    } catch (ExecutionException _) {
+      return true;
+    }
   }
 
   private static boolean lacksAuthorizer(Admin admin, String topic) throws InterruptedException {
