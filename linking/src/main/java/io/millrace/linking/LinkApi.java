@@ -35,6 +35,7 @@ import io.millrace.network.management.OperationRegistry;
 import io.millrace.network.request.ErrorResponses;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.resource.Resource;
@@ -47,14 +48,16 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
       Function<String, BrokerStatus> brokerStatus,
       MirrorLeaders leaders,
       LinkCoordinator coordinator) {
-    var changes = new LinkChanges(host);
-    change(LinkOperations.CREATE, LinkSpec::name, changes::create);
-    change(LinkOperations.PAUSE, changes::pause);
-    change(LinkOperations.RESUME, changes::resume);
-    change(LinkOperations.DELETE, changes::delete);
-    change(LinkOperations.PROMOTE, changes::promote);
-    change(LinkOperations.REVERSE, changes::reverse);
-    change(LinkOperations.FAILOVER, LinkName::name, request -> changes.failover(request.name()));
+    change(LinkOperations.CREATE, LinkSpec::name, LinkChanges::create);
+    change(LinkOperations.PAUSE, LinkChanges::pause);
+    change(LinkOperations.RESUME, LinkChanges::resume);
+    change(LinkOperations.DELETE, LinkChanges::delete);
+    change(LinkOperations.PROMOTE, LinkChanges::promote);
+    change(LinkOperations.REVERSE, LinkChanges::reverse);
+    change(
+        LinkOperations.FAILOVER,
+        LinkName::name,
+        (changes, request) -> changes.failover(request.name()));
     read(LinkOperations.STATUS, new StatusReader(host)::read);
     read(LinkOperations.REPORT, new ReportReader(host)::read);
 
@@ -105,30 +108,25 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
 
   private void change(
       Operation<LinkName, LinkPlan> operation,
-      Function<Link, CompletableFuture<LinkPlan>> planner) {
+      BiFunction<LinkChanges, Link, CompletableFuture<LinkPlan>> planner) {
     change(
         operation,
         LinkName::name,
-        request -> planner.apply(Link.require(host.image(), request.name())));
+        (changes, request) -> planner.apply(changes, Link.require(host.image(), request.name())));
   }
 
   private <Q> void change(
       Operation<Q, LinkPlan> operation,
       Function<Q, String> name,
-      Function<Q, CompletableFuture<LinkPlan>> planner) {
+      BiFunction<LinkChanges, Q, CompletableFuture<LinkPlan>> planner) {
     registry.change(
         operation,
         new ChangeHandler<>() {
           @Override
           public CompletionStage<LinkPlan> plan(OperationContext context, Q request) {
-            if (request instanceof LinkSpec spec) {
-              new LinkAccess(context, spec).requireCopy();
-            } else if (operation.equals(LinkOperations.REVERSE)) {
-              new LinkAccess(context, Link.require(host.image(), name.apply(request)).spec())
-                  .requireCopy();
-            }
             return completedFuture(request)
-                .thenComposeAsync(planner, host.loop())
+                .thenComposeAsync(
+                    _ -> planner.apply(new LinkChanges(host, context), request), host.loop())
                 .exceptionallyCompose(failure ->
                     CompletableFuture.failedFuture(
                         ErrorResponses.unwrap(failure) instanceof InvalidRequestException refusal
@@ -145,7 +143,7 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
           @Override
           public CompletionStage<?> apply(OperationContext context, String id, LinkPlan plan) {
             return completedFuture(plan)
-                .thenComposeAsync(_ -> new LinkChanges(host).apply(plan), host.loop());
+                .thenComposeAsync(_ -> new LinkChanges(host, context).apply(plan), host.loop());
           }
 
           @Override

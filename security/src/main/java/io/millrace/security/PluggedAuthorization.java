@@ -47,6 +47,7 @@ public final class PluggedAuthorization implements Authorization, AutoCloseable 
   private final boolean byAcls;
 
   private final AtomicLong version = new AtomicLong();
+  private volatile Map<String, String> origins = Map.of();
 
   private PluggedAuthorization(Plugin<Authorizer> plugin) {
     this.plugin = plugin;
@@ -93,6 +94,14 @@ public final class PluggedAuthorization implements Authorization, AutoCloseable 
     version.incrementAndGet();
   }
 
+  /// An operation on a topic that holds another topic's records must be allowed on both.
+  ///
+  /// @param origins the other topic, by the name of the copy
+  public void onOrigins(Map<String, String> origins) {
+    this.origins = origins;
+    version.incrementAndGet();
+  }
+
   @Override
   public long version() {
     return byAcls && !AUDIT.isDebugEnabled() ? version.get() : UNSTEADY;
@@ -122,6 +131,12 @@ public final class PluggedAuthorization implements Authorization, AutoCloseable 
     if (EVERYBODY.equals(caller.principal().getName())) {
       return false;
     }
+    return decide(caller, operation, type, name, refusal)
+        && (type != ResourceType.TOPIC || allowsOnOrigin(caller, operation, name, refusal));
+  }
+
+  private boolean decide(
+      Caller caller, AclOperation operation, ResourceType type, String name, Refusal refusal) {
     Action action =
         new Action(
             operation,
@@ -131,6 +146,15 @@ public final class PluggedAuthorization implements Authorization, AutoCloseable 
             refusal == Refusal.LOGGED);
     return authorizer.authorize(new CallerContext(caller), List.of(action)).getFirst()
         == AuthorizationResult.ALLOWED;
+  }
+
+  /// Brokers write the copies, and can fetch every topic anyway.
+  private boolean allowsOnOrigin(
+      Caller caller, AclOperation operation, String topic, Refusal refusal) {
+    String origin = origins.get(topic);
+    return origin == null
+        || allowsOnCluster(caller, AclOperation.CLUSTER_ACTION, Refusal.QUIET)
+        || decide(caller, operation, ResourceType.TOPIC, origin, refusal);
   }
 
   @Override

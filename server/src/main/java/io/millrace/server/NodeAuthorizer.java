@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.coordination.execution.WorldTime;
+import io.millrace.linking.tail.SideTopicOrigins;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.runtime.World;
@@ -89,6 +90,9 @@ record NodeAuthorizer(
             role,
             authorization.plugin());
     return (delta, image, manifest) -> {
+      if (SideTopicOrigins.areChanged(delta)) {
+        authorization.onOrigins(SideTopicOrigins.of(image));
+      }
       try {
         publisher.onMetadataUpdate(delta, image, manifest);
       } finally {

@@ -19,12 +19,7 @@ public final class Atomicity {
 
   private Atomicity() {}
 
-  /// The value of [LinkStatus#atomicity].
-  public static String describe(MetadataImage image, Link link) {
-    return describe(image, link, (_, _) -> true);
-  }
-
-  /// The same without the names of hidden resources.
+  /// The value of [LinkStatus#atomicity], without the names of hidden resources.
   public static String describe(
       MetadataImage image, Link link, BiPredicate<ResourceType, String> visible) {
     return limitation(image, link, visible) instanceof String reason

@@ -4,12 +4,16 @@ import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.text.Redaction;
 import io.millrace.network.management.OperationContext;
+import io.millrace.network.request.ErrorResponses;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// Applies a caller's ACLs to one link. A remote topic has the ACLs of its mirror's name.
@@ -37,7 +41,7 @@ public final class LinkAccess {
   }
 
   /// A link copies records with the brokers' credentials, also of topics that are created later.
-  public void requireCopy() {
+  void requireCopy() {
     for (AclOperation operation : List.of(AclOperation.READ, AclOperation.WRITE)) {
       if (!covers(operation, ResourceType.TOPIC, prefix, spec.topicsInclude())) {
         throw new TopicAuthorizationException(
@@ -68,6 +72,19 @@ public final class LinkAccess {
     return seesAll ? context.redact(text) : WITHHELD;
   }
 
+  /// The same for the failure of a remote request.
+  <T> CompletableFuture<T> failure(Throwable failure) {
+    return CompletableFuture.failedFuture(
+        !seesAll && ErrorResponses.unwrap(failure) instanceof ApiException error
+            ? Errors.forException(error)
+                .exception("A request to the source failed " + WITHHELD + ".")
+            : failure);
+  }
+
+  String name(ResourceType type, String remoteName) {
+    return sees(type, remoteName) ? remoteName : Redaction.HIDDEN;
+  }
+
   /// Omits the lines about hidden topics and groups.
   List<String> lines(List<String> lines) {
     return lines.stream().filter(this::seesSubject).map(context::redact).toList();
@@ -82,8 +99,7 @@ public final class LinkAccess {
   }
 
   private boolean sees(ResourceType type, String remoteName) {
-    return context.may(
-        AclOperation.DESCRIBE, type, type == ResourceType.TOPIC ? prefix + remoteName : remoteName);
+    return context.sees(type, type == ResourceType.TOPIC ? prefix + remoteName : remoteName);
   }
 
   LinkSpec visibleSpec() {
@@ -104,9 +120,7 @@ public final class LinkAccess {
   }
 
   private List<String> filters(ResourceType type, List<String> filters) {
-    return filters.stream()
-        .map(it -> it.equals("*") || sees(type, it) ? it : Redaction.HIDDEN)
-        .toList();
+    return filters.stream().map(it -> it.equals("*") ? it : name(type, it)).toList();
   }
 
   public LinkPlan visible(LinkPlan plan) {

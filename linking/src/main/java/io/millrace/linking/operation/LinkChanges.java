@@ -23,6 +23,7 @@ import io.millrace.metadata.broker.ProducerIds;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.network.management.OperationContext;
 import io.millrace.network.request.ErrorResponses;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,12 +36,14 @@ import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /// Plans the changes of links, and applies a plan by storing its state.
-public record LinkChanges(LinkHost host) {
+public record LinkChanges(LinkHost host, OperationContext context) {
   // Producer ids stay below 2^53, which JSON readers can represent. Restores use the first eras.
   private static final int FIRST_ERA = 16;
   private static final int ERAS = 8_000;
 
   public CompletableFuture<LinkPlan> create(LinkSpec spec) {
+    var access = new LinkAccess(context, spec);
+    access.requireCopy();
     if (Link.find(host.image(), spec.name()) instanceof Link existing) {
       require(
           existing.spec().equals(spec),
@@ -50,7 +53,7 @@ public record LinkChanges(LinkHost host) {
       return unchanged(existing);
     }
     requireSupport(host);
-    return new Preflight(host, spec).plan();
+    return new Preflight(host, spec).plan(access);
   }
 
   static void requireSupport(LinkHost host) {
@@ -129,6 +132,7 @@ public record LinkChanges(LinkHost host) {
   }
 
   public CompletableFuture<LinkPlan> reverse(Link link) {
+    new LinkAccess(context, link.spec()).requireCopy();
     require(link.prefix().isEmpty(), "A link with a prefix cannot be reversed.");
     require(
         link.remoteSupportsLinks(),
@@ -163,8 +167,10 @@ public record LinkChanges(LinkHost host) {
         link.state() == LinkState.MIRRORING || link.state() == LinkState.PAUSED,
         wrongState(link, "switched"));
     requireSupport(host);
+    var access = new LinkAccess(context, link.spec());
     return host.metadata(link)
-        .thenCompose(source -> new TopicSync(host, link, source).select())
+        .thenCompose(source ->
+            new TopicSync(host, link, source).select().exceptionallyCompose(access::failure))
         .thenCombine(
             host.sourceInfo(link),
             (selection, info) -> {
@@ -197,7 +203,7 @@ public record LinkChanges(LinkHost host) {
                       true)
                   : completedFuture(null);
           return checked
-              .thenCompose(_ -> new SwitchWarnings(host, link).collect(selection))
+              .thenCompose(_ -> new SwitchWarnings(host, link).collect(selection, access))
               .thenCompose(warnings -> plan(link, to, steps, warnings));
         });
   }
@@ -218,7 +224,7 @@ public record LinkChanges(LinkHost host) {
         LinkState.FAILING_OVER,
         List.of(
             "Stop mirroring, and end the transactions that are open in the mirror. Atomicity: "
-                + Atomicity.describe(host.image(), link)
+                + Atomicity.describe(host.image(), link, context::sees)
                 + ".",
             "Accept writes in this cluster.",
             link.controlsRemote()

@@ -39,13 +39,14 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /// Checks that this cluster can mirror from a remote, and plans the link.
 record Preflight(LinkHost host, LinkSpec spec) {
   private static final int MAX_NAMES = 10;
 
-  CompletableFuture<LinkPlan> plan() {
+  CompletableFuture<LinkPlan> plan(LinkAccess access) {
     validate();
     RemoteCluster remote = host.remote(spec.remote());
     return remote
@@ -72,7 +73,7 @@ record Preflight(LinkHost host, LinkSpec spec) {
                 .thenCompose(link ->
                     new TopicSync(host, link, source)
                         .select()
-                        .thenCompose(selection -> plan(link, source, selection))));
+                        .thenCompose(selection -> plan(link, source, selection, access))));
   }
 
   private void validate() {
@@ -119,7 +120,7 @@ record Preflight(LinkHost host, LinkSpec spec) {
   }
 
   private CompletableFuture<LinkPlan> plan(
-      Link link, RemoteMetadata source, TopicSelection selection) {
+      Link link, RemoteMetadata source, TopicSelection selection, LinkAccess access) {
     Map<String, MetadataResponseTopic> topics = new TreeMap<>(selection.mirrored());
     topics.putAll(selection.added());
     for (String name : spec.topicsInclude()) {
@@ -152,7 +153,7 @@ record Preflight(LinkHost host, LinkSpec spec) {
     }
     return CompletableFuture.allOf(
             checkBrokers(link.remoteClusterId()),
-            checkGroups(new SourceGroups(host, link, source), warnings),
+            checkGroups(new SourceGroups(host, link, source), access, warnings),
             GroupPermissions.check(new SourceGroups(host, link, source))
                 .thenAccept(warnings::addAll),
             host.sourceInfo(link)
@@ -201,7 +202,8 @@ record Preflight(LinkHost host, LinkSpec spec) {
     requirePermissions(missing);
   }
 
-  private CompletableFuture<?> checkGroups(SourceGroups groups, List<String> warnings) {
+  private CompletableFuture<?> checkGroups(
+      SourceGroups groups, LinkAccess access, List<String> warnings) {
     return Requests.forAll(
             groups.source().brokers().values(),
             broker ->
@@ -223,7 +225,8 @@ record Preflight(LinkHost host, LinkSpec spec) {
               responses.stream()
                   .flatMap(List::stream)
                   .filter(group -> group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code())
-                  .map(group -> "DESCRIBE on group " + group.groupId())
+                  .map(group ->
+                      "DESCRIBE on group " + access.name(ResourceType.GROUP, group.groupId()))
                   .distinct()
                   .toList());
           if (responses.stream().allMatch(List::isEmpty)) {

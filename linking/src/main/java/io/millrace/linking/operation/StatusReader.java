@@ -33,7 +33,6 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
@@ -161,8 +160,7 @@ public record StatusReader(LinkHost host) {
         combine(topics, LinkedTopicStatus::rpoMs, Math::max) instanceof Long rpoMs
             ? Long.valueOf(Math.max(rpoMs, progress.cutDelayMs()))
             : null,
-        Atomicity.describe(
-            image, link, (type, name) -> context.may(AclOperation.DESCRIBE, type, name)),
+        Atomicity.describe(image, link, context::sees),
         progress.waitingFor() instanceof String condition ? access.message(condition) : null,
         problems,
         access.lines(progress.skipped()),

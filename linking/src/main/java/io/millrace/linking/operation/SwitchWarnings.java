@@ -34,7 +34,7 @@ record SwitchWarnings(LinkHost host, Link link) {
   }
 
   /// Fails if the switch could not finish.
-  CompletableFuture<List<String>> collect(TopicSelection selection) {
+  CompletableFuture<List<String>> collect(TopicSelection selection, LinkAccess access) {
     return host.brokers()
         .collect(BrokerOperations.STATUS, new LinkName(link.name()))
         .thenCombine(
@@ -46,7 +46,7 @@ record SwitchWarnings(LinkHost host, Link link) {
               for (var broker : report.brokers().values()) {
                 if (broker.progress() instanceof LinkProgress progress) {
                   warnings.addAll(progress.skipped());
-                  warnings.addAll(progress.problems());
+                  progress.problems().forEach(it -> warnings.add(access.message(it)));
                 }
               }
               if (link.state() == LinkState.PAUSED) {

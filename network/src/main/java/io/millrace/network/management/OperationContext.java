@@ -19,8 +19,12 @@ public record OperationContext(
         || authorization.allows(caller, operation, type, name, Authorization.Refusal.QUIET);
   }
 
+  public boolean sees(ResourceType type, String name) {
+    return may(AclOperation.DESCRIBE, type, name);
+  }
+
   public boolean seesTopic(String topic) {
-    return may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+    return sees(ResourceType.TOPIC, topic);
   }
 
   /// Removes secrets from a message, and the names of topics that the caller may not describe.

@@ -190,7 +190,7 @@ public final class ClosedCutScenes {
     assertThat(west.committed("billing")).isEqualTo(1);
   }
 
-  private static void awaitAtomicity(LinkPair pair, String ending) {
+  static void awaitAtomicity(LinkPair pair, String ending) {
     pair.await(() ->
         pair.status(pair.west) instanceof LinkStatus status && status.atomicity().endsWith(ending));
   }
@@ -209,7 +209,7 @@ public final class ClosedCutScenes {
   }
 
   /// Writes the value under one key to each partition at the source, in one transaction.
-  private static void commit(LinkPair pair, String value, TopicPartition... partitions) {
+  static void commit(LinkPair pair, String value, TopicPartition... partitions) {
     end(pair, write(pair, "writer-0", value, partitions));
   }
 

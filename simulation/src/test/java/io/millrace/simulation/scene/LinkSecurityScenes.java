@@ -12,6 +12,10 @@ import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.linking.remote.Requests;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.rights.RightsClients;
@@ -24,6 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -31,9 +37,12 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.requests.DeleteAclsRequest;
 import org.apache.kafka.common.resource.PatternType;
@@ -233,6 +242,12 @@ public final class LinkSecurityScenes {
                 .topics())
         .containsExactly("orders");
 
+    var withGroup =
+        RequestParser.parse(
+            LinkSpec.class, "name=dr&remote=east&topics_include=orders&groups_include=payers");
+    assertThatThrownBy(() -> readAsUser(pair, LinkOperations.CREATE, withGroup))
+        .hasMessageContaining("DESCRIBE on group [hidden]");
+
     create(pair, "topics_include=*&topics_include=payslips");
     pair.runSeconds(3);
     assertThat(pair.status(pair.west).toString()).contains("payroll", "payslips");
@@ -245,19 +260,78 @@ public final class LinkSecurityScenes {
         .doesNotContain("pay");
   }
 
+  public static void aFailoverPlanHidesATopicThatOnlyTheSourceHas() {
+    LinkPair pair = secured();
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    grant(pair.west, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.ALTER);
+    pair.east.createTopic("payroll", 1, Map.of());
+    create(pair, "topics_include=orders");
+    ClosedCutScenes.awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
+    ClosedCutScenes.commit(pair, "a", ORDERS, new TopicPartition("payroll", 0));
+    ClosedCutScenes.awaitAtomicity(pair, "outside the link: 'payroll'");
+
+    assertThat(readAsUser(pair, LinkOperations.FAILOVER, LINK).toString())
+        .contains("outside the link: [hidden]")
+        .doesNotContain("payroll");
+    assertThatThrownBy(() -> readAsUser(pair, LinkOperations.REVERSE, LINK))
+        .hasMessageContaining("requires READ");
+  }
+
+  public static void aSideTopicAlsoNeedsTheAclsOfItsTopic() {
+    LinkPair pair = secured();
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    grant(pair.east, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.ALTER);
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    pair.write(pair.east, "mirrored");
+    pair.awaitEqual(ORDERS);
+    pair.west.apply(LinkOperations.PAUSE, LINK);
+    pair.runSeconds(1);
+    pair.write(pair.east, "saved");
+    pair.failOver();
+    assertThat(pair.heal().records()).isOne();
+    pair.east.createTopic("rivers.diverged", 1, Map.of());
+    assertThat(fetchAsUser(pair, "orders.diverged")).isEqualTo(Errors.NONE);
+
+    for (String topic : List.of("orders", "rivers")) {
+      addAcl(pair.east, USER, ResourceType.TOPIC, topic, AclOperation.READ, AclPermissionType.DENY);
+    }
+    assertThat(fetchAsUser(pair, "orders.diverged")).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+    assertThat(fetchAsUser(pair, "rivers.diverged")).isEqualTo(Errors.NONE);
+
+    pair.west.apply(LinkOperations.DELETE, LINK);
+    pair.east.apply(LinkOperations.DELETE, LINK);
+    pair.east.send(
+        new DeleteTopicsRequestData()
+            .setTimeoutMs(5_000)
+            .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName("orders"))));
+    pair.await(() -> LinkStore.isEmpty(pair.east.cluster.image(), LinkedTopic.TABLE));
+    assertThat(fetchAsUser(pair, "orders.diverged")).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+  }
+
+  private static Errors fetchAsUser(LinkPair pair, String topic) {
+    pair.runSeconds(1);
+    var request =
+        Requests.oneBatch(pair.east.topicId(topic), 0, 0, IsolationLevel.READ_UNCOMMITTED);
+    var response = (FetchResponseData) sendAsUser(pair, "east1", request);
+    return Errors.forCode(response.responses().getFirst().partitions().getFirst().errorCode());
+  }
+
   private static <Q, R> R readAsUser(LinkPair pair, Operation<Q, R> operation, Q request) {
+    ApiMessage response = sendAsUser(pair, "west1", KafkaTransport.read(operation, request));
+    return KafkaTransport.response(operation, (DescribeConfigsResponseData) response);
+  }
+
+  private static ApiMessage sendAsUser(LinkPair pair, String host, ApiMessage request) {
     var machine = pair.clusters.world.node(SimulatedCluster.CLIENTS);
     var client =
         ClusterClient.signedIn(
-            machine, machine.loops().getFirst(), USER, List.of("west1:" + SignIn.PORT));
+            machine, machine.loops().getFirst(), USER, List.of(host + ":" + SignIn.PORT));
     List<ApiMessage> responses = new ArrayList<>();
     client
         .loop()
-        .execute(() ->
-            client.toAny(
-                ApiKeys.DESCRIBE_CONFIGS, KafkaTransport.read(operation, request), responses::add));
+        .execute(() -> client.toAny(ApiKeys.forId(request.apiKey()), request, responses::add));
     pair.await(() -> !responses.isEmpty());
-    return KafkaTransport.response(operation, (DescribeConfigsResponseData) responses.getFirst());
+    return responses.getFirst();
   }
 
   private static LinkPair secured() {

@@ -1,5 +1,6 @@
 package io.millrace.admin.records.mask;
 
+import io.millrace.admin.link.LinkReport;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,6 +32,13 @@ public final class Masks {
   }
 
   public TopicMasks in(String topic) {
-    return new TopicMasks(rules.stream().filter(rule -> rule.topic().matches(topic)).toList());
+    // A link's side topic holds records of the topic that it is named after.
+    String suffix = LinkReport.SIDE_TOPIC_SUFFIX;
+    String origin =
+        topic.endsWith(suffix) ? topic.substring(0, topic.length() - suffix.length()) : topic;
+    return new TopicMasks(
+        rules.stream()
+            .filter(rule -> rule.topic().matches(topic) || rule.topic().matches(origin))
+            .toList());
   }
 }

@@ -34,6 +34,13 @@ class MaskPathTest {
     assertThat(masked("$id", "{\"$id\":1,\"id\":2}")).isEqualTo("{\"$id\":\"••••\",\"id\":2}");
   }
 
+  @Test
+  void aSideTopicHasTheMasksOfItsTopic() {
+    Masks masks = Masks.of("pay:value=hide");
+    assertThat(masks.in("pay.diverged").value().isNone()).isFalse();
+    assertThat(masks.in("mail.diverged").value().isNone()).isTrue();
+  }
+
   private static String masked(String path, String json) {
     Mask mask = Masks.of("t:value." + path + "=hide").in("t").value();
     return new Values((_, _, _) -> null)

@@ -1,0 +1,34 @@
+package io.millrace.linking.tail;
+
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.link.LinkReport.SavedTail;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkedTopic;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+
+/// Maps side topics to the topics whose records they hold. The suffix alone does not identify a
+/// side topic, because applications may use it too.
+public final class SideTopicOrigins {
+  private SideTopicOrigins() {}
+
+  public static boolean areChanged(MetadataDelta delta) {
+    return LinkStore.isChanged(delta, LinkedTopic.TABLE)
+        || LinkStore.isChanged(delta, TailSaver.TABLE);
+  }
+
+  /// A topic is linked before its first record is saved, and a report entry outlives that topic.
+  public static Map<String, String> of(MetadataImage image) {
+    Map<String, String> origins = new HashMap<>();
+    for (String topic : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
+      origins.put(SideTopic.nameFor(topic), topic);
+    }
+    for (String json : LinkStore.table(image, TailSaver.TABLE).values()) {
+      SavedTail tail = ApiJson.read(SavedTail.class, json);
+      origins.put(tail.sideTopic(), tail.topic());
+    }
+    return origins;
+  }
+}
