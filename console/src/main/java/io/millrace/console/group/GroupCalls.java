@@ -2,6 +2,7 @@ package io.millrace.console.group;
 
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.group.GroupProgress;
+import io.millrace.admin.text.Redaction;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
@@ -78,10 +79,14 @@ public final class GroupCalls {
   }
 
   /// Without the topics that the visitor must not know of.
-  private static GroupView seenBy(Visitor visitor, GroupView view) {
+  private GroupView seenBy(Visitor visitor, GroupView view) {
     GroupRow row = view.row();
     if (seesAll(visitor, row.topics())) {
-      return view;
+      // A reason may name another topic, such as the group's dead-letter topic.
+      return row.reason() instanceof String reason
+          ? view.withReason(
+              Redaction.apply(reason, name -> watch.topicExists(name) && !sees(visitor, name)))
+          : view;
     }
     List<String> topics = row.topics().stream().filter(topic -> sees(visitor, topic)).toList();
     List<GroupView.Place> places =

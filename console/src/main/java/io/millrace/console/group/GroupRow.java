@@ -35,4 +35,9 @@ public record GroupRow(
   long lagMs() {
     return behindMs == null ? 0 : behindMs;
   }
+
+  GroupRow withReason(String text) {
+    return new GroupRow(
+        id, state, kind, topics, behind, complete, expired, behindMs, since, text, members);
+  }
 }

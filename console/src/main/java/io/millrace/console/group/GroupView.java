@@ -17,6 +17,10 @@ record GroupView(
     List<Member> members,
     List<Place> partitions) {
 
+  GroupView withReason(String reason) {
+    return new GroupView(row.withReason(reason), lag, catchesUp, history, members, partitions);
+  }
+
   record Member(int n, String id, String client, String host, int partitions) {
 
     /// The same, as if there were these places only.

@@ -142,6 +142,10 @@ public final class GroupWatch {
     return windows;
   }
 
+  boolean topicExists(String name) {
+    return node.image().topics().getTopic(name) != null;
+  }
+
   private boolean hasAllCoordinators() {
     TopicImage offsets = node.image().topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME);
     return offsets == null
