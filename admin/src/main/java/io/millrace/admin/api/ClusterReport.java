@@ -12,6 +12,8 @@ import java.util.function.UnaryOperator;
 /// @param unavailable why a report is missing, by broker id
 public record ClusterReport<T>(
     SortedMap<Integer, T> brokers, SortedMap<Integer, String> unavailable) {
+  /// The reason for a broker that is not running.
+  public static final String FENCED = "the broker is fenced";
 
   public static <T> ClusterReport<T> of(int broker, T report) {
     return new ClusterReport<>(new TreeMap<>(Map.of(broker, report)), new TreeMap<>());

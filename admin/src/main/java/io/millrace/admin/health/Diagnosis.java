@@ -61,7 +61,13 @@ public record Diagnosis(
     snapshot
         .features()
         .forEach((check, result) ->
-            findings.runOrSkip(check, result, problems -> problems.forEach(findings::add)));
+            findings.runOrSkip(
+                check,
+                result,
+                found -> {
+                  found.problems().forEach(findings::add);
+                  found.unchecked().forEach(reason -> findings.skip(check, reason));
+                }));
   }
 
   /// Whether a broker refuses writes for want of room.

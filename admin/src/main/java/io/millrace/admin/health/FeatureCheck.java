@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.kafka.common.errors.BrokerNotAvailableException;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /// A health check whose only input is the response to one management operation. The command line,
 /// the management API and the console run [#ALL].
@@ -30,23 +31,28 @@ public record FeatureCheck<Q, R>(
     <Q, R> CompletionStage<R> read(Operation<Q, R> operation, Q request);
   }
 
-  public CompletableFuture<List<Problem>> run(Reader reader) {
+  /// @param unchecked one reason for each running broker that has not reported
+  public record Result(List<Problem> problems, List<String> unchecked) {
+    public Result restrictedTo(Predicate<Problem> visible, UnaryOperator<String> redact) {
+      return new Result(
+          problems.stream().filter(visible).map(it -> it.redacted(redact)).toList(),
+          unchecked.stream().map(redact).toList());
+    }
+  }
+
+  public CompletableFuture<Result> run(Reader reader) {
     return reader.read(operation, request).thenApply(this::evaluate).toCompletableFuture();
   }
 
-  /// Finding no problem is a result only if all running brokers have reported.
-  private List<Problem> evaluate(R response) {
-    List<Problem> found = problems.apply(response);
-    if (found.isEmpty() && response instanceof ClusterReport<?> report) {
-      report
-          .unavailable()
-          .forEach((broker, reason) -> {
-            if (!reason.contains("fenced")) {
-              throw new BrokerNotAvailableException("broker " + broker + ": " + reason);
-            }
-          });
-    }
-    return found;
+  Result evaluate(R response) {
+    Map<Integer, String> unavailable =
+        response instanceof ClusterReport<?> report ? report.unavailable() : Map.of();
+    return new Result(
+        problems.apply(response),
+        unavailable.entrySet().stream()
+            .filter(it -> !it.getValue().equals(ClusterReport.FENCED))
+            .map(it -> "broker " + it.getKey() + ": " + it.getValue())
+            .toList());
   }
 
   /// The result of each check, by name.

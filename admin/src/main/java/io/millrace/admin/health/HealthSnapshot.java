@@ -19,4 +19,4 @@ public record HealthSnapshot(
     boolean checkRegionLoss,
     Observation<StoredRecords> stored,
     Observation<List<Problem>> hotPartitions,
-    Map<String, Observation<List<Problem>>> features) {}
+    Map<String, Observation<FeatureCheck.Result>> features) {}

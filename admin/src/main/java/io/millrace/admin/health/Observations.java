@@ -4,7 +4,6 @@ import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.report.BrokerReports;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -45,7 +44,7 @@ public final class Observations {
   }
 
   /// Blocks until every [FeatureCheck] has a result.
-  public static Map<String, Observation<List<Problem>>> features(Admin admin) {
+  public static Map<String, Observation<FeatureCheck.Result>> features(Admin admin) {
     var client = new ManagementClient(admin, TIMEOUT_MS);
     var reader =
         new FeatureCheck.Reader() {

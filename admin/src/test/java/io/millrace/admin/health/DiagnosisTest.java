@@ -2,6 +2,9 @@ package io.millrace.admin.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.report.ShareLimitUsage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -30,6 +33,7 @@ class DiagnosisTest {
   private final Map<Integer, Map<String, LogDirDescription>> directories = new HashMap<>();
   private final List<Integer> fenced = new ArrayList<>();
   private String topic = "orders";
+  private final Map<String, Observation<FeatureCheck.Result>> features = new HashMap<>();
   private Observation<StoredRecords> stored = reportsFrom(1, 2, 3);
   private long clockOffsetMs;
   private long voterLastFetchMs = NOW_MS - 100;
@@ -164,6 +168,23 @@ class DiagnosisTest {
   }
 
   @Test
+  void aCheckWithAWarningAlsoListsASilentBroker() {
+    var warning = Problem.of(ProblemKind.SHARE_LIMIT_REACHED, "at the limit", "");
+    var check =
+        new FeatureCheck<>(
+            "limits", ShareLimitUsage.OPERATION, new NoParameters(), _ -> List.of(warning));
+    var unavailable = new TreeMap<>(Map.of(2, "timed out", 3, ClusterReport.FENCED));
+    features.put(
+        check.name(),
+        Observation.of(check.evaluate(new ClusterReport<>(new TreeMap<>(), unavailable))));
+
+    assertThat(judge().problems()).containsExactly(warning);
+    assertThat(judge().skipped())
+        .containsExactly(new Diagnosis.Skipped("limits", "broker 2: timed out"));
+    assertThat(judge().strictlyHealthy()).isFalse();
+  }
+
+  @Test
   void checksWithoutInputAreListedAsSkipped() {
     stored = Observation.unknown("not supported");
     assertThat(judge().lines()).contains("skipped  storage: not supported");
@@ -224,7 +245,7 @@ class DiagnosisTest {
             false,
             stored,
             Observation.of(List.of()),
-            Map.of()));
+            features));
   }
 
   private static Observation<StoredRecords> reportsFrom(int... brokers) {

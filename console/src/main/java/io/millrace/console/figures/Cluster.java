@@ -1,6 +1,7 @@
 package io.millrace.console.figures;
 
 import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.health.FeatureCheck;
 import io.millrace.admin.health.Observation;
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.health.QuorumStatus;
@@ -27,7 +28,7 @@ public final class Cluster {
   private final Kept<Map<Integer, Map<String, LogDirDescription>>> disks;
   private final Kept<Observation<List<Problem>>> hot;
   private final Kept<Observation<StoredRecords>> stored;
-  private final Kept<Map<String, Observation<List<Problem>>>> features;
+  private final Kept<Map<String, Observation<FeatureCheck.Result>>> features;
   private final Kept<Diagnosis> whole;
 
   private final Kept<Traffic> traffic;

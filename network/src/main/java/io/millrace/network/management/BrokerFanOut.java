@@ -95,7 +95,7 @@ public final class BrokerFanOut implements AutoCloseable {
           CompletableFuture<T> response =
               broker.fenced()
                   ? CompletableFuture.failedFuture(
-                      new BrokerNotAvailableException("the broker is fenced"))
+                      new BrokerNotAvailableException(ClusterReport.FENCED))
                   : Deadlines.run(loop, timeoutMs, () -> request.apply(id));
           pending.add(
               response.handleAsync(

@@ -61,7 +61,7 @@ public record HealthService(
       Map<Integer, Map<String, LogDirDescription>> directories,
       Observation<StoredRecords> stored,
       Observation<List<Problem>> hotPartitions,
-      Map<String, Observation<List<Problem>>> features) {}
+      Map<String, Observation<FeatureCheck.Result>> features) {}
 
   public void register(OperationRegistry registry) {
     registry.read(
@@ -120,7 +120,7 @@ public record HealthService(
   }
 
   /// Runs every [FeatureCheck].
-  public CompletableFuture<Map<String, Observation<List<Problem>>>> features(Caller caller) {
+  public CompletableFuture<Map<String, Observation<FeatureCheck.Result>>> features(Caller caller) {
     var reader =
         new FeatureCheck.Reader() {
           @Override
@@ -180,8 +180,7 @@ public record HealthService(
     features.replaceAll((_, result) ->
         result instanceof Observation.Unknown<?>(String reason)
             ? Observation.unknown(redact.apply(reason))
-            : result.map(
-                all -> all.stream().filter(visible).map(it -> it.redacted(redact)).toList()));
+            : result.map(it -> it.restrictedTo(visible, redact)));
     return Diagnosis.of(
         new HealthSnapshot(
             facts,
