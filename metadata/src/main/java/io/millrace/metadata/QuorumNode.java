@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.log.hosted.HostedLog;
 import io.millrace.metadata.balance.AutomaticBalancer;
 import io.millrace.metadata.balance.BalancerSettings;
 import io.millrace.metadata.balance.LeaderRegions;
@@ -7,12 +8,14 @@ import io.millrace.metadata.broker.BrokerIdentity;
 import io.millrace.metadata.broker.BrokerLifecycle;
 import io.millrace.metadata.broker.ProducerIds;
 import io.millrace.metadata.broker.RegionStartCheck;
+import io.millrace.metadata.broker.RestoreCheck;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumEndpoints;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.config.Rack;
 import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.controller.Activation;
 import io.millrace.metadata.controller.ActiveController;
 import io.millrace.metadata.controller.BlockedElections;
 import io.millrace.metadata.controller.ControllerChannel;
@@ -28,6 +31,8 @@ import io.millrace.metadata.evidence.ClusterStop;
 import io.millrace.metadata.evidence.InheritedSilence;
 import io.millrace.metadata.evidence.LeaderEvidence;
 import io.millrace.metadata.format.BootstrapFile;
+import io.millrace.metadata.identity.ClusterIncarnation;
+import io.millrace.metadata.identity.ClusterMarkerWriter;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.image.ImageLoader;
 import io.millrace.metadata.image.SinceRegistration;
@@ -126,6 +131,8 @@ public final class QuorumNode {
   private final @Nullable ControllerRole controller;
   private final @Nullable BrokerRole broker;
   private final KnownVoters locator;
+  private final ClusterMarkerWriter markers;
+  private final RestoreCheck restoreCheck;
 
   private QuorumNode(
       World world,
@@ -175,8 +182,29 @@ public final class QuorumNode {
             host == null ? null : new LocalController(host, identity.nodeId(), heartbeatMs),
             peers.controllers(),
             locator);
+    if (host != null) {
+      raft.client()
+          .register(
+              new Activation(
+                  nodeId,
+                  host.controller(),
+                  incarnationIfMissing(),
+                  world.entropy().stream("producer-id-gap"),
+                  raft::isColdStart));
+    }
     raft.client().register(images);
     raft.client().register(channel);
+    markers =
+        new ClusterMarkerWriter(
+            world,
+            metadataLoop,
+            identity.directoryIds().keySet(),
+            raft.history(),
+            raft::commitPoint);
+    restoreCheck =
+        new RestoreCheck(metadataLoop, channel, images::image, raft.history().nextProducerId());
+    images.add((_, image, _) -> raft.history().onImage(image));
+    images.add((delta, image, _) -> markers.onImage(delta, image));
     snapshots = new SnapshotSchedule(world, metadataLoop, raft, config);
     controller =
         host == null
@@ -200,6 +228,15 @@ public final class QuorumNode {
         settings.isBroker()
             ? brokerRole(world, config, identity, endpoints, previousBrokerEpoch)
             : null;
+  }
+
+  /// A backup from before an upgrade has no incarnation id, but belongs to the directories'
+  /// cluster.
+  private Uuid incarnationIfMissing() {
+    Uuid marked = raft.history().incarnation();
+    return ClusterIncarnation.isKnown(marked) && raft.client().logEndOffset() > 0
+        ? marked
+        : id(world);
   }
 
   private LeaderRegions leaderRegions(
@@ -361,7 +398,23 @@ public final class QuorumNode {
     raft.start(onInitialized);
     if (broker != null) {
       broker.lifecycle().start();
+    } else {
+      markers.start();
     }
+  }
+
+  /// Runs the [RestoreCheck] of a broker. On the loop `metadata`, before the logs are used.
+  ///
+  /// @param onDone runs on that loop once the broker may be unfenced
+  public void verifyLogs(MetadataImage image, List<HostedLog> logs, Runnable onDone) {
+    restoreCheck.inspect(image, logs);
+    Runnable verified =
+        () -> {
+          markers.start();
+          onDone.run();
+        };
+    raft.checkForLostCommits(
+        lost -> metadataLoop.execute(() -> restoreCheck.complete(lost, verified)));
   }
 
   private ControllerRole controllerRole() {
@@ -465,6 +518,7 @@ public final class QuorumNode {
                   if (controller != null) {
                     controller.host().close();
                   }
+                  markers.close();
                   onStopped.run();
                 })));
   }

@@ -97,6 +97,9 @@ public final class Partitions implements ImageListener {
   public interface LoadListener {
     /// @param failure null when all went well
     void onLoaded(@Nullable IOException failure);
+
+    /// Called before that, while nothing else uses the logs.
+    default void onOpened(MetadataImage image, List<HostedLog> logs) {}
   }
 
   /// @param peers the way to the brokers that leaders are fetched from
@@ -235,6 +238,7 @@ public final class Partitions implements ImageListener {
     if (failure == null) {
       LOG.info("loaded {} logs", found.size());
       loaded = true;
+      loadListener.onOpened(first, found);
       missing.onLoaded(first.topics());
       scheduleTick();
       for (Runnable step = waitingForLoad.poll(); step != null; step = waitingForLoad.poll()) {

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.metadata.QuorumNode;
@@ -64,6 +65,7 @@ final class BrokerAssembly {
 
   // On the duty loop.
   private boolean loaded;
+  private boolean verified;
   private boolean caughtUp;
   private boolean stopping;
 
@@ -125,7 +127,7 @@ final class BrokerAssembly {
             reports,
             quorum.metadataLoop(),
             dutyLoop,
-            failure -> dutyLoop.execute(() -> onLoaded(failure)),
+            new LogLoad(),
             ImageRoute.behindPartitions(
                 coordinatorImages,
                 this::publishToFeatures,
@@ -284,6 +286,23 @@ final class BrokerAssembly {
     }
   }
 
+  private final class LogLoad implements Partitions.LoadListener {
+    @Override
+    public void onOpened(MetadataImage image, List<HostedLog> logs) {
+      quorum.verifyLogs(image, logs, () -> dutyLoop.execute(BrokerAssembly.this::onVerified));
+    }
+
+    @Override
+    public void onLoaded(@Nullable IOException failure) {
+      dutyLoop.execute(() -> BrokerAssembly.this.onLoaded(failure));
+    }
+  }
+
+  private void onVerified() {
+    verified = true;
+    maybeReady();
+  }
+
   private void onLoaded(@Nullable IOException failure) {
     if (failure != null) {
       onFault.accept("The logs cannot be loaded", failure);
@@ -305,7 +324,7 @@ final class BrokerAssembly {
   }
 
   private void maybeReady() {
-    if (loaded && caughtUp && !stopping) {
+    if (loaded && verified && caughtUp && !stopping) {
       world.workers().execute(this::getReady);
     }
   }

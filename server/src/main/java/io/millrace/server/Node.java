@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.metadata.broker.RegionStartCheck;
 import io.millrace.metadata.format.DirectoryChecks;
+import io.millrace.metadata.identity.IdentityException;
 import io.millrace.network.http.HttpServer;
 import io.millrace.network.http.Limits;
 import io.millrace.runtime.DiskFullException;
@@ -201,6 +202,8 @@ public final class Node implements AutoCloseable {
       LOG.error(
           "the node must stop: {}. Free some megabytes there, and start it again",
           full.getMessage());
+    } else if (causeOfType(cause, IdentityException.class) instanceof Exception refused) {
+      LOG.error("the node must stop: {}", refused.getMessage());
     } else if (causeOfType(cause, RegionStartCheck.Failure.class) instanceof Exception refused) {
       LOG.error("the node cannot start: {}", refused.getMessage());
     } else {

@@ -90,6 +90,7 @@ public final class ControllerHost implements AutoCloseable {
   private final KafkaTime time;
   private final long sessionTimeoutNanos;
   private final BrokerSessionLengths sessions;
+  private final BrokerRestarts restarts;
   private final MetricsRegistry metrics;
   private final DelegationTokenCache tokens;
   private final List<AutoCloseable> policies = new ArrayList<>();
@@ -112,6 +113,7 @@ public final class ControllerHost implements AutoCloseable {
       DelegationTokenCache tokens) {
     this.controller = controller;
     this.latestImage = image;
+    this.restarts = new BrokerRestarts(nodeId, clock, sessionTimeoutNanos);
     this.reassignments =
         new Reassignments(
             controller,
@@ -305,9 +307,8 @@ public final class ControllerHost implements AutoCloseable {
   /// Registers a broker, also one that was killed and is back before its session has run out.
   ///
   /// Kafka refuses such a broker (DUPLICATE_BROKER_REGISTRATION) for up to
-  /// `broker.session.timeout.ms`, because the former process might still be alive. Where the new
-  /// one registers a log directory that the former had, it is not: a directory has one owner at a
-  /// time, by its `.lock`.
+  /// `broker.session.timeout.ms`, because the former process might still be alive. [BrokerRestarts]
+  /// has the exceptions.
   public CompletableFuture<BrokerRegistrationReply> registerBroker(
       ControllerRequestContext context, BrokerRegistrationRequestData request) {
     if (!Capability.LINKS.isIn(request)
@@ -322,7 +323,12 @@ public final class ControllerHost implements AutoCloseable {
       }
       return CompletableFuture.failedFuture(new UnsupportedVersionException(reason));
     }
-    BrokerSessions.endFormerProcess(controller, request, time, sessionTimeoutNanos);
+    BrokerSessions.endFormerProcess(
+        controller,
+        request,
+        former -> restarts.replaces(request, former),
+        time,
+        sessionTimeoutNanos);
     return controller.registerBroker(context, request);
   }
 
@@ -332,6 +338,7 @@ public final class ControllerHost implements AutoCloseable {
     CompletableFuture<BrokerHeartbeatReply> reply =
         controller.processBrokerHeartbeat(context, request);
     if (!request.wantFence()) {
+      restarts.onHeartbeat(request.brokerId());
       sessions.onHeartbeat(request.brokerId(), request.brokerEpoch());
     }
     return reply;
@@ -348,6 +355,7 @@ public final class ControllerHost implements AutoCloseable {
   /// @param image the latest, which tells the brokers' epochs
   public void beginSessions(ControllerLinks links, int formerId, MetadataImage image) {
     sessions.onElected();
+    restarts.onElected();
     if (image.cluster().brokers().values().stream().allMatch(BrokerRegistration::fenced)) {
       // Nobody has a session. And an empty metadata log has no features yet: asking would cost this
       // controller its office.

@@ -1,6 +1,7 @@
 package io.millrace.metadata.format;
 
 import io.millrace.metadata.config.NodeIdentity;
+import io.millrace.metadata.identity.ClusterMarker;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,12 +21,12 @@ import org.slf4j.LoggerFactory;
 /// The rules, in the order in which they are applied:
 /// 1. All formatted directories name one cluster and one node, and they are the ones asked for.
 /// 2. The metadata log lies in the metadata directory only, and is there when the directory has
-///    been in use: a voter that lost its log must not vote under the identity that it had.
+///    been in use, unless the cluster is named and other voters can supply the log.
 /// 3. A node invents a cluster only where all its directories are empty and nothing names another
 ///    voter or a bootstrap server. Every other empty directory needs its cluster named, except
 ///    beside a metadata directory that was formatted and never used: formatting was interrupted.
 /// 4. Where data directories are formatted and the metadata directory is not, the node was a voter
-///    or may have been: it gets a new directory id and joins as an observer, or is refused.
+///    or may have been: it gets a new directory id and fetches the log, or is refused.
 /// 5. What the directories hold can be served here ([io.millrace.metadata.stored.Admission]).
 ///
 /// What is written: `bootstrap.checkpoint` and, in a dynamic quorum, the voters' checkpoint in
@@ -108,6 +109,10 @@ public final class ClusterFormatter {
     LOG.info("Formatting {} for node {} of cluster {}", directory, plan.nodeId(), plan.clusterId());
     createDurably(directory);
     plan.writeCheckpoints(world, directory, request.users());
+    if (request.staticVoters().containsKey(plan.nodeId())
+        && request.initialControllers() instanceof InitialControllers.None) {
+      ClusterMarker.JOINING.write(world.disk(), directory);
+    }
     new MetaPropertiesFile(plan.clusterId(), plan.nodeId(), id).write(world.disk(), directory);
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.metadata.format;
 
+import io.millrace.metadata.identity.ClusterMarker;
 import io.millrace.metadata.raft.MetadataLog;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param owner null while it is not formatted
 /// @param metadataLog whether it holds a metadata log with anything in it
+/// @param marked whether it has a [ClusterMarker], and so has been in use
 /// @param firstPartition the first partition folder other than the metadata log's, null for none
 /// @param problem why it cannot be used, null when it can
 /// @param failed whether the disk failed, so that the directory is offline and no more
@@ -19,6 +21,7 @@ record DirectoryScan(
     @Nullable MetaPropertiesFile owner,
     boolean metadataFolder,
     boolean metadataLog,
+    boolean marked,
     @Nullable String firstPartition,
     @Nullable String problem,
     boolean failed) {
@@ -32,7 +35,7 @@ record DirectoryScan(
   static DirectoryScan of(Disk disk, Path path) {
     try {
       if (!disk.exists(path)) {
-        return new DirectoryScan(path, null, false, false, null, null, false);
+        return new DirectoryScan(path, null, false, false, false, null, null, false);
       }
       if (!disk.isDirectory(path)) {
         return unusable(path, path + " is not a directory", false);
@@ -45,6 +48,7 @@ record DirectoryScan(
           owner,
           folder,
           folder && hasLog(disk, metadata),
+          disk.exists(path.resolve(ClusterMarker.NAME)),
           firstPartition(disk, path),
           null,
           false);
@@ -81,7 +85,8 @@ record DirectoryScan(
   }
 
   private static DirectoryScan unusable(Path path, @Nullable String problem, boolean failed) {
-    return new DirectoryScan(path, null, false, false, null, String.valueOf(problem), failed);
+    return new DirectoryScan(
+        path, null, false, false, false, null, String.valueOf(problem), failed);
   }
 
   boolean isFormatted() {

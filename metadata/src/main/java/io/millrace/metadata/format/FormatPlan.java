@@ -112,7 +112,7 @@ record FormatPlan(
       }
       boolean nothingToFormat = scans.stream().allMatch(it -> it.isFormatted() || it.failed());
       if (owner != null && nothingToFormat) {
-        checkMetadataLogIsThere();
+        checkMetadataLogIsThere(owner.clusterId());
         return plan(owner.clusterId(), nodeId, null, null);
       }
       return owner != null ? formatRest(owner, nodeId) : formatAll(nodeId);
@@ -120,21 +120,30 @@ record FormatPlan(
 
     /// Rule 2. A directory that was formatted and never started has a checkpoint or nothing in it,
     /// and so does one whose log was deleted; what gives the latter away is that others were used.
-    private void checkMetadataLogIsThere() {
+    private void checkMetadataLogIsThere(String clusterId) {
       DirectoryScan metadata = metadataScan();
       if (!request.controller() || metadata.metadataLog()) {
         return;
       }
-      boolean used = scans.stream().anyMatch(DirectoryScan::hasPartitions);
+      boolean used = scans.stream().anyMatch(scan -> scan.hasPartitions() || scan.marked());
       boolean alone = request.staticVoters().isEmpty() && request.bootstrapServers().isEmpty();
-      if (used || (alone && !metadata.metadataFolder())) {
+      boolean rejoins = hasOtherVoters() && request.clusterId() != null;
+      if (!rejoins && (used || (alone && !metadata.metadataFolder()))) {
         problems.add(
             metadata.path()
-                + " has lost its metadata log __cluster_metadata-0. Restore it from a backup; in a"
-                + " quorum of several, empty the directory and start once with --cluster-id "
-                + (metadata.owner() == null ? "ID" : metadata.owner().clusterId())
-                + " --no-initial-controllers, so that this node joins again.");
+                + " has lost its metadata log __cluster_metadata-0 of cluster "
+                + clusterId
+                + ". "
+                + MetadataLog.RECOVERY_ADVICE);
       }
+    }
+
+    /// Whether the log can be fetched again. The election guard restricts the node's vote until
+    /// then.
+    private boolean hasOtherVoters() {
+      return request.staticVoters().isEmpty()
+          ? !request.bootstrapServers().isEmpty()
+          : request.staticVoters().size() > 1;
     }
 
     /// Some directories are formatted, some are not.
@@ -165,17 +174,15 @@ record FormatPlan(
       }
       if (metadataLost
           && request.controller()
-          && (!request.staticVoters().isEmpty()
-              || !(request.initialControllers() instanceof InitialControllers.None))) {
+          && !(request.staticVoters().isEmpty()
+              ? request.initialControllers() instanceof InitialControllers.None
+              : hasOtherVoters())) {
         problems.add(
             metadataScan().path()
                 + " is empty, but this node has data of cluster "
                 + owner.clusterId()
                 + ": its metadata log is lost, and it must not vote as if it had nothing to lose. "
-                + (request.staticVoters().isEmpty()
-                    ? "Restore the log, or join again with --no-initial-controllers."
-                    : "Restore the log: with controller.quorum.voters it would vote under its old"
-                        + " identity."));
+                + MetadataLog.RECOVERY_ADVICE);
         return null;
       }
       return plan(owner.clusterId(), nodeId, levels(request.staticVoters().isEmpty()), null);
@@ -214,7 +221,7 @@ record FormatPlan(
       }
       String clusterId = request.clusterId() == null ? newId.get().toString() : request.clusterId();
       if (!request.staticVoters().isEmpty()) {
-        if (wanted != null) {
+        if (wanted != null && !(wanted instanceof InitialControllers.None && others)) {
           problems.add(
               "--initial-controllers and --no-initial-controllers do not go with"
                   + " controller.quorum.voters, which already names the voters. Remove one of the"

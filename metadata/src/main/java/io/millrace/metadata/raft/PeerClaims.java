@@ -273,7 +273,7 @@ final class PeerClaims {
   }
 
   /// The one partition of a request; null where the client will refuse it anyhow.
-  private static <T, P> @Nullable P only(List<T> topics, Function<T, List<P>> partitionsOf) {
+  static <T, P> @Nullable P only(List<T> topics, Function<T, List<P>> partitionsOf) {
     if (topics.size() != 1) {
       return null;
     }

@@ -1,5 +1,6 @@
 package org.apache.kafka.controller;
 
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -9,11 +10,12 @@ public final class BrokerSessions {
 
   private BrokerSessions() {}
 
-  /// Ends the session of a broker's former process, if `request` registers one of its directories.
-  /// That happens in the controller's queue, before what the caller puts there next. Any thread.
+  /// Ends the session of a broker's former process, if `isReplaced` accepts its registration. That
+  /// happens in the controller's queue, before what the caller puts there next. Any thread.
   public static void endFormerProcess(
       QuorumController controller,
       BrokerRegistrationRequestData request,
+      Predicate<BrokerRegistration> isReplaced,
       Time time,
       long sessionTimeoutNanos) {
     controller.appendControlEvent(
@@ -22,7 +24,7 @@ public final class BrokerSessions {
           BrokerRegistration former = controller.clusterControl().registration(request.brokerId());
           if (former != null
               && !former.incarnationId().equals(request.incarnationId())
-              && former.directories().stream().anyMatch(request.logDirs()::contains)) {
+              && isReplaced.test(former)) {
             lastHeard(controller, former.id(), former.epoch(), time, 2 * sessionTimeoutNanos);
           }
         });

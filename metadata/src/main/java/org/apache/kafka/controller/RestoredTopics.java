@@ -75,8 +75,7 @@ public final class RestoredTopics {
   }
 
   /// An image may lag, and a record that lowers the id would stop every controller.
-  private static long nextProducerId(QuorumController controller)
-      throws ReflectiveOperationException {
+  static long nextProducerId(QuorumController controller) throws ReflectiveOperationException {
     return part(controller, "producerIdControlManager", ProducerIdControlManager.class)
         .nextProducerBlock()
         .firstProducerId();

@@ -1,5 +1,6 @@
 package io.millrace.server.changes;
 
+import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.server.config.Secrets;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,9 @@ final class SettingChanges {
       boolean own =
           resource.type() == ConfigResource.Type.BROKER
               && (resource.name().isEmpty() || resource.name().equals(Integer.toString(nodeId)));
-      if ((own || (all && !first)) && exists(resource, image)) {
+      if ((own || (all && !first))
+          && exists(resource, image)
+          && !resource.equals(ClusterIncarnation.RESOURCE)) {
         Properties before = delta.image().configs().configProperties(resource);
         Properties now = image.configs().configProperties(resource);
         List<String> changes = changes(before, now);

@@ -1,5 +1,6 @@
 package io.millrace.server.api.metadata;
 
+import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Request.ListenerRole;
@@ -32,11 +33,12 @@ public final class DescribeClusterHandler implements ApiHandler<DescribeClusterR
 
   @Override
   public void handle(Request request, DescribeClusterRequestData body, Responder out) {
-    if (request.listener() == ListenerRole.CONTROLLER) {
-      out.respond(controllers(request, body));
-    } else {
-      out.respond(brokers(request, body));
-    }
+    DescribeClusterResponseData response =
+        request.listener() == ListenerRole.CONTROLLER
+            ? controllers(request, body)
+            : brokers(request, body);
+    ClusterIncarnation.describe(body, response, cluster.image());
+    out.respond(response);
   }
 
   private DescribeClusterResponseData brokers(Request request, DescribeClusterRequestData body) {

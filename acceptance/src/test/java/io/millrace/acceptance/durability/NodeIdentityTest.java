@@ -1,0 +1,137 @@
+package io.millrace.acceptance.durability;
+
+import static io.millrace.acceptance.harness.NodeInPlace.Software.MILLRACE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.NodeInPlace;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Restored, replaced and copied disks. Each node has its metadata on a separate disk.
+@OnlyMillrace
+class NodeIdentityTest {
+  private final List<NodeInPlace> nodes = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    nodes.forEach(NodeInPlace::close);
+  }
+
+  @Test
+  void aNewProducerLosesNothingAfterTheMetadataIsRestored() throws IOException {
+    NodeInPlace node = node(1).start(MILLRACE);
+    String topic = node.clients().topic("orders", 1);
+    Path backup = metadata(node).resolveSibling("backup");
+    copy(metadata(node), backup);
+    produce(node, topic);
+    node.kill();
+
+    Suite.delete(metadata(node));
+    copy(backup, metadata(node));
+    node.start(MILLRACE);
+    produce(node, topic);
+
+    assertThat(node.clients().readAll(topic)).hasSize(400);
+  }
+
+  @Test
+  void staticVotersSurviveACopyANewDiskAndANewFormation() throws IOException {
+    List<NodeInPlace> all = List.of(node(1), node(2), node(3));
+    String voters = "1@%s,2@%s,3@%s".formatted(all.stream().map(NodeInPlace::controller).toArray());
+    all.forEach(node -> node.with("controller.quorum.voters", voters));
+    start(all);
+    NodeInPlace survivor = all.getLast();
+    Clients.get(
+        survivor
+            .clients()
+            .admin()
+            .createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(3)))))
+            .all());
+    produce(survivor, "orders");
+
+    NodeInPlace copy = node(3).with("controller.quorum.voters", voters);
+    copy(metadata(survivor), metadata(copy));
+    copy(survivor.logDirs().getFirst(), copy.logDirs().getFirst());
+    expectRefusal(copy, "already running at " + survivor.bootstrap());
+    produce(survivor, "orders");
+
+    survivor.stop();
+    Suite.delete(metadata(survivor));
+    survivor.startedWith("--cluster-id", "reused", "--no-initial-controllers").begin(MILLRACE);
+    survivor.awaitAnswer(MILLRACE, 3).stop();
+
+    List<NodeInPlace> others = all.subList(0, 2);
+    others.forEach(NodeIdentityTest::loseDisks);
+    start(others);
+    expectRefusal(survivor, "formed again under the same cluster id");
+
+    others.forEach(NodeIdentityTest::loseDisks);
+    others.forEach(node -> node.startedWith("--cluster-id", "reused", "--no-initial-controllers"));
+    start(all);
+    assertThat(survivor.clients().readAll("orders")).hasSize(400);
+  }
+
+  private NodeInPlace node(int id) {
+    NodeInPlace node = new NodeInPlace(1).startedWith("--cluster-id", "reused");
+    nodes.add(node);
+    return node.with("node.id", "" + id).with("metadata.log.dir", metadata(node).toString());
+  }
+
+  private static Path metadata(NodeInPlace node) {
+    return node.logDirs().getFirst().resolveSibling("metadata");
+  }
+
+  private static void start(List<NodeInPlace> cluster) {
+    cluster.forEach(node -> node.begin(MILLRACE));
+    cluster.forEach(node -> node.awaitAnswer(MILLRACE, cluster.size()));
+  }
+
+  private static void loseDisks(NodeInPlace node) {
+    node.kill();
+    Suite.delete(metadata(node));
+    node.logDirs().forEach(Suite::delete);
+  }
+
+  private static void expectRefusal(NodeInPlace node, String message) {
+    Program.Ended ended = node.startInVain(MILLRACE);
+    assertThat(ended.exitCode()).isNotZero();
+    assertThat(ended.out() + ended.err()).contains(message);
+  }
+
+  private static void produce(NodeInPlace node, String topic) {
+    try (Producer<String, String> producer = node.clients().producer()) {
+      IntStream.range(0, 200)
+          .mapToObj(i -> producer.send(new ProducerRecord<>(topic, "record " + i)))
+          .toList()
+          .forEach(Clients::get);
+    }
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Suite.walk(from)) {
+      for (Path file : files.toList()) {
+        try {
+          Files.copy(file, to.resolve(from.relativize(file)));
+        } catch (NoSuchFileException e) {
+          // The running node has renamed a temporary file.
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.millrace.metadata.controller;
+
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.controller.IdentityRecords;
+import org.apache.kafka.controller.QuorumController;
+import org.apache.kafka.raft.BatchReader;
+import org.apache.kafka.raft.LeaderAndEpoch;
+import org.apache.kafka.raft.RaftClient;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.apache.kafka.snapshot.SnapshotReader;
+
+/// Writes the first records of a newly active controller: the cluster's incarnation id if it has
+/// none, and a gap in the producer ids after a cold start.
+///
+/// A quorum that starts cold may have been restored, and the only broker that can tell may be down.
+/// The gap is random, so that two starts from the same backup use different ids.
+///
+/// Registered directly after the controller, so that its event follows the controller's activation
+/// and precedes every request. Called on the loop `raft`.
+public final class Activation implements RaftClient.Listener<ApiMessageAndVersion> {
+  private static final long MIN_GAP = 1L << 29;
+
+  private final int nodeId;
+  private final QuorumController controller;
+  private final Uuid incarnation;
+  private final long producerIdGap;
+  private final BooleanSupplier coldStart;
+  private boolean wasActive;
+
+  /// @param incarnation for a cluster that has none
+  /// @param coldStart whether this process has never followed a leader
+  public Activation(
+      int nodeId,
+      QuorumController controller,
+      Uuid incarnation,
+      RandomGenerator random,
+      BooleanSupplier coldStart) {
+    this.nodeId = nodeId;
+    this.controller = controller;
+    this.incarnation = incarnation;
+    this.producerIdGap = random.nextLong(MIN_GAP, 2 * MIN_GAP);
+    this.coldStart = coldStart;
+  }
+
+  @Override
+  public void handleLeaderChange(LeaderAndEpoch leader) {
+    if (leader.isLeader(nodeId)) {
+      IdentityRecords.write(
+          controller, incarnation, !wasActive && coldStart.getAsBoolean() ? producerIdGap : 0);
+      wasActive = true;
+    }
+  }
+
+  @Override
+  public void handleCommit(BatchReader<ApiMessageAndVersion> reader) {
+    reader.close();
+  }
+
+  @Override
+  public void handleLoadSnapshot(SnapshotReader<ApiMessageAndVersion> reader) {
+    reader.close();
+  }
+
+  @Override
+  public void handleLoadBootstrap(SnapshotReader<ApiMessageAndVersion> reader) {
+    reader.close();
+  }
+}
