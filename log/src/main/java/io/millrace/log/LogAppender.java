@@ -7,7 +7,9 @@ import io.millrace.log.append.LeaderValidator;
 import io.millrace.log.codec.BatchLimits;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.producer.RetryCheck;
 import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.Segment;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
@@ -74,11 +76,12 @@ final class LogAppender {
     switch (log.producers.check(leader.bytes(), leader.position(), leader.length(), origin)) {
       case ACCEPT -> {}
       case DUPLICATE -> {
-        return new AppendOutcome.Duplicate(
-            log.producers.duplicateFirstOffset(),
-            log.producers.duplicateLastOffset(),
-            appendTime(log.producers.duplicateTimestamp()),
-            log.logStartOffset);
+        return verified(
+            new AppendOutcome.Duplicate(
+                log.producers.duplicateFirstOffset(),
+                log.producers.duplicateLastOffset(),
+                appendTime(log.producers.duplicateTimestamp()),
+                log.logStartOffset));
       }
       case REFUSE -> {
         return new AppendOutcome.Refused(log.producers.refusal(), log.producers.refusalText());
@@ -93,6 +96,28 @@ final class LogAppender {
         leader.maxTimestamp(),
         appendTime(nowMs),
         nowMs);
+  }
+
+  /// A producer takes a duplicate for a success, so the stored batch must have the same records.
+  private AppendOutcome verified(AppendOutcome.Duplicate duplicate) {
+    ByteBuffer batch = leader.bytes().duplicate().clear().slice(leader.position(), leader.length());
+    try {
+      return Boolean.TRUE.equals(
+              log.forReader(new RetryCheck(log.segments, log.producers, batch)::isRetry))
+          ? duplicate
+          : new AppendOutcome.Refused(
+              Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+              "Producer "
+                  + BatchHeader.producerId(batch, 0)
+                  + " has already used sequence number "
+                  + BatchHeader.baseSequence(batch, 0)
+                  + ", and this batch was not found in the log");
+    } catch (CorruptIndexException | ShortageException e) {
+      return new AppendOutcome.Refused(
+          Errors.KAFKA_STORAGE_ERROR, e.getMessage() + ". Try again later");
+    } catch (IOException e) {
+      return new AppendOutcome.Failed(e);
+    }
   }
 
   private long appendTime(long timestampMs) {

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.producer.ActiveProducer;
+import java.io.IOException;
 import java.nio.file.Path;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A producer's sequence is stored once and in order, whatever is retried.
 class IdempotenceTest {
@@ -55,13 +59,57 @@ class IdempotenceTest {
     for (int i = 0; i < 4; i++) {
       assertThat(on.append(batch().by(5, 0, i * 10).of(10))).isEqualTo(forgotten);
     }
-    assertThat(on.append(batch().by(5, 0, 0).of(40))).isEqualTo(forgotten);
+    assertOutOfOrder(0, 40);
     assertOutOfOrder(35, 10);
     assertOutOfOrder(45, 10);
     assertOutOfOrder(85, 10);
     assertOutOfOrder(100, 10);
     assertOutOfOrder(Integer.MAX_VALUE - 5, 10);
     assertThat(on.log().logEndOffset()).isEqualTo(90);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"none, CreateTime", "gzip, CreateTime", "none, LogAppendTime", "zstd, LogAppendTime"})
+  void aSecondProducerWithTheSameIdGetsNoAcknowledgement(String codec, String timestamps) {
+    on.with("segment.bytes", 2000).with("message.timestamp.type", timestamps);
+    Batches first = batch().compressed(Compression.of(codec).build());
+    for (int i = 0; i < 50; i++) {
+      on.appended(first.by(5, 0, i * 4).of(4));
+      on.appended(batch().by(6, 0, i * 4).values(11).of(4));
+    }
+    on.restart();
+
+    Batches second = batch().compressed(Compression.of(codec).build()).values(11);
+    for (int i = 0; i < 50; i++) {
+      assertThat(on.refused(second.by(5, 0, i * 4).of(4)).error())
+          .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+      assertThat(on.append(first.by(5, 0, i * 4).of(4)))
+          .isInstanceOf(AppendOutcome.Duplicate.class);
+    }
+    on.appended(second.by(5, 1, 0).of(4));
+  }
+
+  @Test
+  void onlyARecentRetryMayHaveNewTimestamps() {
+    for (int i = 0; i < 6; i++) {
+      produces(0, i * 2, 2);
+    }
+    Batches renewed = batch().at(StagedWorld.START_MS + 300).stepping(1);
+
+    assertThat(on.append(renewed.by(5, 0, 2).of(2)))
+        .isEqualTo(new AppendOutcome.Duplicate(2, 3, -1, 0));
+    on.refused(renewed.by(5, 0, 0).of(2));
+  }
+
+  @Test
+  void aNewerBatchIsNoRetryOfADeletedOne() throws IOException {
+    produces(0, 0, 2);
+    on.log().roll();
+    on.log().incrementLogStartOffset(2);
+    on.log().applyRetention(StagedWorld.START_MS, 2);
+
+    on.refused(batch().at(StagedWorld.START_MS + 1).by(5, 0, 0).of(2));
+    assertThat(on.append(batch().by(5, 0, 0).of(2))).isInstanceOf(AppendOutcome.Duplicate.class);
   }
 
   private void assertOutOfOrder(int sequence, int records) {
