@@ -110,7 +110,7 @@ public final class Compactable {
   /// such segment any more.
   public @Nullable DiskFile open(CompactionSource source) throws IOException {
     Segment segment = log.closed ? null : log.segments.at(source.baseOffset());
-    return segment == null || segment.size() != source.size()
+    return segment == null || segment.size() != source.size() || !log.inventory.verify(segment)
         ? null
         : log.disk.openForRead(segment.path(LogFiles.LOG));
   }
@@ -191,6 +191,7 @@ public final class Compactable {
     Segment last = log.segments.get(index + old.size() - 1);
     long modifiedMs = log.disk.lastModifiedMs(last.path(LogFiles.LOG));
     log.disk.setLastModifiedMs(shorter.path(LogFiles.LOG), modifiedMs);
+    log.inventory.invalidate();
     publish(shorter);
     List<Path> files = new ArrayList<>();
     for (Segment segment : log.segments.replace(index, old.size(), shorter)) {
@@ -208,6 +209,7 @@ public final class Compactable {
     shorter.moved(log.dir);
     shorter.releaseIndexFiles();
     log.exchanges++;
+    log.inventory.update();
     log.folderDirty = true;
     log.asLeft = false;
     return files;

@@ -27,7 +27,7 @@ public record CompactionRange(
   ///   takes them for losses;
   /// - so is what decides its transactions: a marker that is lost with the power may be followed by
   ///   another decision;
-  /// - nothing in it is corrupt;
+  /// - nothing in it is corrupt, and no segment is incomplete;
   /// - the log is not tiered: then its leader compacts the remote segments;
   /// - no remote records remain from when it was: they may need its tombstones and markers;
   /// - it is not the last one with batches, which tells where the log ends.
@@ -51,6 +51,7 @@ public record CompactionRange(
           || log.config.tier().enabled()
           || (log.logStartOffset < from && log.snapshots.latestSpare() == from)
           || !segment.corruption().isEmpty()
+          || !log.inventory.isComplete()
           || (isDirty && isTooYoung(segment, config.minLagMs(), nowMs))) {
         break;
       }

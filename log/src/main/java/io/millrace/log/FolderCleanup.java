@@ -52,7 +52,7 @@ final class FolderCleanup {
         disk.deleteTree(dir.resolve(name));
       }
       String suffix = LogFiles.suffixOf(name);
-      if (suffix.isEmpty()) {
+      if (suffix.isEmpty() || LogFiles.isNote(name)) {
         continue;
       }
       if (suffix.endsWith(LogFiles.DELETED)) {

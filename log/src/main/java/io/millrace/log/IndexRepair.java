@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import io.millrace.log.Compactable.Workshop;
+import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.Segment;
 import io.millrace.runtime.DiskFile;
@@ -41,6 +42,11 @@ public final class IndexRepair {
       throws IOException {
     Segment fresh = new Compactable(log).begin(workshop, segment.baseOffset());
     return fresh == null ? null : new IndexRepair(log, segment, fresh);
+  }
+
+  /// Replaces the transaction index too. Before [#build].
+  void addAborted(AbortedTransaction aborted) throws IOException {
+    fresh.addAborted(aborted);
   }
 
   /// Blocks, without the guard.

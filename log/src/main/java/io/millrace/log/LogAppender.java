@@ -267,6 +267,8 @@ final class LogAppender {
   /// before goes, unless it marks the beginning of a segment. Left out while the disk is full: then
   /// a start replays more. Left out for damage, too: nobody knows its producers.
   void takeSnapshot() throws IOException {
+    // Recovery trusts the transaction indexes below a snapshot.
+    log.inventory.update();
     long before = log.snapshots.latest();
     if (log.snapshots.has(log.nextOffset) || log.nextOffset == 0 || !log.damage.isEmpty()) {
       return;

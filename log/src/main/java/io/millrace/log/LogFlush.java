@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.format.SegmentManifest;
 import io.millrace.log.journal.Claim;
 import io.millrace.log.segment.Segment;
 import io.millrace.runtime.Disk;
@@ -87,6 +88,9 @@ final class LogFlush implements FlushTicket {
     }
     if (full) {
       log.fullFlushes++;
+      if (log.inventory.takeUnsynced()) {
+        flush.smallFiles.add(log.dir.resolve(SegmentManifest.NAME));
+      }
       flush.smallFiles.addAll(log.snapshots.takeUnsynced());
       flush.superseded = log.snapshots.forget(log.supersededSnapshots);
       log.supersededSnapshots.clear();

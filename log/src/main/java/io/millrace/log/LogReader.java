@@ -54,7 +54,9 @@ final class LogReader {
       log.environment.reports().suspected(log.dir, startOffset);
       return new LogRead.Refused(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      return new LogRead.Failed(e);
+      return log.inventory.explainsFailure(startOffset)
+          ? new LogRead.Refused(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()))
+          : new LogRead.Failed(e);
     }
   }
 

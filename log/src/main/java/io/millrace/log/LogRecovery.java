@@ -38,6 +38,9 @@ final class LogRecovery {
   /// Where checking begins; the log's end when nothing needs it.
   private long trustedBelow;
 
+  /// The offset that the log must reach according to its manifest.
+  private long listedEnd;
+
   private boolean epochsLost;
   private boolean indexesWereSound = true;
   private boolean openedCleanly;
@@ -87,6 +90,7 @@ final class LogRecovery {
     // Snapshots are as good as the batches: those of a killed process are all believed.
     new ProducerRecovery(log)
         .run(stored.lastStop() == LastStop.KILLED ? log.nextOffset : trustedBelow);
+    restoreIncompleteSegments();
     log.dropDamageBelow(log.logStartOffset);
     log.recoveryPoint = Math.min(trustedBelow, log.nextOffset);
     log.indexedPoint = log.recoveryPoint;
@@ -99,10 +103,35 @@ final class LogRecovery {
     if (!log.damage.isEmpty()) {
       log.integrity = Integrity.DAMAGED;
     }
-    if (lacksPromised || lacksJournal) {
+    if (lacksPromised || lacksJournal || (log.nextOffset < listedEnd && log.damagedEnd() == null)) {
       log.integrity = Integrity.LACKING;
       reports.lacking(log.dir, log.nextOffset);
     }
+  }
+
+  /// A gap blocks appends only if producer state or leader epochs depend on its batches.
+  private void restoreIncompleteSegments() throws IOException {
+    long knownBelow = epochsLost ? 0 : Math.min(trustedBelow, log.snapshots.latest());
+    for (Segment segment : log.segments.all()) {
+      if (hasGap(segment)) {
+        log.addDamage(
+            segment,
+            segment.corruption().ranges().stream()
+                .filter(gap -> gap.nextOffset() > knownBelow && !log.damage.contains(gap))
+                .toList());
+      }
+    }
+    log.inventory.update();
+    while (log.inventory.beginReindex() instanceof SegmentReindex reindex) {
+      reindex.build();
+      if (!reindex.finish()) {
+        break;
+      }
+    }
+  }
+
+  private boolean hasGap(Segment segment) {
+    return log.inventory.isIncomplete(segment.baseOffset()) && !segment.corruption().isEmpty();
   }
 
   /// A tiered log may begin before its first segment. Epochs and producers were durable up to that
@@ -196,6 +225,7 @@ final class LogRecovery {
         default -> {}
       }
     }
+    listedEnd = log.inventory.load(names, stored);
     for (Segment segment : log.segments.all()) {
       if (segment.size() > 0 && lacksIndex(segment, names)) {
         rebuildIndexes(segment, "index file is missing");
@@ -259,6 +289,10 @@ final class LogRecovery {
           && gapIsLoss(next)) {
         dropFrom(index);
         break;
+      }
+      if (hasGap(segment)) {
+        next = log.segments.get(index + 1).baseOffset();
+        continue;
       }
       SegmentRecovery recovery = recover(segment, index);
       next = recovery.nextOffset();

@@ -18,6 +18,9 @@ public interface LogReports {
   /// The start has found less of a log than was synced: it ends at `endOffset`.
   default void lacking(Path log, long endOffset) {}
 
+  /// A file of the segment with these offsets is missing, or shorter than it was.
+  default void incomplete(Path log, long baseOffset, long endOffset) {}
+
   /// A file that can be rebuilt (index, snapshot, checkpoint) was found unusable and was rebuilt.
   void rebuilt(Path file, String reason);
 

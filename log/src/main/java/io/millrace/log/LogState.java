@@ -44,6 +44,7 @@ final class LogState {
   LeaderEpochs epochs = new LeaderEpochs();
   final ProducerTable producers = new ProducerTable();
   final SnapshotFiles snapshots;
+  final SegmentInventory inventory = new SegmentInventory(this);
   final LogPace pace = new LogPace();
 
   /// Corrupt ranges that a start has found and that were not repaired since: nobody knows which
@@ -178,6 +179,7 @@ final class LogState {
     if (removed.isEmpty()) {
       return;
     }
+    inventory.invalidate();
     List<Path> files = new ArrayList<>();
     for (Segment segment : removed) {
       files.addAll(segment.markDeleted());

@@ -79,6 +79,7 @@ final class LogTruncation {
       goOnInNextSegment(active);
     }
     log.disk.delete(mark);
+    log.inventory.update();
     log.unflushedMessages = log.nextOffset - log.recoveryPoint;
   }
 
@@ -146,6 +147,7 @@ final class LogTruncation {
       log.snapshots.delete(snapshot);
     }
     log.unflushedMessages = 0;
+    log.inventory.update();
   }
 
   /// An empty log gets no flush, yet its end counts as durable. Without its folder it would begin
@@ -185,6 +187,7 @@ final class LogTruncation {
 
   private void lowerPoints(long offset) throws IOException {
     log.recoveryPoint = Math.max(log.recoveryPoint, log.journaled.withdraw(log.disk, log.segments));
+    log.inventory.invalidate();
     log.truncations++;
     log.asLeft = false;
     boolean lowered = offset < log.indexedPoint;

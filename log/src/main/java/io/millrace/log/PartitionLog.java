@@ -10,6 +10,7 @@ import io.millrace.log.journal.Extent;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.shutdown.Integrity;
@@ -183,6 +184,10 @@ public final class PartitionLog {
     return new RangeRepair(log);
   }
 
+  public SegmentInventory inventory() {
+    return log.inventory;
+  }
+
   public Compactable compactable() {
     return compactable;
   }
@@ -302,8 +307,16 @@ public final class PartitionLog {
       throws IOException {
     List<AbortedTransaction> found = new ArrayList<>();
     for (int i = Math.max(0, log.segments.floor(startOffset)); i < log.segments.count(); i++) {
-      if (log.segments.get(i).collectAborted(startOffset, endOffset, found)) {
-        break;
+      Segment segment = log.segments.get(i);
+      log.inventory.requireTransactionIndex(segment);
+      try {
+        if (segment.collectAborted(startOffset, endOffset, found)) {
+          break;
+        }
+      } catch (IOException e) {
+        throw log.inventory.explainsFailure(startOffset)
+            ? new IncompleteSegmentException(segment)
+            : e;
       }
     }
     return found;

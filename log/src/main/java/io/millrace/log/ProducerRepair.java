@@ -9,6 +9,7 @@ import io.millrace.log.segment.SegmentView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
 /// Producer state of a log that takes no appends, made anew in a table of its own: from the newest
@@ -39,6 +40,11 @@ final class ProducerRepair {
 
   /// @param endOffset where a segment ends
   ProducerRepair(LogState log, long endOffset) {
+    this(log, endOffset, log.snapshots.offsets().headSet(endOffset, true));
+  }
+
+  /// @param snapshots the offsets of those that the replay may start from, ascending
+  ProducerRepair(LogState log, long endOffset, Collection<Long> snapshots) {
     this.log = log;
     this.dir = log.dir;
     this.revision = log.revision();
@@ -46,7 +52,7 @@ final class ProducerRepair {
     this.logStartOffset = log.logStartOffset;
     this.firstOffset = log.segments.first().baseOffset();
     this.nowMs = log.environment.world().clock().expiryMs();
-    this.snapshots = List.copyOf(log.snapshots.offsets().headSet(endOffset, true));
+    this.snapshots = List.copyOf(snapshots);
     for (int i = 0; i < log.segments.count(); i++) {
       long end = log.segments.endOffset(i, log.nextOffset);
       if (end <= endOffset) {
@@ -71,6 +77,11 @@ final class ProducerRepair {
   byte[] snapshot() throws IOException {
     build();
     return table.snapshot();
+  }
+
+  /// The transactions that [#build] has found aborted.
+  List<AbortedTransaction> aborted() {
+    return aborted;
   }
 
   private void restore() throws IOException {

@@ -182,7 +182,12 @@ public final class RangeRepair {
         end
             ? left > 0 || (left == 0 && last + 1 >= range.nextOffset())
             : last < range.nextOffset() && (left > 0 ? last + 1 < range.nextOffset() : left == 0);
-    if (!fills) {
+    // A less compacted replica can fill the bytes of a lost file with only some of its offsets.
+    boolean endsEarly =
+        left == 0
+            && last + 1 < range.nextOffset()
+            && log.inventory.isIncomplete(range.segmentOffset());
+    if (!fills || endsEarly) {
       return "offsets " + base + " to " + last + " do not fill the place";
     }
     // Epochs that seem to begin within a damaged end have no records.

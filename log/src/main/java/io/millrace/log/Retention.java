@@ -113,11 +113,18 @@ final class Retention {
     int count = from;
     while (bound >= 0
         && count < log.segments.count()
-        && nowMs - log.segments.get(count).retentionTimestamp() > bound
+        && nowMs - retentionTimestamp(count) > bound
         && mayGo(count)) {
       count++;
     }
     return count;
+  }
+
+  /// An incomplete segment may lack its newest timestamps, so it expires with the next one.
+  private long retentionTimestamp(int index) throws IOException {
+    return log.inventory.isIncomplete(baseOf(index)) && index + 1 < log.segments.count()
+        ? retentionTimestamp(index + 1)
+        : log.segments.get(index).retentionTimestamp();
   }
 
   private boolean mayGo(int index) {
@@ -137,6 +144,7 @@ final class Retention {
         log.copiedBelow);
     List<Path> files = new ArrayList<>();
     long bytes = 0;
+    log.inventory.invalidate();
     for (Segment segment : log.segments.removeFirst(count)) {
       bytes += segment.size();
       files.addAll(segment.markDeleted());
@@ -144,6 +152,7 @@ final class Retention {
     dropSnapshotsBelow(Math.min(baseOf(0), Math.max(0, log.snapshots.latest())));
     log.folderDirty = true;
     log.asLeft = false;
+    log.inventory.update();
     return new RetentionResult(count, bytes, files, log.logStartOffset);
   }
 

@@ -31,6 +31,7 @@ public record ScrubView(
 
   static @Nullable ScrubView of(LogState log, long offset) throws IOException {
     int index = Math.max(0, log.segments.floor(offset));
+    log.inventory.verify(log.segments.get(index));
     Segment segment = log.segments.get(index);
     if (offset >= log.nextOffset) {
       return null;

@@ -130,7 +130,9 @@ public final class Tierable {
     if (segment == null
         || segment.size() != sealed.size()
         || !segment.corruption().isEmpty()
-        || !log.damage.isEmpty()) {
+        || !log.damage.isEmpty()
+        || !log.inventory.verify(segment)
+        || log.inventory.isIncomplete(sealed.baseOffset())) {
       return null;
     }
     List<AbortedTransaction> aborted = new ArrayList<>();

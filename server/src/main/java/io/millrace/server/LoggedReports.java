@@ -47,6 +47,16 @@ final class LoggedReports implements LogReports {
   }
 
   @Override
+  public void incomplete(Path log, long baseOffset, long endOffset) {
+    LOG.error(
+        "{}: a file of the segment with offsets {} to {} is missing or was shortened. Reads that need it"
+            + " fail until it is rebuilt or repaired from another replica",
+        log,
+        baseOffset,
+        endOffset - 1);
+  }
+
+  @Override
   public void mended(Path log) {
     LOG.info("{} is repaired: nothing of it is damaged any more", log);
     directories.mended(log);

@@ -55,6 +55,10 @@ final class DirectoryDuties {
     every(loop, checkpointMs, this::checkpoint);
     every(loop, config.highWatermarkCheckpointIntervalMs(), this::checkpointHighWatermarks);
     every(loop, config.producerExpirationCheckIntervalMs(), this::expireProducers);
+    every(
+        loop,
+        SegmentAudit.INTERVAL_MS,
+        done -> eachLog(entry -> SegmentAudit.run(entry, owner.scrubber()), done));
     long retentionMs = config.retentionCheckIntervalMs();
     every(loop, Math.min(INITIAL_DELAY_MS, retentionMs), retentionMs, this::retain);
   }

@@ -69,4 +69,15 @@ public final class LogFiles {
   public static String suffixOf(String name) {
     return offsetOf(name) < 0 ? "" : name.substring(DIGITS);
   }
+
+  /// The name of a file that Kafka and earlier releases delete when they open the folder, as a
+  /// leftover of compaction. Its content therefore cannot be outdated by a rollback.
+  public static String noteName(String kind) {
+    return name(Long.MAX_VALUE, "." + kind + CLEANED);
+  }
+
+  /// Whether this is a [#noteName].
+  public static boolean isNote(String name) {
+    return name.endsWith(CLEANED) && offsetOf(name) == Long.MAX_VALUE;
+  }
 }

@@ -4,9 +4,11 @@ import io.millrace.log.format.CheckpointLines;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.PartitionMetadata;
+import io.millrace.log.format.SegmentManifest;
 import io.millrace.log.journal.Claim;
 import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.producer.ProducerTable;
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
@@ -61,6 +63,9 @@ final class PartitionInspection {
     Set<String> names = new LinkedHashSet<>(disk.list(folder));
     sortFiles(names);
     bases.sort(null);
+    if (names.contains(SegmentManifest.NAME)) {
+      checkManifest();
+    }
     walkSegments();
     long start = Math.max(storedStart, bases.isEmpty() ? 0 : bases.getFirst());
     Uuid topicId = topicId();
@@ -85,7 +90,7 @@ final class PartitionInspection {
       checkClaim();
     }
     for (String name : names) {
-      if (Claim.isFile(name)) {
+      if (Claim.isFile(name) || LogFiles.isNote(name)) {
         continue;
       }
       String suffix = LogFiles.suffixOf(name);
@@ -105,6 +110,22 @@ final class PartitionInspection {
                 Finding.mended(file, "is the end of a compaction, which the start finishes"));
           }
         }
+      }
+    }
+  }
+
+  private void checkManifest() throws IOException {
+    for (SegmentManifest.Entry entry : SegmentManifest.read(disk, folder)) {
+      Path file = LogFiles.file(folder, entry.baseOffset(), LogFiles.LOG);
+      if (entry.isBinding(lastStop, recoveryPoint)
+          && entry.endOffset() > storedStart
+          && SegmentFiles.size(disk, file) < entry.size()) {
+        findings.add(
+            Finding.damage(
+                file,
+                "is missing or shorter than its "
+                    + entry.size()
+                    + " bytes. Restore it, or start the node to repair it from another replica"));
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.millrace.log.scrub;
 
 import io.millrace.log.hosted.OwnedLog;
+import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
@@ -97,6 +98,11 @@ public final class Scrubber {
   /// Who hears of what is found. Before [#start].
   public void listen(ScrubListener told) {
     listener = told;
+  }
+
+  /// Requests the repair of a range that was found without a scrub. Any thread.
+  public void report(TopicPartition partition, CorruptRange range) {
+    listener.onCorruption(partition, range);
   }
 
   /// Begins to count the time to the first pass.

@@ -404,6 +404,10 @@ public final class Segment {
     for (String suffix : List.of(LogFiles.OFFSET_INDEX, LogFiles.TIME_INDEX)) {
       disk.rename(fresh.path(suffix), path(suffix));
     }
+    if (fresh.abortedCount() > 0) {
+      disk.rename(fresh.path(LogFiles.TRANSACTION_INDEX), path(LogFiles.TRANSACTION_INDEX));
+      indexes.transactions().replaced(fresh.abortedCount());
+    }
     offsetIndex().replacedBy(fresh.offsetIndex());
     timeIndex().replacedBy(fresh.timeIndex());
     times.readIndex();
@@ -439,6 +443,11 @@ public final class Segment {
     } finally {
       lookups.giveBack(buffer);
     }
+  }
+
+  /// Entries that were written to the transaction index.
+  public int abortedCount() {
+    return indexes.transactions().file().entries();
   }
 
   public void addAborted(AbortedTransaction aborted) throws IOException {

@@ -34,6 +34,13 @@ public final class TransactionIndex {
     return file;
   }
 
+  /// Another file has taken the name of this one.
+  void replaced(int entries) {
+    file.replaced(entries);
+    waiting.clear();
+    exists = true;
+  }
+
   boolean exists() {
     return exists;
   }

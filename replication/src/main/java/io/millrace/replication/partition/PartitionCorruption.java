@@ -93,11 +93,21 @@ public final class PartitionCorruption {
     return outcome[0];
   }
 
+  /// Whether a lost file began with deleted records, which no replica serves any more.
+  public boolean spansLogStart(CorruptRange range) {
+    synchronized (replica) {
+      return replica.isUsable()
+          && replica.log.inventory().isIncomplete(range.segmentOffset())
+          && range.firstOffset() < replica.log.logStartOffset()
+          && range.nextOffset() > replica.log.logStartOffset();
+    }
+  }
+
   /// Where no replica has the very same bytes, since each compacts its log by itself: all that is
   /// corrupt in the segment, to be replaced as a whole; null where that cannot be the reason.
   public @Nullable CorruptRange replaceable(CorruptRange range) {
     synchronized (replica) {
-      if (!replica.isUsable() || !replica.log.config().compact()) {
+      if (!replica.isUsable() || !(replica.log.config().compact() || spansLogStart(range))) {
         return null;
       }
       CorruptRange all = null;

@@ -4,6 +4,7 @@ import io.millrace.log.LogRead;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.DamagedBatchException;
+import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.tier.RemoteRead;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.ReplicaView;
@@ -176,6 +177,8 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE && request.replicaId < 0) {
         error = remote(request, limit, answer);
       }
+    } catch (IncompleteSegmentException _) {
+      error = Errors.KAFKA_STORAGE_ERROR;
     } catch (IOException e) {
       replica.effects.failDisk(e);
       error = Errors.KAFKA_STORAGE_ERROR;
@@ -287,7 +290,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
         } catch (DamagedBatchException e) {
           // The disk is sound, and so are the other logs on it.
           answer.error = Errors.CORRUPT_MESSAGE;
-        } catch (CorruptIndexException e) {
+        } catch (CorruptIndexException | IncompleteSegmentException e) {
           // A worker makes the index anew. Clients take this error for a reason to ask again.
           answer.error = Errors.KAFKA_STORAGE_ERROR;
         } catch (IOException e) {

@@ -248,6 +248,9 @@ public final class CorruptionRepairs implements ScrubListener {
     if (source == null) {
       giveUp(repair);
     } else {
+      if (repair.partition.corruption().spansLogStart(repair.range)) {
+        beginCopy(repair);
+      }
       ask(repair, source);
     }
   }
@@ -364,7 +367,7 @@ public final class CorruptionRepairs implements ScrubListener {
     } else if (copy.add(batches, 0, batches.limit())) {
       onCopy(repair, source, copy);
     } else {
-      onUnfit(repair, source, "its batches are not whole, or reach over the range's end");
+      onUnfit(repair, source, "its batches are not whole, too many, or reach over the range's end");
     }
   }
 
@@ -401,7 +404,7 @@ public final class CorruptionRepairs implements ScrubListener {
 
   private static boolean beginCopy(Repair repair) {
     CorruptRange all = repair.partition.corruption().replaceable(repair.range);
-    repair.copy = all == null ? null : new RangeCopy(all);
+    repair.copy = all == null ? null : new RangeCopy(all, repair.partition.logStartOffset());
     return repair.copy != null;
   }
 

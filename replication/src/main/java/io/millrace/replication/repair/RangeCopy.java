@@ -12,14 +12,17 @@ import java.util.zip.CRC32C;
 /// reaches over the range's end.
 final class RangeCopy {
 
+  /// The copy is held on the heap.
+  private static final int MAX_BYTES = 32 << 20;
+
   private final CorruptRange range;
   private final ByteArrayOutputStream batches = new ByteArrayOutputStream();
   private final CRC32C crc = new CRC32C();
   private long next;
 
-  RangeCopy(CorruptRange range) {
+  RangeCopy(CorruptRange range, long logStartOffset) {
     this.range = range;
-    this.next = range.firstOffset();
+    this.next = Math.max(range.firstOffset(), logStartOffset);
   }
 
   CorruptRange range() {
@@ -50,7 +53,7 @@ final class RangeCopy {
       long last = BatchHeader.lastOffset(bytes, at);
       if (BatchHeader.baseOffset(bytes, at) >= range.nextOffset()) {
         next = range.nextOffset();
-      } else if (last >= range.nextOffset()) {
+      } else if (last >= range.nextOffset() || batches.size() > MAX_BYTES - size) {
         return false;
       } else if (last >= next) {
         byte[] batch = new byte[size];

@@ -1,0 +1,241 @@
+package io.millrace.log;
+
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.format.SegmentManifest;
+import io.millrace.log.format.SegmentManifest.Entry;
+import io.millrace.log.segment.IncompleteSegmentException;
+import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.runtime.ShortageException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// Maintains a log's [SegmentManifest], and detects files that another program has removed or
+/// shortened. Used under the log's guard.
+///
+/// Such a segment is *incomplete*. Its lost bytes become a corrupt range, which is refused to
+/// readers and repaired from a replica. [SegmentReindex] then makes it complete.
+///
+/// The manifest is deleted before the log removes or replaces a segment, and written again
+/// afterwards. File systems keep the order of directory changes, so a crash causes no false alarm.
+public final class SegmentInventory {
+
+  private static final int SEGMENTS_PER_AUDIT = 16;
+
+  private final LogState log;
+
+  /// By base offset.
+  private final Map<Long, Entry> incomplete = new TreeMap<>();
+
+  /// The content of the manifest.
+  private List<Entry> listed = List.of();
+
+  private boolean unsynced;
+  private int nextAudited;
+
+  SegmentInventory(LogState log) {
+    this.log = log;
+  }
+
+  /// Compares the segments that a start has opened with the manifest.
+  ///
+  /// @return the offset that the log must reach
+  long load(Set<String> names, LogOpenState stored) throws IOException {
+    if (!names.contains(SegmentManifest.NAME)) {
+      return 0;
+    }
+    listed = SegmentManifest.read(log.disk, log.dir);
+    long end = 0;
+    for (Entry entry : listed) {
+      if (log.segments.isEmpty()
+          || entry.endOffset() <= stored.logStartOffset()
+          || !entry.isBinding(stored.lastStop(), stored.recoveryPoint())) {
+        continue;
+      }
+      end = entry.endOffset();
+      Segment found = log.segments.at(entry.baseOffset());
+      // A lost tail is fetched again, and needs no repair in place.
+      int size = entry.baseOffset() < log.segments.active().baseOffset() ? entry.size() : 0;
+      if (found == null
+          ? size > 0
+          : entry.incomplete() || found.size() < size || found.abortedCount() < entry.aborted()) {
+        markIncomplete(new Entry(entry.baseOffset(), end, size, entry.aborted(), true));
+      }
+    }
+    return end;
+  }
+
+  private void markIncomplete(Entry entry) throws IOException {
+    long base = entry.baseOffset();
+    log.environment.reports().incomplete(log.dir, base, entry.endOffset());
+    if (entry.size() > 0) {
+      SegmentFiles.pad(log.disk, LogFiles.file(log.dir, base, LogFiles.LOG), entry.size());
+      Set<String> names = new LinkedHashSet<>(log.disk.list(log.dir));
+      Segment segment =
+          Segment.open(log.disk, log.dir, names, base, log.nowMs(), 0, log.environment.lookups());
+      SegmentFiles.markGap(segment, entry.endOffset());
+      segment.rebuildIndexes(log.config.indexIntervalBytes());
+      int replaced = log.segments.at(base) == null ? 0 : 1;
+      log.segments
+          .replace(log.segments.floor(base - 1) + 1, replaced, segment)
+          .forEach(Segment::closeFiles);
+      log.exchanges++;
+    }
+    incomplete.merge(base, entry, (first, next) -> first.aborted() > next.aborted() ? first : next);
+  }
+
+  /// Checks the files of the active segment and of a few others, in rotation.
+  public void audit() throws IOException {
+    verify(log.segments.active());
+    int closed = log.segments.count() - 1;
+    for (int i = 0; i < Math.min(closed, SEGMENTS_PER_AUDIT); i++) {
+      nextAudited = (nextAudited + 1) % closed;
+      verify(log.segments.get(nextAudited));
+    }
+  }
+
+  /// Checks all files from this offset on, after a failed read.
+  ///
+  /// @return whether a loss was found, so that the reader should retry
+  boolean explainsFailure(long offset) {
+    boolean lost = false;
+    try {
+      for (int i = Math.max(0, log.segments.floor(offset)); i < log.segments.count(); i++) {
+        lost |= !verify(log.segments.get(i));
+      }
+      return lost;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Checks the files of an open segment. Blocks only if it finds a loss.
+  ///
+  /// @return false if the segment is incomplete now, and another instance has replaced it
+  boolean verify(Segment segment) throws IOException {
+    if (log.closed
+        || !isReplica()
+        || !log.damage.isEmpty()
+        || SegmentFiles.areComplete(log.disk, segment)) {
+      return true;
+    }
+    SegmentFiles.restoreUnlinked(log.disk, segment);
+    if (segment == log.segments.active()) {
+      new LogAppender(log).roll(log.nextOffset);
+    }
+    long base = segment.baseOffset();
+    long end = log.segments.endOffset(log.segments.floor(base), log.nextOffset);
+    markIncomplete(new Entry(base, end, segment.size(), segment.abortedCount(), true));
+    update();
+    return false;
+  }
+
+  public boolean isComplete() {
+    return incomplete.isEmpty();
+  }
+
+  public boolean isIncomplete(long baseOffset) {
+    return !isComplete() && incomplete.containsKey(baseOffset);
+  }
+
+  /// Without all entries of a transaction index, `read_committed` would return aborted records.
+  void requireTransactionIndex(Segment segment) throws IncompleteSegmentException {
+    Entry entry = isComplete() ? null : incomplete.get(segment.baseOffset());
+    if (entry != null && segment.abortedCount() < entry.aborted()) {
+      throw new IncompleteSegmentException(segment);
+    }
+  }
+
+  /// Null unless an incomplete segment has all its batches again.
+  public @Nullable SegmentReindex beginReindex() throws IOException {
+    for (long base : incomplete.keySet()) {
+      SegmentReindex reindex = log.damage.isEmpty() ? SegmentReindex.begin(log, base) : null;
+      if (reindex != null) {
+        return reindex;
+      }
+    }
+    return null;
+  }
+
+  void onRestored(long baseOffset) throws IOException {
+    incomplete.remove(baseOffset);
+    update();
+    log.environment
+        .reports()
+        .rebuilt(LogFiles.file(log.dir, baseOffset, LogFiles.LOG), "the segment is complete again");
+  }
+
+  /// Must precede the removal, replacement or truncation of a segment. [#update] follows it.
+  void invalidate() throws IOException {
+    if (!listed.isEmpty()) {
+      log.disk.delete(log.dir.resolve(SegmentManifest.NAME));
+      listed = List.of();
+      log.folderDirty = true;
+    }
+  }
+
+  /// Writes the manifest if it has changed.
+  void update() throws IOException {
+    incomplete
+        .values()
+        .removeIf(entry ->
+            log.segments.at(entry.baseOffset()) == null
+                || (entry.size() > 0 && entry.endOffset() > log.nextOffset));
+    List<Entry> entries = isReplica() ? entries() : List.of();
+    if (entries.equals(listed)) {
+      return;
+    }
+    invalidate();
+    if (entries.isEmpty()) {
+      return;
+    }
+    try {
+      log.disk.overwrite(log.dir.resolve(SegmentManifest.NAME), SegmentManifest.encode(entries));
+      listed = entries;
+      unsynced = true;
+      log.folderDirty = true;
+      log.asLeft = false;
+    } catch (ShortageException _) {
+      log.disk.delete(log.dir.resolve(SegmentManifest.NAME));
+    }
+  }
+
+  /// Whether the manifest was written since the last call.
+  boolean takeUnsynced() {
+    boolean written = unsynced;
+    unsynced = false;
+    return written;
+  }
+
+  private List<Entry> entries() {
+    List<Entry> entries = new ArrayList<>();
+    for (int i = 0; i < log.segments.count(); i++) {
+      Segment segment = log.segments.get(i);
+      Entry lost = incomplete.get(segment.baseOffset());
+      int size = segment == log.segments.active() ? 0 : segment.size();
+      int aborted = Math.max(segment.abortedCount(), lost == null ? 0 : lost.aborted());
+      if (size > 0 || aborted > 0) {
+        entries.add(
+            new Entry(
+                segment.baseOffset(),
+                log.segments.endOffset(i, log.nextOffset),
+                size,
+                aborted,
+                lost != null));
+      }
+    }
+    return entries;
+  }
+
+  /// Only the logs of topics can be repaired from other brokers.
+  private boolean isReplica() {
+    return !log.topicId.equals(Uuid.ZERO_UUID) && !log.topicId.equals(Uuid.METADATA_TOPIC_ID);
+  }
+}

@@ -1,0 +1,84 @@
+package io.millrace.log;
+
+import io.millrace.log.Compactable.Workshop;
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.log.segment.Segment;
+import io.millrace.runtime.DiskFile;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.NavigableSet;
+import org.jspecify.annotations.Nullable;
+
+/// The last step in restoring an incomplete segment: rebuilds its three indexes from the batches.
+/// [#build] runs without the log's guard, the other methods under it.
+public final class SegmentReindex {
+
+  private final LogState log;
+  private final long baseOffset;
+  private final Path batches;
+  private final IndexRepair indexes;
+  private final ProducerRepair producers;
+  private boolean built;
+
+  private SegmentReindex(
+      LogState log, Segment segment, IndexRepair indexes, ProducerRepair producers) {
+    this.log = log;
+    this.baseOffset = segment.baseOffset();
+    this.batches = segment.path(LogFiles.LOG);
+    this.indexes = indexes;
+    this.producers = producers;
+  }
+
+  /// Null while batches are unreadable between the preceding producer snapshot and the segment's
+  /// end.
+  static @Nullable SegmentReindex begin(LogState log, long baseOffset) throws IOException {
+    int index = log.segments.floor(baseOffset);
+    NavigableSet<Long> snapshots =
+        log.snapshots.offsets().subSet(log.segments.first().baseOffset(), true, baseOffset, true);
+    for (int i = snapshots.isEmpty() ? 0 : log.segments.floor(snapshots.last()); i <= index; i++) {
+      if (log.segments.get(i).corruption().atOrBehind(log.logStartOffset) != null) {
+        return null;
+      }
+    }
+    Segment segment = log.segments.get(index);
+    IndexRepair indexes = IndexRepair.begin(log, segment, Workshop.DAMAGE);
+    long endOffset = log.segments.endOffset(index, log.nextOffset);
+    return indexes == null
+        ? null
+        : new SegmentReindex(log, segment, indexes, new ProducerRepair(log, endOffset, snapshots));
+  }
+
+  /// Blocks.
+  public void build() throws IOException {
+    DiskFile file;
+    try {
+      producers.build();
+      file = log.disk.openForRead(batches);
+    } catch (NoSuchFileException _) {
+      // Retention has deleted a segment in the meantime.
+      return;
+    }
+    try {
+      for (AbortedTransaction aborted : producers.aborted()) {
+        if (aborted.lastOffset() >= baseOffset) {
+          indexes.addAborted(aborted);
+        }
+      }
+      indexes.build(file);
+      built = true;
+    } finally {
+      file.release();
+    }
+  }
+
+  /// @return false if the log has changed, and the segment is still incomplete
+  public boolean finish() throws IOException {
+    if (!built || !indexes.finish()) {
+      return false;
+    }
+    log.inventory.onRestored(baseOffset);
+    return true;
+  }
+}

@@ -1,0 +1,59 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.PartitionLog;
+import io.millrace.log.SegmentReindex;
+import io.millrace.log.hosted.LogOwner;
+import io.millrace.log.hosted.OwnedLog;
+import io.millrace.log.scrub.Scrubber;
+import io.millrace.log.segment.CorruptRange;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One log's turn in the periodic search for lost files ([io.millrace.log.SegmentInventory]).
+/// Requests the repair of gaps, and reindexes the segments that are repaired.
+final class SegmentAudit {
+
+  /// Shorter than the time after which an idle file is closed, so that an unlinked one can be
+  /// saved.
+  static final long INTERVAL_MS = 5_000;
+
+  private final OwnedLog target;
+  private boolean incomplete;
+  private List<CorruptRange> gaps = List.of();
+  private @Nullable SegmentReindex reindex;
+
+  private SegmentAudit(OwnedLog target) {
+    this.target = target;
+  }
+
+  /// Blocks.
+  static void run(LogEntry entry, Scrubber scrubber) throws IOException {
+    LogOwner owner = entry.owner;
+    if (owner != null) {
+      SegmentAudit audit = new SegmentAudit(new OwnedLog(entry.hosted, owner));
+      audit.target.guarded(audit::check);
+      audit.gaps.forEach(gap -> scrubber.report(entry.hosted.partition(), gap));
+      if (audit.incomplete) {
+        entry.maintain(audit::reindexAll);
+      }
+    }
+  }
+
+  private void check(PartitionLog log) throws IOException {
+    log.inventory().audit();
+    incomplete = !log.inventory().isComplete();
+    if (incomplete) {
+      gaps = log.corruption();
+    }
+  }
+
+  private void reindexAll() throws IOException {
+    target.guarded(log -> reindex = log.inventory().beginReindex());
+    while (reindex instanceof SegmentReindex current) {
+      reindex = null;
+      current.build();
+      target.guarded(log -> reindex = current.finish() ? log.inventory().beginReindex() : null);
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.millrace.log.segment;
+
+import io.millrace.log.format.BatchScanner;
+import io.millrace.log.format.LogFiles;
+import io.millrace.runtime.Disk;
+import io.millrace.runtime.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/// File operations for a segment that another program has removed or shortened. All of them block.
+public final class SegmentFiles {
+
+  private static final int BUFFER_BYTES = 1 << 16;
+
+  private SegmentFiles() {}
+
+  /// 0 for a missing file.
+  public static long size(Disk disk, Path file) throws IOException {
+    return disk.exists(file) ? disk.size(file) : 0;
+  }
+
+  /// Whether the files still hold everything that was written to them.
+  public static boolean areComplete(Disk disk, Segment segment) throws IOException {
+    long indexBytes = (long) segment.abortedCount() * TransactionIndex.ENTRY_SIZE;
+    return (segment.size() == 0 || size(disk, segment.path(LogFiles.LOG)) >= segment.size())
+        && (indexBytes == 0 || size(disk, segment.path(LogFiles.TRANSACTION_INDEX)) >= indexBytes);
+  }
+
+  /// Creates or extends a file with zeros, so that a repair can write the batches to their former
+  /// positions.
+  public static void pad(Disk disk, Path path, int size) throws IOException {
+    DiskFile file = disk.open(path);
+    try {
+      if (file.size() < size) {
+        file.truncate(size);
+      }
+    } finally {
+      file.release();
+    }
+  }
+
+  /// Marks everything after the segment's valid prefix as corrupt.
+  public static void markGap(Segment segment, long endOffset) throws IOException {
+    BatchScanner batches = segment.scan(0, BUFFER_BYTES, true);
+    long next = segment.baseOffset();
+    while (batches.next()) {
+      next = batches.lastOffset() + 1;
+    }
+    if (batches.stop() != BatchScanner.Stop.END && next < endOffset) {
+      segment
+          .corruption()
+          .add(
+              new CorruptRange(
+                  segment.baseOffset(),
+                  next,
+                  endOffset,
+                  (int) batches.position(),
+                  segment.size(),
+                  false));
+    }
+  }
+
+  /// Writes an unlinked file back from its open descriptor, which may be the last copy.
+  public static void restoreUnlinked(Disk disk, Segment segment) throws IOException {
+    DiskFile unlinked = segment.retainOpenFile();
+    if (unlinked == null) {
+      return;
+    }
+    try {
+      if (unlinked.size() > size(disk, segment.path(LogFiles.LOG))) {
+        copy(unlinked, disk.open(segment.path(LogFiles.LOG)));
+      }
+    } finally {
+      unlinked.release();
+    }
+  }
+
+  private static void copy(DiskFile from, DiskFile to) throws IOException {
+    try {
+      ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+      for (long position = 0; from.read(buffer.clear(), position) > 0; position += buffer.limit()) {
+        to.write(buffer.flip(), position);
+      }
+      to.sync();
+    } finally {
+      to.release();
+    }
+  }
+}
