@@ -12,6 +12,7 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentRecovery;
+import io.millrace.log.shutdown.Freshness;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.shutdown.LastStop;
 import java.io.IOException;
@@ -73,6 +74,11 @@ final class LogRecovery {
         new FolderCleanup(log.disk, log.dir, stored.journal() == JournalReplay.State.WHOLE);
     Set<String> names = new LinkedHashSet<>(isNew ? List.of() : cleanup.run());
     interrupted = cleanup.foundAny();
+    log.markedFreshness = Freshness.markedBy(names);
+    log.freshness =
+        log.markedFreshness == Freshness.CURRENT && stored.lastStop() != LastStop.CLEAN
+            ? Freshness.UNCONFIRMED
+            : log.markedFreshness;
     lacksJournal = cleanup.lacksJournal() && stored.lastStop() == LastStop.UNKNOWN;
     readTopicId(names.contains(LogFiles.PARTITION_METADATA));
     readEpochs(names.contains(LogFiles.LEADER_EPOCHS));

@@ -10,6 +10,7 @@ import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.LogSegments;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.shutdown.Freshness;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.tier.CompactedPrefix;
 import io.millrace.log.writeback.LogPace;
@@ -54,6 +55,11 @@ final class LogState {
   /// What the start has found of what was promised; damage that is cut, not repaired, is lacking
   /// from then on.
   volatile Integrity integrity = Integrity.WHOLE;
+
+  Freshness freshness = Freshness.CURRENT;
+
+  /// What the marker files in the folder say.
+  Freshness markedFreshness = Freshness.CURRENT;
 
   long logStartOffset;
   long nextOffset;

@@ -13,6 +13,7 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.shutdown.Freshness;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.writeback.LogPace;
 import io.millrace.log.writeback.WriteBack;
@@ -214,6 +215,25 @@ public final class PartitionLog {
   /// What the start has found of what was promised before. Any thread.
   public Integrity integrity() {
     return log.integrity;
+  }
+
+  public Freshness freshness() {
+    return log.freshness;
+  }
+
+  /// Sets [#freshness], also for the next start unless the disk is full.
+  public void markFreshness(Freshness freshness) throws IOException {
+    log.freshness = freshness;
+    if (freshness != log.markedFreshness && !log.closed) {
+      log.markedFreshness = freshness;
+      log.folderDirty = true;
+      log.asLeft = false;
+      try {
+        freshness.mark(log.disk, log.dir);
+      } catch (ShortageException _) {
+        // The log must open on a full disk too.
+      }
+    }
   }
 
   /// Position in its segment of the last indexed batch at or below `offset`.

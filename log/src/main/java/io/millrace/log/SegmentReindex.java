@@ -8,6 +8,7 @@ import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,11 @@ public final class SegmentReindex {
   /// Null while batches are unreadable between the preceding producer snapshot and the segment's
   /// end.
   static @Nullable SegmentReindex begin(LogState log, long baseOffset) throws IOException {
+    for (long offset : List.copyOf(log.snapshots.offsets())) {
+      if (!log.disk.exists(LogFiles.file(log.dir, offset, LogFiles.SNAPSHOT))) {
+        log.snapshots.delete(offset);
+      }
+    }
     int index = log.segments.floor(baseOffset);
     NavigableSet<Long> snapshots =
         log.snapshots.offsets().subSet(log.segments.first().baseOffset(), true, baseOffset, true);

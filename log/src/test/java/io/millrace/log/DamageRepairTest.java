@@ -116,7 +116,7 @@ class DamageRepairTest {
     isAsItWas();
     assertThat(on.log().searchTimestamp(StagedWorld.START_MS + 500).offset()).isEqualTo(8);
     assertThat(on.appended(batch().by(4, 0, 18).of(1)).firstOffset()).isEqualTo(20);
-    assertThat(on.append(batch().by(5, 0, 0).of(2)))
+    assertThat(on.append(batch().values(150).by(5, 0, 0).of(2)))
         .as("the damaged batch's producer is known")
         .isInstanceOf(AppendOutcome.Duplicate.class);
   }

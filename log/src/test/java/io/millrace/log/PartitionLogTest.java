@@ -74,7 +74,8 @@ class PartitionLogTest {
     on.crash();
 
     assertThat(on.readAll(0)).isEqualTo(before);
-    assertThat(on.append(batch().by(9, 0, 196).of(4))).isInstanceOf(AppendOutcome.Duplicate.class);
+    assertThat(on.append(batch().values(500).by(9, 0, 196).of(4)))
+        .isInstanceOf(AppendOutcome.Duplicate.class);
   }
 
   @Test

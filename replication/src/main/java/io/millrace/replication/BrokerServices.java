@@ -2,6 +2,7 @@ package io.millrace.replication;
 
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
@@ -15,6 +16,7 @@ import io.millrace.replication.partition.ReplicaHost;
 import io.millrace.replication.region.RegionLinks;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.repair.CorruptionRepairs;
+import io.millrace.replication.repair.TailCopies;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.replication.state.Reachability;
 import io.millrace.replication.state.RoleChange;
@@ -46,6 +48,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   private final LongSupplier brokerEpoch;
   private final ControllerReports reports;
   private final CorruptionRepairs repairs;
+  private final TailCopies tailCopies;
   private final LogStarts logStarts;
   private final RegionLinks links;
   private final RoleLog roles = new RoleLog();
@@ -83,6 +86,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
         new CorruptionRepairs(
             this, hosted, directories.scrubber().figures(), directories.compactor());
     directories.scrubber().listen(repairs);
+    this.tailCopies = new TailCopies(this);
     this.links =
         new RegionLinks(
             this,
@@ -257,5 +261,17 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   @Override
   public void repair(Partition partition, CorruptRange range) {
     repairs.onDamage(partition, range);
+  }
+
+  @Override
+  public void compareLogs(Partition partition) {
+    tailCopies.watch(partition);
+  }
+
+  @Override
+  public void saveTail(Partition partition, long offset) throws IOException {
+    maintain(
+        partition,
+        () -> directories.savedTails().save(new OwnedLog(partition.hosted(), partition), offset));
   }
 }

@@ -54,9 +54,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Changes come on the metadata loop, one image at a time, and are complete (files created, leaders
 /// leading) before the image is shown to clients, so that the metadata never names a leader here
-/// that does not serve yet. Two replicas lead later: one whose log is being truncated, and one that
-/// could not be created ([LateReplicas]). The first image loads the logs; images that arrive
-/// meanwhile wait for that. Readers take the [TopicTable].
+/// that does not serve yet. Some replicas lead later: one whose log is being truncated or compared,
+/// and one that could not be created ([LateReplicas]). The first image loads the logs; images that
+/// arrive meanwhile wait for that. Readers take the [TopicTable].
 public final class Partitions implements ImageListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(Partitions.class);

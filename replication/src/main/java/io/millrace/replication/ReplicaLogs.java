@@ -102,6 +102,7 @@ final class ReplicaLogs {
     }
     try {
       HostedLog hosted = directories.log(id.topicPartition());
+      boolean created = hosted == null;
       if (hosted == null) {
         LogDirectory directory = directories.directory(placement.directory());
         if (placement.mayBeOffline(directories)) {
@@ -129,6 +130,12 @@ final class ReplicaLogs {
       }
       long highWatermark = directories.checkpointedHighWatermark(id.topicPartition());
       Partition partition = new Partition(id, brokerId, hosted, highWatermark, services);
+      // A snapshot of the assigned directory may be older than the replica.
+      if (!created || directories.directory(placement.directory()) != null) {
+        partition
+            .comparison()
+            .require(created, directories.unbrokenBrokerEpoch() >= 0 || directories.hasCopy());
+      }
       directories.attach(id.topicPartition(), partition);
       return partition;
     } catch (ShortageException e) {

@@ -83,6 +83,12 @@ public interface Disk {
   /// Last modification, milliseconds since 1970 (retention of segments without timestamps).
   long lastModifiedMs(Path path) throws IOException;
 
+  /// When the file was created, in milliseconds since 1970. Copy tools cannot preserve it. A file
+  /// system that does not record it returns 0 or [#lastModifiedMs].
+  default long createdMs(Path path) throws IOException {
+    return 0;
+  }
+
   void setLastModifiedMs(Path path, long ms) throws IOException;
 
   /// Bytes that can still be written to the volume of this path.

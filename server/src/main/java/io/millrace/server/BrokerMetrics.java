@@ -54,7 +54,8 @@ final class BrokerMetrics {
             new Fetchers(broker.partitions(), world.clock())),
         new PartitionFigures(broker.partitions()),
         new HotPartitionFigures(broker.hotPartitions()),
-        new CorruptionFigures(logs.scrubber().figures(), broker.partitions().repairs()),
+        new CorruptionFigures(
+            logs.scrubber().figures(), broker.partitions().repairs(), logs.savedTails()),
         new JournalMetrics(logs),
         new CompactionFigures(logs.compactor().figures()),
         new GroupFigures(coordinators.groups()::groups, ends, world.clock()),

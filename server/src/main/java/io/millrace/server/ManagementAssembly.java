@@ -139,6 +139,7 @@ final class ManagementAssembly {
     Features.ALL.forEach(feature -> feature.registerRemoteOperations(registry));
     registry.remote(BrokerReports.CORRUPT);
     registry.remote(BrokerReports.MISSING_LOGS);
+    registry.remote(BrokerReports.CONFLICTS);
     registry.remote(ConnectReport.OPERATION);
     registry.remote(BrokerReports.AUDIT_CHANGES);
     var hot = new HotPartitions(world, nodeId, peers, () -> TopicTable.EMPTY, image, loop);

@@ -19,6 +19,7 @@ public record FeatureCheck<Q, R>(
     String name, Operation<Q, R> operation, Q request, Function<R, List<Problem>> problems) {
   public static final List<FeatureCheck<?, ?>> ALL =
       List.of(
+          ConflictHealth.check(),
           LinkHealth.check(),
           QueueHealth.check(),
           QueueHealth.limitCheck(),

@@ -24,6 +24,8 @@ public enum ProblemKind {
   CONNECT_NO_WORKERS(Impact.ADVISORY, Visibility.CLUSTER),
   DISK_FAILED(Impact.DEGRADED, Visibility.CLUSTER),
   LOG_MISSING(Impact.OUTAGE, Visibility.CLUSTER),
+  LEADER_UNCONFIRMED(Impact.OUTAGE, Visibility.CLUSTER),
+  COMMITTED_TRUNCATED(Impact.ADVISORY, Visibility.CLUSTER),
   DISK_FULL(Impact.OUTAGE, Visibility.CLUSTER),
   DISK_SCARCE(Impact.ADVISORY, Visibility.CLUSTER),
   CORRUPT_RECORDS(Impact.ADVISORY, Visibility.PUBLIC),

@@ -60,6 +60,13 @@ public final class BrokerReports {
           NoParameters.class,
           new TypeReference<>() {});
 
+  public static final Operation<NoParameters, ClusterReport<List<ReplicaConflict>>> CONFLICTS =
+      Operation.status(
+          "replica-conflicts",
+          "Elected replicas that wait for a log comparison, and committed records that were truncated.",
+          NoParameters.class,
+          new TypeReference<>() {});
+
   /// Requires ALTER, because the events name resources regardless of the caller's other ACLs.
   public static final Operation<AuditTail.Request, ClusterReport<AuditTail>> AUDIT_CHANGES =
       new Operation<>(

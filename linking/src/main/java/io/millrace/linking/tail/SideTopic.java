@@ -182,15 +182,21 @@ record SideTopic(LinkHost host, TopicPartition origin) {
                             .setRecords(batch))));
     return send(request)
         .thenAccept(response ->
-            Requests.check(
+            checkAppend(
                 ((ProduceResponseData) response)
                     .responses()
                     .iterator()
                     .next()
                     .partitionResponses()
                     .getFirst()
-                    .errorCode(),
-                "write to " + name()));
+                    .errorCode()));
+  }
+
+  private void checkAppend(short error) {
+    // Another writer has stored a different batch at this offset.
+    if (error != Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code()) {
+      Requests.check(error, "write to " + name());
+    }
   }
 
   private TopicImage topic() {

@@ -105,6 +105,17 @@ final class BootNotes {
     return agreed;
   }
 
+  static boolean hasCopy(Disk disk, List<LogDirectory> directories) throws IOException {
+    for (LogDirectory directory : directories) {
+      if (directory.isOnline() && BootNote.isCopy(disk, directory.path())) {
+        LOG.warn(
+            "{} is a copy of a directory that was in use, and may lack records", directory.path());
+        return true;
+      }
+    }
+    return false;
+  }
+
   private List<LogDirectory> online() {
     return directories.stream().filter(LogDirectory::isOnline).toList();
   }

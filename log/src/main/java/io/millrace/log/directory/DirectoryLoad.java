@@ -10,6 +10,8 @@ import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.journal.Claim;
+import io.millrace.log.shutdown.Freshness;
+import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.EventLoop;
@@ -164,7 +166,9 @@ final class DirectoryLoad {
       removal.removeNow(directory, path);
     } else if (copied != null) {
       owner.futures().found(new FutureLogs.Found(copied, topicId(path), directory, path));
-    } else if (partitionOf(name) == null && !name.endsWith(FolderRemoval.STRAY_SUFFIX)) {
+    } else if (name.endsWith(FolderRemoval.STRAY_SUFFIX)) {
+      owner.savedTails().load(path);
+    } else if (partitionOf(name) == null) {
       LOG.warn("{} is not the folder of a partition: left alone", path);
     }
   }
@@ -399,6 +403,12 @@ final class DirectoryLoad {
             folder.start().journal());
     PartitionLog log =
         PartitionLog.open(environment, folder.path(), config(partition.topic()), state);
+    if (log.integrity() == Integrity.LACKING
+        || folder.start().copy()
+        || (isListed(directory, folder, topicId)
+            && folder.start().isReplaced(world.disk(), folder.path()))) {
+      log.markFreshness(Freshness.STALE);
+    }
     if (folder.start().mayHaveFailed() && state.recoveryPoint() >= 0) {
       log.rewriteTail(Long.MAX_VALUE);
     }

@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.format.LogFiles;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.shutdown.BootNote;
@@ -15,13 +16,25 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param mayHaveFailed whether a sync may have failed in this run of the machine. The page cache
 ///   then shows bytes that the device lacks.
-record DirectoryStart(LastStop lastStop, JournalReplay.State journal, boolean mayHaveFailed) {
+/// @param copy see [BootNote#isCopy]
+/// @param listedMs all folders that the inventory lists existed at this time
+record DirectoryStart(
+    LastStop lastStop,
+    JournalReplay.State journal,
+    boolean mayHaveFailed,
+    boolean copy,
+    long listedMs) {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryStart.class);
 
   /// Takes the marker of a clean stop away, and replays the journal. Blocks.
   static DirectoryStart begin(Disk disk, Path directory) throws IOException {
     LastStop lastStop = LastStop.of(disk, directory);
+    boolean copy = BootNote.isCopy(disk, directory);
+    long listedMs =
+        Math.max(
+            modifiedMs(disk, directory.resolve(InventoryFile.NAME)),
+            modifiedMs(disk, directory.resolve(BootNote.NAME)));
     if (lastStop == LastStop.CLEAN) {
       CleanShutdown.unmark(disk, directory);
     }
@@ -37,6 +50,17 @@ record DirectoryStart(LastStop lastStop, JournalReplay.State journal, boolean ma
           directory.resolve(Journal.FILE));
       BootNote.remove(disk, directory);
     }
-    return new DirectoryStart(lastStop, replayed.state(), mayHaveFailed);
+    return new DirectoryStart(lastStop, replayed.state(), mayHaveFailed, copy, listedMs);
+  }
+
+  /// Whether a folder that the inventory lists was replaced by a copy. After a clean shutdown, the
+  /// recovery point shows exactly whether a copy is outdated.
+  boolean isReplaced(Disk disk, Path folder) throws IOException {
+    Path file = folder.resolve(LogFiles.PARTITION_METADATA);
+    return lastStop != LastStop.CLEAN && disk.exists(file) && disk.createdMs(file) > listedMs;
+  }
+
+  private static long modifiedMs(Disk disk, Path file) throws IOException {
+    return disk.exists(file) ? disk.lastModifiedMs(file) : 0;
   }
 }

@@ -65,6 +65,8 @@ public final class LogDirectories {
   private final Compactor compactor;
   private final LogTable table;
   private final ReplicaInventory inventory;
+  private final SavedTails savedTails;
+  private final boolean copied;
 
   private LogDirectories(
       World world,
@@ -80,6 +82,8 @@ public final class LogDirectories {
     this.directories = List.copyOf(directories);
     this.table = new LogTable(this.directories);
     this.locks = locks;
+    this.savedTails = new SavedTails(world);
+    this.copied = BootNotes.hasCopy(world.disk(), directories);
     this.inventory = new ReplicaInventory(world, this);
     this.unbrokenBrokerEpoch = unbrokenBrokerEpoch;
     this.notes = new BootNotes(world.disk(), this.directories);
@@ -277,6 +281,15 @@ public final class LogDirectories {
   /// What the directory's device has yet to take.
   public Backlog backlog(LogDirectory directory) {
     return Objects.requireNonNull(backlogs.get(directory));
+  }
+
+  /// Whether the start found a directory that was copied while it was in use.
+  public boolean hasCopy() {
+    return copied;
+  }
+
+  public SavedTails savedTails() {
+    return savedTails;
   }
 
   public ReplicaInventory inventory() {

@@ -69,17 +69,21 @@ public final class SegmentFiles {
     }
     try {
       if (unlinked.size() > size(disk, segment.path(LogFiles.LOG))) {
-        copy(unlinked, disk.open(segment.path(LogFiles.LOG)));
+        copy(disk, unlinked, 0, segment.path(LogFiles.LOG));
       }
     } finally {
       unlinked.release();
     }
   }
 
-  private static void copy(DiskFile from, DiskFile to) throws IOException {
+  /// Copies a file from position `start` on, and syncs the copy.
+  public static void copy(Disk disk, DiskFile from, long start, Path target) throws IOException {
+    DiskFile to = disk.open(target);
     try {
       ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-      for (long position = 0; from.read(buffer.clear(), position) > 0; position += buffer.limit()) {
+      for (long position = 0;
+          from.read(buffer.clear(), start + position) > 0;
+          position += buffer.limit()) {
         to.write(buffer.flip(), position);
       }
       to.sync();

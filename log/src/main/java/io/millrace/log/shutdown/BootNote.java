@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// boot.id=…               Disk#bootId, the run of the machine in which its logs were last opened, all of them
 /// volume=…                Disk#volumes, what the directory lay on then; a line each
+/// created.ms=…            Disk#createdMs of meta.properties, which differs in a copy of the directory
 /// broker.epoch=7          once the broker is registered
 /// synced.before.ack=true  where all that was promised under that epoch is synced
 /// ```
@@ -34,12 +35,14 @@ import org.jspecify.annotations.Nullable;
 /// pads.
 public final class BootNote {
 
-  private static final String NAME = ".millrace_boot";
+  public static final String NAME = ".millrace_boot";
   private static final Pattern BOOT = Pattern.compile("^boot\\.id=(.+)$", Pattern.MULTILINE);
   private static final Pattern VOLUME = Pattern.compile("^volume=(.+)$", Pattern.MULTILINE);
   private static final Pattern EPOCH =
       Pattern.compile("^broker\\.epoch=(\\d{1,18})$", Pattern.MULTILINE);
 
+  private static final Pattern CREATED =
+      Pattern.compile("^created\\.ms=(\\d{1,18})$", Pattern.MULTILINE);
   private static final String SYNCED = "synced.before.ack=true\n";
 
   private BootNote() {}
@@ -71,10 +74,27 @@ public final class BootNote {
   /// promised; -1 when there is none.
   public static long unbrokenEpoch(Disk disk, Path directory) throws IOException {
     Content note = read(disk, directory);
-    if (note == null) {
+    if (note == null || isCopy(disk, directory)) {
       return -1;
     }
     return note.synced() || isCached(disk, directory, note) ? note.brokerEpoch() : -1;
+  }
+
+  /// Whether the directory is a copy of one that was in use. The original may have gone on to
+  /// acknowledge records under the same broker epoch.
+  public static boolean isCopy(Disk disk, Path directory) throws IOException {
+    Path file = directory.resolve(NAME);
+    long createdMs = createdMs(disk, directory);
+    if (createdMs <= 0 || CleanShutdown.isMarked(disk, directory) || !disk.exists(file)) {
+      return false;
+    }
+    Matcher noted = CREATED.matcher(new String(disk.read(file), StandardCharsets.UTF_8));
+    return noted.find() && Long.parseLong(noted.group(1)) != createdMs;
+  }
+
+  private static long createdMs(Disk disk, Path directory) throws IOException {
+    Path identity = directory.resolve("meta.properties");
+    return disk.exists(identity) ? disk.createdMs(identity) : 0;
   }
 
   /// Null when there is none, or none that can be understood.
@@ -104,6 +124,10 @@ public final class BootNote {
     StringBuilder text = new StringBuilder("boot.id=").append(note.cache().bootId()).append('\n');
     for (String volume : new TreeSet<>(note.cache().volumes())) {
       text.append("volume=").append(volume).append('\n');
+    }
+    long createdMs = createdMs(disk, directory);
+    if (createdMs > 0) {
+      text.append("created.ms=").append(createdMs).append('\n');
     }
     if (note.brokerEpoch() >= 0) {
       text.append("broker.epoch=").append(note.brokerEpoch()).append('\n');

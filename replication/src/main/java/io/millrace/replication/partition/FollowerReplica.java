@@ -141,6 +141,18 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
     return Math.max(0, leaderHighWatermark - replica.log.logEndOffset());
   }
 
+  /// Whether the leader lacks committed records, and no unclean election or cluster link is known
+  /// to be the reason.
+  boolean losesCommittedRecords(CutPoint point) {
+    return (point instanceof CutPoint.Diverged || point instanceof CutPoint.LeaderEndsBelow)
+        && point.isAbout(fetchOffset(), fetchEpoch())
+        && Math.max(point.target(this), replica.log.localStartOffset()) < replica.highWatermark()
+        && !replica.uncleanElection
+        && replica.uncleanEpoch <= replica.log.latestEpoch()
+        && !replica.isMirror()
+        && !mayHaveMissedHealing();
+  }
+
   /// The offset to cut at, or to begin again at.
   long decideCut(CutPoint point) {
     long target = point.target(this);

@@ -78,6 +78,9 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       if (outcome == FetchedOutcome.TAKEN
           || (replica.log.shortage() != null && replica.log.firstDamage() == null)) {
         follower.follow(fetched);
+        if (replica.state.isInSync(replica.brokerId) && follower.lag() == 0) {
+          partition.comparison().confirm();
+        }
       }
       effects.end(replica);
     }
@@ -138,7 +141,31 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
     return FetchedOutcome.FAILED;
   }
 
+  /// Copies the committed records that a truncation would remove.
+  ///
+  /// @return false if that has failed, so that the log must keep them
+  private boolean saveCommitted(int leaderEpoch, CutPoint point) {
+    long target;
+    synchronized (replica) {
+      FollowerReplica follower = replica.follower(leaderEpoch);
+      if (follower == null || !follower.losesCommittedRecords(point)) {
+        return follower != null;
+      }
+      target = point.target(follower);
+    }
+    try {
+      replica.host.saveTail(partition, target);
+      return true;
+    } catch (IOException e) {
+      replica.host.onDiskFailure(partition, e);
+      return false;
+    }
+  }
+
   void cut(int leaderEpoch, CutPoint point) {
+    if (!saveCommitted(leaderEpoch, point)) {
+      return;
+    }
     long target;
     synchronized (replica) {
       FollowerReplica follower = replica.follower(leaderEpoch);

@@ -67,6 +67,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   private final LogSwap swap;
   private final PartitionCorruption corruption;
   private final PartitionTier tier;
+  private final LogComparison comparison;
 
   public Partition(
       TopicIdPartition id, int brokerId, HostedLog hosted, long highWatermark, ReplicaHost host) {
@@ -81,6 +82,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     this.swap = new LogSwap(this, replica);
     this.corruption = new PartitionCorruption(this, replica);
     this.tier = new PartitionTier(this, replica, following);
+    this.comparison = new LogComparison(this, replica, following);
   }
 
   public TopicIdPartition id() {
@@ -443,6 +445,10 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// Where a leader epoch ends in this log. Call it within a [#query].
   public EpochEnd endOfEpoch(int epoch) {
     return replica.endOfEpoch(epoch);
+  }
+
+  public LogComparison comparison() {
+    return comparison;
   }
 
   /// Its remote segments.

@@ -90,7 +90,10 @@ public final class PartitionTier {
   public int waitingEpoch() {
     synchronized (replica) {
       boolean elected =
-          replica.state.leader() == replica.brokerId && !replica.stopped && !replica.hasResigned();
+          replica.state.leader() == replica.brokerId
+              && !replica.stopped
+              && !replica.hasResigned()
+              && !partition.comparison().isWaiting();
       return elected && replica.isUsable() && !replica.isLeading()
           ? replica.state.leaderEpoch()
           : -1;

@@ -35,6 +35,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
         error = compareEpochs(request, answer);
       }
       if (error != Errors.NONE) {
+        partition.comparison().onRefused(request);
         answer.refuse(error);
         return;
       }

@@ -80,6 +80,12 @@ final class Replica {
   /// Whether this replica's catching up is limited.
   boolean throttledAsFollower;
 
+  /// `unclean.leader.election.enable`.
+  boolean uncleanElection;
+
+  /// The last leader epoch that is known to have begun with a deliberate unclean election.
+  int uncleanEpoch = -1;
+
   /// Null unless the topic is part of a cluster link.
   @Nullable LinkedTopic linked;
 

@@ -76,6 +76,12 @@ public interface ReplicaHost {
   /// repaired.
   void repair(Partition partition, CorruptRange range);
 
+  /// The partition's [LogComparison] is to be polled. Called under a guard.
+  default void compareLogs(Partition partition) {}
+
+  /// Durably copies the log from `offset` on, before committed records are truncated. Blocks.
+  default void saveTail(Partition partition, long offset) throws IOException {}
+
   /// The partition's remote segments; null where this broker has no store. Called under a guard.
   default @Nullable RemoteLog remoteLog(Partition partition) {
     return null;

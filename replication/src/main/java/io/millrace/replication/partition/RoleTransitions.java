@@ -29,6 +29,7 @@ final class RoleTransitions {
   /// Under the guard.
   private void take(TopicSettings settings) {
     replica.linked = settings.linked();
+    replica.uncleanElection = settings.uncleanElection();
     replica.linkLimits.configure(settings.constraints());
     replica.minInSyncReplicas(settings.minInSyncReplicas());
     replica.racks.configure(settings.minInSyncRacks());
@@ -51,6 +52,7 @@ final class RoleTransitions {
       }
       replica.progress++;
       if (!replica.stopped) {
+        partition.comparison().onState(previous);
         replica.become(nextRole(previous), reason(previous, next), effects);
       }
       replica.advance(effects);
@@ -97,6 +99,10 @@ final class RoleTransitions {
       // What followers had in an earlier epoch says nothing: another leader may have been between.
       boolean sameEpoch = previous.leaderEpoch() == next.leaderEpoch();
       LeaderReplica same = sameEpoch ? replica.leader() : null;
+      if (partition.comparison().delaysLeader()) {
+        replica.host.compareLogs(partition);
+        return ReplicaRole.None.NONE;
+      }
       if (replica.hasResigned() || (!replica.isLeading() && partition.tier().mustCheck())) {
         return ReplicaRole.None.NONE;
       }
@@ -165,6 +171,7 @@ final class RoleTransitions {
       effects = replica.begin();
       replica.progress++;
       replica.stopped = true;
+      partition.comparison().onStop();
       replica.become(ReplicaRole.None.NONE, reason, effects);
       effects.fail(replica.acks.takeAll(), error);
       effects.end(replica);

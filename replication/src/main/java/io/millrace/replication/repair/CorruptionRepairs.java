@@ -29,8 +29,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -296,28 +294,13 @@ public final class CorruptionRepairs implements ScrubListener {
 
   private FetchRequestData fetchOf(Repair repair) {
     repair.asLeader = repair.partition.corruption().isLeadersEnd(repair.range);
-    int bytes = repair.nextBytes();
-    long offset = repair.nextOffset();
-    ReplicaState asker = new ReplicaState();
-    if (repair.asLeader) {
-      asker.setReplicaId(host.brokerId()).setReplicaEpoch(host.brokerEpoch());
-    }
-    return new FetchRequestData()
-        .setReplicaState(asker)
-        .setMaxWaitMs(0)
-        .setMinBytes(0)
-        .setMaxBytes(bytes)
-        .setSessionEpoch(-1)
-        .setTopics(
-            List.of(
-                new FetchTopic()
-                    .setTopicId(repair.partition.id().topicId())
-                    .setPartitions(
-                        List.of(
-                            new FetchPartition()
-                                .setPartition(repair.partition.id().partition())
-                                .setFetchOffset(offset)
-                                .setPartitionMaxBytes(bytes)))));
+    return PeerFetch.of(
+        host,
+        repair.partition.id(),
+        new FetchPartition()
+            .setFetchOffset(repair.nextOffset())
+            .setPartitionMaxBytes(repair.nextBytes()),
+        repair.asLeader);
   }
 
   private @Nullable PeerConnection connected(int source) {

@@ -10,6 +10,8 @@ import org.apache.kafka.metadata.Replicas;
 /// @param isr broker ids, ascending order not promised
 /// @param adding the replicas that a reassignment adds
 /// @param removing the replicas that it removes when it completes
+/// @param elr the eligible leader replicas outside the ISR (KIP-966)
+/// @param lastKnownElr elected once no replica is eligible
 public record LeaderState(
     int leader,
     int leaderEpoch,
@@ -18,7 +20,9 @@ public record LeaderState(
     int[] isr,
     boolean recovering,
     int[] adding,
-    int[] removing) {
+    int[] removing,
+    int[] elr,
+    int[] lastKnownElr) {
 
   /// Of a partition that the metadata has not spoken of yet.
   public static final LeaderState UNKNOWN =
@@ -40,6 +44,8 @@ public record LeaderState(
         isr,
         recovering,
         Replicas.NONE,
+        Replicas.NONE,
+        Replicas.NONE,
         Replicas.NONE);
   }
 
@@ -52,10 +58,17 @@ public record LeaderState(
         registration.isr.clone(),
         registration.leaderRecoveryState == LeaderRecoveryState.RECOVERING,
         registration.addingReplicas,
-        registration.removingReplicas);
+        registration.removingReplicas,
+        registration.elr,
+        registration.lastKnownElr);
   }
 
   public boolean isInSync(int broker) {
     return Replicas.contains(isr, broker);
+  }
+
+  /// Whether the controller assumes that this broker has all committed records.
+  public boolean isEligible(int broker) {
+    return isInSync(broker) || Replicas.contains(elr, broker);
   }
 }

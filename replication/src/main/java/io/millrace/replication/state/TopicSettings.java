@@ -19,6 +19,7 @@ public record TopicSettings(
     ThrottledReplicas throttledLeaders,
     ThrottledReplicas throttledFollowers,
     int minInSyncRacks,
+    boolean uncleanElection,
     @Nullable LinkedTopic linked,
     LinkConstraints constraints) {
 
@@ -35,6 +36,7 @@ public record TopicSettings(
         throttledLeaders,
         throttledFollowers,
         minInSyncRacks,
+        false,
         null,
         LinkConstraints.NONE);
   }
@@ -42,6 +44,19 @@ public record TopicSettings(
   /// With nothing throttled, and no regions required.
   public TopicSettings(LogConfig log, int minInSyncReplicas) {
     this(log, minInSyncReplicas, ThrottledReplicas.NONE, ThrottledReplicas.NONE, 1);
+  }
+
+  /// Sets `unclean.leader.election.enable`.
+  public TopicSettings withUncleanElection(boolean enabled) {
+    return new TopicSettings(
+        log,
+        minInSyncReplicas,
+        throttledLeaders,
+        throttledFollowers,
+        minInSyncRacks,
+        enabled,
+        linked,
+        constraints);
   }
 
   /// Only the primary cluster applies retention.
@@ -52,6 +67,7 @@ public record TopicSettings(
         throttledLeaders,
         throttledFollowers,
         minInSyncRacks,
+        uncleanElection,
         topic,
         limits);
   }

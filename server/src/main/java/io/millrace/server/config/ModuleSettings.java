@@ -132,17 +132,22 @@ public final class ModuleSettings {
   ///
   /// @param topic what is set for the topic, as stored
   public static TopicSettings topic(EffectiveConfig config, Properties topic) {
+    String unclean = topic.getProperty(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
     String minIsr = topic.getProperty(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
     int nodeId = config.values().nodeId();
     return new TopicSettings(
-        config.logConfig(topic),
-        minIsr != null
-            ? Integer.parseInt(minIsr)
-            : config.values().getInt(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG),
-        throttled(topic, QuotaConfig.LEADER_REPLICATION_THROTTLED_REPLICAS_CONFIG, nodeId),
-        throttled(topic, QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_REPLICAS_CONFIG, nodeId),
-        RegionSettings.of(topic, config.clusterProperties(), config.staticProperties())
-            .minInSyncRacks());
+            config.logConfig(topic),
+            minIsr != null
+                ? Integer.parseInt(minIsr)
+                : config.values().getInt(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG),
+            throttled(topic, QuotaConfig.LEADER_REPLICATION_THROTTLED_REPLICAS_CONFIG, nodeId),
+            throttled(topic, QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_REPLICAS_CONFIG, nodeId),
+            RegionSettings.of(topic, config.clusterProperties(), config.staticProperties())
+                .minInSyncRacks())
+        .withUncleanElection(
+            unclean != null
+                ? Boolean.parseBoolean(unclean.strip())
+                : config.values().getBoolean(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG));
   }
 
   private static ThrottledReplicas throttled(Properties topic, String key, int nodeId) {

@@ -5,6 +5,7 @@ import io.millrace.admin.report.CorruptRange;
 import io.millrace.admin.report.LedPartition;
 import io.millrace.admin.report.MissingLog;
 import io.millrace.admin.report.ReaderPlace;
+import io.millrace.admin.report.ReplicaConflict;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.HostedTopic;
@@ -24,7 +25,8 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 
-/// Serves `partitions`, `fetch-positions`, `missing-logs` and `corrupt-records`.
+/// Serves `partitions`, `fetch-positions`, `missing-logs`, `replica-conflicts` and
+/// `corrupt-records`.
 public record PartitionReports(
     Partitions partitions, FetchSessions sessions, Supplier<MetadataImage> image) {
 
@@ -40,6 +42,10 @@ public record PartitionReports(
     registry.perBrokerRows(
         BrokerReports.MISSING_LOGS,
         _ -> CompletableFuture.completedFuture(missingLogs()),
+        row -> row.partition().topic());
+    registry.perBrokerRows(
+        BrokerReports.CONFLICTS,
+        _ -> CompletableFuture.completedFuture(conflicts()),
         row -> row.partition().topic());
     registry.perBrokerRows(BrokerReports.CORRUPT, _ -> corrupt(), row -> row.partition().topic());
   }
@@ -106,5 +112,22 @@ public record PartitionReports(
         .forEach((directory, replicas) ->
             replicas.forEach(id -> logs.add(new MissingLog(id.topicPartition(), directory))));
     return logs;
+  }
+
+  private List<ReplicaConflict> conflicts() {
+    List<ReplicaConflict> conflicts = new ArrayList<>();
+    for (Partition partition : partitions.table().partitions()) {
+      List<Integer> awaited =
+          partition.comparison().isWaiting() ? partition.comparison().awaited() : List.of();
+      if (!awaited.isEmpty()) {
+        conflicts.add(new ReplicaConflict(partition.topicPartition(), awaited, "", -1));
+      }
+    }
+    for (var tail : partitions.directories().savedTails().list()) {
+      conflicts.add(
+          new ReplicaConflict(
+              tail.partition(), List.of(), tail.folder().toString(), tail.offset()));
+    }
+    return conflicts;
   }
 }

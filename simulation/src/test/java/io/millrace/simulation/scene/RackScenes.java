@@ -42,7 +42,9 @@ public final class RackScenes {
             isr,
             false,
             new int[] {2},
-            new int[] {3}),
+            new int[] {3},
+            new int[0],
+            new int[0]),
         SETTINGS);
   }
 

@@ -27,6 +27,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
@@ -303,6 +304,11 @@ public final class NioDisk implements Disk {
     return LibC.supported()
         ? new DirtyLimit(Path.of("/"), LibC.pageBytes()).bytes()
         : Long.MAX_VALUE;
+  }
+
+  @Override
+  public long createdMs(Path path) throws IOException {
+    return Files.readAttributes(path, BasicFileAttributes.class).creationTime().toMillis();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.millrace.server.metrics.source;
 
+import io.millrace.log.directory.SavedTails;
 import io.millrace.log.scrub.ScrubFigures;
 import io.millrace.replication.repair.CorruptionRepairs;
 import io.millrace.runtime.metrics.MetricSink;
@@ -11,9 +12,11 @@ public final class CorruptionFigures implements MetricSource {
 
   private final ScrubFigures figures;
   private final CorruptionRepairs repairs;
+  private final SavedTails savedTails;
   private volatile int unrepaired;
 
-  public CorruptionFigures(ScrubFigures figures, CorruptionRepairs repairs) {
+  public CorruptionFigures(ScrubFigures figures, CorruptionRepairs repairs, SavedTails savedTails) {
+    this.savedTails = savedTails;
     this.figures = figures;
     this.repairs = repairs;
   }
@@ -44,6 +47,11 @@ public final class CorruptionFigures implements MetricSource {
         Kind.GAUGE,
         "Corrupt ranges that no other replica could give so far.",
         unrepaired);
+    out.single(
+        "millrace_replica_saved_tails",
+        Kind.GAUGE,
+        "Folders with committed records that a follower had to truncate.",
+        savedTails.list().size());
   }
 
   private static void counter(MetricSink out, String name, String help, long value) {

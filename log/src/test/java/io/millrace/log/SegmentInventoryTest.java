@@ -1,0 +1,135 @@
+package io.millrace.log;
+
+import static io.millrace.log.Batches.batch;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.log.append.AppendOrigin;
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.log.segment.IncompleteSegmentException;
+import io.millrace.log.shutdown.LastStop;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Three segments of four offsets. Each aborted transaction ends in the segment after its first
+/// one.
+class SegmentInventoryTest {
+
+  @TempDir Path temp;
+  private LogFixture on;
+  private List<AbortedTransaction> aborted = List.of();
+
+  @BeforeEach
+  void write() throws IOException {
+    on = new LogFixture(temp);
+    on.open(LogOpenState.unknown(new Uuid(1, 2)));
+    for (int i = 0; i < 3; i++) {
+      on.log().roll();
+      on.append(Batches.marker(i, 0, false, 0), AppendOrigin.COORDINATOR);
+      on.log().producers().beginVerification(i + 1, (short) 0, 0, false, this);
+      on.log().producers().confirm(i + 1, this);
+      on.appended(batch().at(StagedWorld.START_MS + i).transactional().by(i + 1, 0, 0).of(3));
+    }
+    aborted = on.restart().abortedTransactions(0, 12);
+    assertThat(aborted).hasSize(2);
+  }
+
+  @AfterEach
+  void close() {
+    on.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {4, 8})
+  void aStartRebuildsATransactionIndex(long segment) throws IOException {
+    delete(segment, LogFiles.TRANSACTION_INDEX, LogFiles.SNAPSHOT);
+
+    assertThat(on.restart().abortedTransactions(0, 12)).isEqualTo(aborted);
+    assertThat(on.log().inventory().isComplete()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {4, 8})
+  void aReadFindsAMissingTransactionIndex(long segment) throws IOException {
+    on.restart();
+    delete(segment, LogFiles.TRANSACTION_INDEX);
+
+    assertThatThrownBy(() -> on.log().abortedTransactions(0, 12))
+        .isInstanceOf(IncompleteSegmentException.class);
+    reindex();
+    assertThat(on.log().abortedTransactions(0, 12)).isEqualTo(aborted);
+  }
+
+  @Test
+  void abortedRecordsStayHiddenWhileTheirMarkerIsMissing() throws IOException {
+    byte[] lost = Files.readAllBytes(LogFiles.file(on.dir, 4, LogFiles.LOG));
+    delete(4, LogFiles.LOG, LogFiles.TRANSACTION_INDEX, LogFiles.TIME_INDEX, LogFiles.SNAPSHOT);
+    on.restart();
+    PartitionLog log = on.restart();
+    assertThatThrownBy(() -> log.abortedTransactions(0, 4))
+        .isInstanceOf(IncompleteSegmentException.class);
+    assertThat(log.inventory().beginReindex()).isNull();
+
+    var repaired =
+        (RepairOutcome.Whole)
+            log.repairs()
+                .repair(log.corruption().getFirst(), ByteBuffer.wrap(lost), 0, lost.length);
+    repaired.file().release();
+    reindex();
+
+    assertThat(log.abortedTransactions(0, 12)).isEqualTo(aborted);
+    assertThat(log.searchTimestamp(StagedWorld.START_MS + 1).offset()).isEqualTo(5);
+  }
+
+  @Test
+  void aFileFromABackupClosesTheGap() throws IOException {
+    Path file = LogFiles.file(on.dir, 0, LogFiles.LOG);
+    byte[] backup = Files.readAllBytes(file);
+    Files.delete(file);
+    assertThat(on.restart().logStartOffset()).isZero();
+    assertThatThrownBy(() -> on.log().searchTimestamp(StagedWorld.START_MS))
+        .isInstanceOf(IncompleteSegmentException.class);
+
+    Files.write(file, backup);
+
+    assertThat(on.restart().inventory().isComplete()).isTrue();
+    assertThat(on.readAll(0)).hasSize(12);
+  }
+
+  @Test
+  void retentionAndTruncationAreNoLoss() throws IOException {
+    on.log().incrementLogStartOffset(4);
+    on.log().applyRetention(StagedWorld.START_MS, 12);
+    on.log().truncateTo(5);
+    on.log().abandon();
+
+    on.open(new LogOpenState(0, 5, LastStop.KILLED, Uuid.ZERO_UUID));
+
+    assertThat(on.log().inventory().isComplete()).isTrue();
+    assertThat(on.reports.lacking).isEmpty();
+  }
+
+  private void reindex() throws IOException {
+    SegmentReindex reindex = Objects.requireNonNull(on.log().inventory().beginReindex());
+    reindex.build();
+    assertThat(reindex.finish()).isTrue();
+  }
+
+  private void delete(long segment, String... suffixes) throws IOException {
+    for (String suffix : suffixes) {
+      Files.delete(LogFiles.file(on.dir, segment, suffix));
+    }
+  }
+}

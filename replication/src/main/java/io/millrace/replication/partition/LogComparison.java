@@ -1,0 +1,308 @@
+package io.millrace.replication.partition;
+
+import io.millrace.log.PartitionLog;
+import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.shutdown.Freshness;
+import io.millrace.replication.follower.FetchedPartition;
+import io.millrace.replication.state.LeaderState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.metadata.Replicas;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a restarted replica from leading until it has compared its log with those of its
+/// followers. Its disk may be an older snapshot, and the followers would truncate what it lacks.
+///
+/// The followers' refused fetches show where their logs end. If one of them extends this log, the
+/// difference is copied ([io.millrace.replication.repair.TailCopies]). That is safe for uncommitted
+/// records too, because the result is the same as if that follower had been elected.
+///
+/// A replica that has been in sync since its start is confirmed, so a failover never waits here.
+/// Public methods take the partition's guard; the others need it.
+public final class LogComparison {
+
+  /// How long further replicas are awaited.
+  private static final long GRACE_NANOS = 5_000_000_000L;
+
+  /// How long a stale log waits for further replicas while no eligible one has reported.
+  private static final long STALE_GRACE_NANOS = 300_000_000_000L;
+
+  /// The next fetch from a follower with a longer log.
+  ///
+  /// @param offset the end of this log
+  /// @param lastEpoch of the record before it
+  /// @param sourceStart the follower's log start offset
+  public record Fetch(int source, int leaderEpoch, long offset, int lastEpoch, long sourceStart) {}
+
+  private record Position(int broker, long start, long end, int lastEpoch) {}
+
+  private final Partition partition;
+  private final Replica replica;
+  private final Following following;
+  private final Map<Integer, Position> reported = new TreeMap<>();
+  private boolean confirmed = true;
+  private boolean created;
+  private boolean expectsEligibility;
+  private int waitingEpoch = -1;
+
+  /// The state at the election. An awaited replica may lose its eligibility as it returns.
+  private LeaderState elected = LeaderState.UNKNOWN;
+
+  private long sinceNanos;
+
+  LogComparison(Partition partition, Replica replica, Following following) {
+    this.partition = partition;
+    this.replica = replica;
+    this.following = following;
+  }
+
+  /// Called before the first metadata is applied.
+  ///
+  /// @param isNew whether the log was just created
+  /// @param lostNothing whether the broker's files claim that its last process lost no records
+  public void require(boolean isNew, boolean lostNothing) {
+    synchronized (replica) {
+      confirmed = false;
+      created = isNew;
+      expectsEligibility = lostNothing;
+    }
+  }
+
+  /// The replica's state has changed. Within a step.
+  void onState(LeaderState previous) {
+    LeaderState next = replica.state;
+    boolean unclean = next.recovering() && next.leader() >= 0 && next.leader() != previous.leader();
+    if (unclean
+        && previous != LeaderState.UNKNOWN
+        && !Replicas.contains(previous.lastKnownElr(), next.leader())) {
+      replica.uncleanEpoch = next.leaderEpoch();
+    }
+    if (confirmed) {
+      return;
+    }
+    int self = replica.brokerId;
+    boolean joined =
+        previous == LeaderState.UNKNOWN
+            ? created
+            : next.leader() != self && !previous.isInSync(self);
+    if (joined && next.leader() >= 0 && next.isInSync(self)) {
+      confirm();
+    } else if (next.leader() != self) {
+      waitingEpoch = -1;
+    } else if (waitingEpoch != next.leaderEpoch()) {
+      if (unclean && expectsEligibility) {
+        // The controller knows of a later process than the one that left these files.
+        mark(Freshness.STALE);
+      }
+      waitingEpoch = next.leaderEpoch();
+      elected = next;
+      sinceNanos = replica.host.nanos();
+      reported.clear();
+    }
+  }
+
+  /// Whether the elected replica must not lead yet. Within a step.
+  boolean delaysLeader() {
+    if (confirmed) {
+      return false;
+    }
+    if (isExempt() || (hasEnoughReports() && longestLog() == null)) {
+      confirm();
+    }
+    return !confirmed;
+  }
+
+  /// The log has all committed records. Within a step.
+  void confirm() {
+    if (!confirmed) {
+      confirmed = true;
+      waitingEpoch = -1;
+      reported.clear();
+      mark(Freshness.CURRENT);
+    }
+  }
+
+  /// A clean shutdown must not turn an unconfirmed log into a current one. Within a step.
+  void onStop() {
+    if (!confirmed) {
+      mark(replica.log.freshness());
+    }
+  }
+
+  private void mark(Freshness freshness) {
+    try {
+      if (replica.isUsable()) {
+        replica.log.markFreshness(freshness);
+      }
+    } catch (IOException e) {
+      replica.effects.failDisk(e);
+    }
+  }
+
+  /// A damaged log takes no appends before its repair. A mirror is restored from its source.
+  private boolean isExempt() {
+    return replica.log.freshness() == Freshness.CURRENT
+        || replica.uncleanEpoch == waitingEpoch
+        || replica.isMirror()
+        || replica.log.firstDamage() != null;
+  }
+
+  private boolean hasEnoughReports() {
+    List<Integer> absent = awaited();
+    boolean stale = replica.log.freshness() == Freshness.STALE;
+    boolean doubtful =
+        !replica.uncleanElection
+            && absent.stream().anyMatch(broker -> stale || elected.isEligible(broker))
+            && reported.keySet().stream().noneMatch(replica.state::isEligible);
+    long waited = replica.host.nanos() - sinceNanos;
+    if (doubtful) {
+      return !reported.isEmpty() && waited >= (stale ? STALE_GRACE_NANOS : GRACE_NANOS);
+    }
+    return waited >= GRACE_NANOS || absent.stream().noneMatch(this::isRunning);
+  }
+
+  private boolean isRunning(int broker) {
+    return replica.host.mayJoinIsr(broker, -1);
+  }
+
+  private @Nullable Position longestLog() {
+    long end = replica.log.logEndOffset();
+    // Records from before a promotion may have been truncated on purpose.
+    int minEpoch =
+        Math.max(
+            replica.log.latestEpoch(),
+            replica.linked == null ? -1 : replica.linked.sinceLeaderEpoch());
+    return reported.values().stream()
+        .filter(other ->
+            other.end > end
+                && (other.lastEpoch >= minEpoch || (other.start > end && replica.linked == null)))
+        .max(Comparator.comparingInt(Position::lastEpoch).thenComparingLong(Position::end))
+        .orElse(null);
+  }
+
+  /// Notes where a follower's log ends.
+  void onRefused(ReadRequest fetch) {
+    if (isWaiting()
+        && fetch.currentLeaderEpoch == waitingEpoch
+        && replica.others().contains(fetch.replicaId)
+        && !reported.containsKey(fetch.replicaId)) {
+      if (reported.isEmpty()) {
+        sinceNanos = replica.host.nanos();
+      }
+      reported.put(
+          fetch.replicaId,
+          new Position(
+              fetch.replicaId, fetch.followerLogStart, fetch.fetchOffset, fetch.lastFetchedEpoch));
+      replica.host.compareLogs(partition);
+    }
+  }
+
+  /// Whether this replica is elected, and does not lead because of the comparison.
+  public boolean isWaiting() {
+    synchronized (replica) {
+      return waitingEpoch >= 0 && !replica.stopped;
+    }
+  }
+
+  /// The followers that have a log, and have not reported its end.
+  public List<Integer> awaited() {
+    synchronized (replica) {
+      return replica.others().stream()
+          .filter(broker ->
+              !reported.containsKey(broker) && !replica.host.isDirectoryOffline(replica.id, broker))
+          .toList();
+    }
+  }
+
+  /// Lets the replica lead if the comparison is complete.
+  ///
+  /// @return null if there is nothing to copy now
+  public @Nullable Fetch poll() {
+    LeaderState state;
+    synchronized (replica) {
+      if (!isWaiting() || !replica.isUsable() || !hasEnoughReports()) {
+        return null;
+      }
+      if (longestLog() instanceof Position source) {
+        return new Fetch(
+            source.broker,
+            waitingEpoch,
+            replica.log.logEndOffset(),
+            replica.log.latestEpoch(),
+            source.start);
+      }
+      state = replica.state;
+    }
+    partition.apply(state);
+    return null;
+  }
+
+  private boolean isCurrent(Fetch fetch) {
+    return isWaiting()
+        && replica.isUsable()
+        && fetch.leaderEpoch == waitingEpoch
+        && fetch.offset == replica.log.logEndOffset();
+  }
+
+  /// @return whether the log has grown
+  public boolean append(Fetch fetch, FetchedPartition fetched, ByteBuffer bytes) {
+    Effects effects;
+    boolean grown;
+    synchronized (replica) {
+      if (!isCurrent(fetch)) {
+        return false;
+      }
+      effects = replica.begin();
+      PartitionLink.appendUnchanged(replica, bytes, fetched.recordsAt, fetched.recordsLength);
+      grown = replica.log.logEndOffset() > fetch.offset;
+      effects.end(replica);
+    }
+    effects.run(partition, replica);
+    return grown;
+  }
+
+  /// Begins the log again at the source's log start, which lies beyond its end. Blocks.
+  ///
+  /// @param batches the source's first ones; empty if it has none
+  public void restartAt(Fetch fetch, ByteBuffer batches) {
+    synchronized (replica) {
+      if (!isCurrent(fetch)) {
+        return;
+      }
+      replica.cutting = true;
+    }
+    following.rewrite(
+        fetch.sourceStart,
+        () -> {
+          PartitionLog log = replica.log;
+          log.truncateFullyAndStartAt(fetch.sourceStart);
+          if (log.isSpannedBy(batches, 0, batches.limit())
+              && log.beginWithin(batches, fetch.leaderEpoch)
+                  instanceof AppendOutcome.Failed failed) {
+            throw failed.cause();
+          }
+        });
+  }
+
+  /// The source did not respond, or its log has changed. It must report again.
+  public void forget(Fetch fetch) {
+    synchronized (replica) {
+      if (isCurrent(fetch)) {
+        reported.remove(fetch.source);
+      }
+    }
+  }
+
+  /// The source's log does not extend this one, or cannot be read.
+  public void giveUp(Fetch fetch) {
+    synchronized (replica) {
+      if (isCurrent(fetch)) {
+        reported.put(fetch.source, new Position(fetch.source, -1, -1, -1));
+      }
+    }
+  }
+}

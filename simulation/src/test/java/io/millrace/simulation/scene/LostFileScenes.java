@@ -1,0 +1,141 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.ReplicaPair.FOLDER;
+import static io.millrace.simulation.scene.ReplicaPair.ID;
+import static io.millrace.simulation.scene.ReplicaPair.replica;
+import static io.millrace.simulation.scene.Stage.check;
+
+import io.millrace.log.format.LogFiles;
+import io.millrace.simulation.cluster.DiskChange;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.protocol.Errors;
+
+/// The leader loses files of one of four segments, while the intact replica is down. These scenes
+/// need the simulator's class loader.
+public final class LostFileScenes {
+
+  private LostFileScenes() {}
+
+  /// @param loss `log`, `all` files of the segment, `empty`, `half`, or all with the `checkpoints`
+  /// @param how `running`, or see [ReplicaPair#end]
+  public static void aGapIsRefusedAndRepaired(String segment, String loss, String how) {
+    ReplicaPair pair = fourSegments();
+    long base = Long.parseLong(segment);
+    pair.end(pair.second, "stop");
+    if (how.equals("running")) {
+      lose(base, loss).applyTo(pair.first.machine());
+      pair.run(6);
+    } else {
+      pair.first.beforeNextStart(lose(base, loss));
+      // The first start must not erase the evidence.
+      for (int i = 0; i < 2; i++) {
+        pair.end(pair.first, how);
+        pair.start(pair.first);
+      }
+    }
+    // After a power failure, the client first has to find its connection broken.
+    if (replica(pair.first).isLeader() && !how.equals("power")) {
+      short error =
+          pair.site.fetch(ID, base + 90, IsolationLevel.READ_UNCOMMITTED).data().errorCode();
+      check(
+          error == Errors.KAFKA_STORAGE_ERROR.code(),
+          "a read in the gap returns " + Errors.forCode(error));
+    }
+    expectRepair(pair, pair.written);
+  }
+
+  public static void anUnlinkedActiveSegmentIsWrittenBack() {
+    ReplicaPair pair = fourSegments();
+    pair.end(pair.second, "stop");
+    pair.write(10);
+    lose(replica(pair.first).hosted().log().activeSegmentBaseOffset(), "all")
+        .applyTo(pair.first.machine());
+    pair.write(10);
+    pair.run(6);
+    pair.end(pair.first, "kill");
+    pair.start(pair.first);
+    expectRepair(pair, pair.written);
+  }
+
+  public static void theLostSegmentSpansTheLogStart() {
+    ReplicaPair pair = fourSegments();
+    pair.admin.deleteRecords(ID, 55).maybeThrow();
+    loseFirstSegment(pair);
+    expectRepair(pair, pair.written.subList(55, 400));
+  }
+
+  public static void aCompactedSegmentIsRepairedFromAnUncompactedOne() {
+    ReplicaPair pair = new ReplicaPair(1);
+    pair.end(pair.second, "stop");
+    pair.second.configure(Map.of("log.cleaner.backoff.ms", "3600000"));
+    pair.start(pair.second);
+    pair.set("cleanup.policy", "compact");
+    pair.set("segment.ms", "1000");
+    for (int i = 0; i < 10; i++) {
+      pair.writeBatch(0);
+    }
+    pair.run(2);
+    pair.write(10);
+    pair.run(15);
+    pair.expect(pair.written.subList(90, 110));
+    pair.first.configure(Map.of("log.cleaner.backoff.ms", "3600000"));
+    loseFirstSegment(pair);
+    expectRepair(pair, pair.written);
+  }
+
+  private static void loseFirstSegment(ReplicaPair pair) {
+    pair.end(pair.second, "stop");
+    pair.end(pair.first, "stop");
+    pair.first.beforeNextStart(lose(0, "all"));
+    pair.start(pair.first);
+  }
+
+  private static void expectRepair(ReplicaPair pair, List<String> values) {
+    pair.start(pair.second);
+    pair.expect(values);
+    pair.clusters.await(
+        "the log is complete", () -> replica(pair.first).hosted().log().inventory().isComplete());
+    check(replica(pair.first).isLeader(), "the intact replica was read");
+    pair.write(10);
+  }
+
+  private static ReplicaPair fourSegments() {
+    ReplicaPair pair = new ReplicaPair(1);
+    pair.set("segment.ms", "1000");
+    for (int i = 0; i < 4; i++) {
+      pair.write(100);
+      pair.run(2);
+    }
+    // Until the idle files are closed.
+    pair.run(30);
+    return pair;
+  }
+
+  private static DiskChange lose(long base, String loss) {
+    Path log = LogFiles.file(FOLDER, base, LogFiles.LOG);
+    return disk -> {
+      byte[] bytes = disk.read(log);
+      switch (loss) {
+        case "log" -> disk.delete(log);
+        case "empty" -> disk.replace(log, new byte[0]);
+        case "half" -> disk.replace(log, Arrays.copyOf(bytes, bytes.length / 2 + 70));
+        default -> {
+          for (Path file : disk.filesBelow(Path.of("/data"))) {
+            String name = file.getFileName().toString();
+            if ((file.startsWith(FOLDER) && LogFiles.offsetOf(name) == base)
+                || (loss.equals("checkpoints")
+                    && (name.endsWith("-offset-checkpoint")
+                        || (file.startsWith(FOLDER) && name.matches(".*(snapshot|checkpoint)"))))) {
+              disk.delete(file);
+            }
+          }
+        }
+      }
+      disk.syncDirectory(FOLDER);
+    };
+  }
+}

@@ -1,0 +1,106 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.ReplicaPair.ID;
+import static io.millrace.simulation.scene.ReplicaPair.replica;
+import static io.millrace.simulation.scene.Stage.SECOND;
+import static io.millrace.simulation.scene.Stage.check;
+
+import io.millrace.runtime.virtual.DiskSnapshot;
+import io.millrace.simulation.cluster.DiskChange;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.Utils;
+
+/// A replica returns from a snapshot with 100 of 1,000 records, before the intact one does. These
+/// scenes need the simulator's class loader.
+public final class RestoreScenes {
+
+  private RestoreScenes() {}
+
+  /// @param taken whether the broker is `running` or `stopped` during the snapshot
+  /// @param how see [ReplicaPair#end]
+  public static void allRecordsSurvive(String taken, String path, String how, String minInSync) {
+    ReplicaPair pair = new ReplicaPair(Integer.parseInt(minInSync));
+    restore(pair, snapshot(pair, taken), path, how);
+    for (String again : List.of("stop", "kill")) {
+      pair.run(7);
+      check(!replica(pair.first).isLeader(), "the restored replica leads alone");
+      pair.end(pair.first, again);
+      pair.start(pair.first);
+    }
+    pair.start(pair.second);
+    pair.expect(pair.written);
+    check(pair.conflicts(pair.second).isEmpty(), "records were truncated");
+    pair.write(10);
+  }
+
+  public static void theSnapshotEndsBeforeTheLogStart() {
+    ReplicaPair pair = new ReplicaPair(2);
+    DiskSnapshot snapshot = snapshot(pair, "running");
+    pair.admin.deleteRecords(ID, 505).maybeThrow();
+    restore(pair, snapshot, "/data", "kill");
+    pair.start(pair.second);
+    pair.expect(pair.written.subList(505, 1_000));
+  }
+
+  public static void anOperatorEndsTheWaitAndTheFollowerSavesItsRecords() {
+    ReplicaPair pair = new ReplicaPair(2);
+    restore(pair, snapshot(pair, "running"), "/data", "kill");
+    pair.run(400);
+    check(
+        pair.conflicts(pair.first).getFirst().awaitedBrokers().equals(List.of(pair.second.id())),
+        "the wait is not reported");
+    pair.set("unclean.leader.election.enable", "true");
+    check(replica(pair.first).isLeader(), "the replica still waits");
+    pair.set("unclean.leader.election.enable", "false");
+    pair.start(pair.second);
+    pair.expect(pair.written.subList(0, 100));
+
+    pair.end(pair.second, "power");
+    pair.start(pair.second);
+    Path folder = Path.of(pair.conflicts(pair.second).getFirst().savedFolder());
+    byte[] segment = pair.second.machine().disk().peek(folder.resolve("00000000000000000000.log"));
+    List<String> saved = new ArrayList<>();
+    MemoryRecords.readableRecords(ByteBuffer.wrap(segment))
+        .records()
+        .forEach(record -> saved.add(Utils.utf8(record.value())));
+    check(
+        saved.containsAll(pair.written.subList(100, 1_000)), "saved " + saved.size() + " records");
+    DiskChange.delete(folder).applyTo(pair.second.machine());
+    check(pair.conflicts(pair.second).isEmpty(), "a removed folder is reported");
+  }
+
+  public static void aReplicaThatWasInSyncAgainLeadsAtOnce() {
+    ReplicaPair pair = new ReplicaPair(2);
+    pair.write(100);
+    pair.end(pair.second, "kill");
+    pair.start(pair.second);
+    pair.clusters.await("both replicas are in sync", pair.site.cluster::isWhole);
+    pair.first.kill();
+    pair.clusters.world.runFor(3 * SECOND / 10);
+    check(replica(pair.second).isLeader(), "the failover waits");
+  }
+
+  private static DiskSnapshot snapshot(ReplicaPair pair, String taken) {
+    pair.write(100);
+    if (taken.equals("stopped")) {
+      pair.end(pair.first, "stop");
+    }
+    DiskSnapshot snapshot = pair.first.machine().disk().snapshot();
+    pair.start(pair.first);
+    pair.expect(pair.written);
+    pair.write(900);
+    pair.run(11);
+    return snapshot;
+  }
+
+  private static void restore(ReplicaPair pair, DiskSnapshot snapshot, String path, String how) {
+    pair.end(pair.second, how);
+    pair.end(pair.first, how);
+    pair.first.beforeNextStart(disk -> disk.restore(snapshot, Path.of(path)));
+    pair.start(pair.first);
+  }
+}
