@@ -6,6 +6,7 @@ import io.millrace.log.format.SegmentManifest.Entry;
 import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentFiles;
+import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ public final class SegmentInventory {
     for (Entry entry : listed) {
       if (log.segments.isEmpty()
           || entry.endOffset() <= stored.logStartOffset()
-          || !entry.isBinding(stored.lastStop(), stored.recoveryPoint())) {
+          || !entry.isBinding(stored.lastStop() == LastStop.UNKNOWN, stored.recoveryPoint())) {
         continue;
       }
       end = entry.endOffset();

@@ -4,10 +4,10 @@ import io.millrace.log.CompactionRange;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.runtime.Clock;
+import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -67,8 +67,7 @@ public final class Compactor {
   /// @param range all that is corrupt in its segment, and what lies between
   /// @param batches whole and sound, of that range, in order
   /// @return whether it is whole and durable now
-  public boolean refill(OwnedLog target, CorruptRange range, ByteBuffer batches)
-      throws IOException {
+  public boolean refill(OwnedLog target, CorruptRange range, DiskFile batches) throws IOException {
     return new SegmentRefill(target, range, host).run(batches);
   }
 

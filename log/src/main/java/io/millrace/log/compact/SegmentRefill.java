@@ -2,6 +2,7 @@ package io.millrace.log.compact;
 
 import io.millrace.log.Compactable.Workshop;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.AbortedTransaction;
@@ -10,14 +11,11 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.Segment;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /// Repairs corruption in a compacted log. Every replica compacts by itself, so that none may have
@@ -49,7 +47,7 @@ final class SegmentRefill {
   ///
   /// @param batches whole and sound, with offsets of the range, in ascending order
   /// @return whether the range is whole and durable now
-  boolean run(ByteBuffer batches) throws IOException {
+  boolean run(DiskFile batches) throws IOException {
     boolean exchanged = false;
     try {
       target.guarded(this::begin);
@@ -76,11 +74,13 @@ final class SegmentRefill {
 
   /// Who has compacted further may lack a marker that is needed here: without it readers would take
   /// what the producer committed later for aborted. Then another replica is asked.
-  private boolean hasMarkers(ByteBuffer batches) {
+  private boolean hasMarkers(DiskFile batches) throws IOException {
     Set<Long> markers = new HashSet<>();
-    for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
-      Integer count = batch.countOrNull();
-      if (batch.isControlBatch() && count != null && count > 0) {
+    BatchScanner batch = new BatchScanner(batches, 0, batches.size(), BUFFER_BYTES, false);
+    while (batch.next()) {
+      if (batch.magic() >= 2
+          && BatchHeader.isControl(batch.header(), batch.at())
+          && BatchHeader.recordCount(batch.header(), batch.at()) > 0) {
         markers.add(batch.baseOffset());
       }
     }
@@ -105,14 +105,11 @@ final class SegmentRefill {
   }
 
   /// @return false where more is corrupt
-  private boolean write(DiskFile old, int size, ByteBuffer batches, Segment to) throws IOException {
-    if (!copy(old, 0, range.position(), to)) {
-      return false;
-    }
-    if (batches.hasRemaining()) {
-      to.append(batches, 0, batches.limit(), indexIntervalBytes);
-    }
-    if (!copy(old, range.endPosition(), size, to)) {
+  private boolean write(DiskFile old, int size, DiskFile batches, Segment to) throws IOException {
+    if (batches.size() > Integer.MAX_VALUE - size
+        || !copy(old, 0, range.position(), to)
+        || !copy(batches, 0, (int) batches.size(), to)
+        || !copy(old, range.endPosition(), size, to)) {
       return false;
     }
     for (AbortedTransaction transaction : aborted) {

@@ -1,6 +1,5 @@
 package io.millrace.log.format;
 
-import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,8 +20,8 @@ public final class SegmentManifest {
   public record Entry(long baseOffset, long endOffset, int size, int aborted, boolean incomplete) {
 
     /// Whether a crash alone cannot have shortened the segment's files.
-    public boolean isBinding(LastStop lastStop, long recoveryPoint) {
-      return incomplete || lastStop != LastStop.UNKNOWN || endOffset <= recoveryPoint;
+    public boolean isBinding(boolean mayHaveLostPower, long recoveryPoint) {
+      return incomplete || !mayHaveLostPower || endOffset <= recoveryPoint;
     }
   }
 

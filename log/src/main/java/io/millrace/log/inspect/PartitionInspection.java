@@ -117,7 +117,7 @@ final class PartitionInspection {
   private void checkManifest() throws IOException {
     for (SegmentManifest.Entry entry : SegmentManifest.read(disk, folder)) {
       Path file = LogFiles.file(folder, entry.baseOffset(), LogFiles.LOG);
-      if (entry.isBinding(lastStop, recoveryPoint)
+      if (entry.isBinding(lastStop == LastStop.UNKNOWN, recoveryPoint)
           && entry.endOffset() > storedStart
           && SegmentFiles.size(disk, file) < entry.size()) {
         findings.add(

@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.shutdown.Freshness;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.state.LeaderState;
@@ -143,12 +144,12 @@ public final class LogComparison {
     }
   }
 
-  /// A damaged log takes no appends before its repair. A mirror is restored from its source.
+  /// A damaged log end has its own repair from the followers. A mirror is restored from its source.
   private boolean isExempt() {
     return replica.log.freshness() == Freshness.CURRENT
         || replica.uncleanEpoch == waitingEpoch
         || replica.isMirror()
-        || replica.log.firstDamage() != null;
+        || replica.log.knownEnd() < replica.log.logEndOffset();
   }
 
   private boolean hasEnoughReports() {
@@ -228,12 +229,15 @@ public final class LogComparison {
         return null;
       }
       if (longestLog() instanceof Position source) {
-        return new Fetch(
-            source.broker,
-            waitingEpoch,
-            replica.log.logEndOffset(),
-            replica.log.latestEpoch(),
-            source.start);
+        // A damaged log takes no appends before its repair.
+        return replica.log.firstDamage() instanceof CorruptRange damage && !damage.lost()
+            ? null
+            : new Fetch(
+                source.broker,
+                waitingEpoch,
+                replica.log.logEndOffset(),
+                replica.log.latestEpoch(),
+                source.start);
       }
       state = replica.state;
     }

@@ -124,7 +124,7 @@ public final class PartitionCorruption {
   /// Blocks.
   ///
   /// @return whether it is whole now
-  public boolean replace(CorruptRange range, ByteBuffer batches, Compactor compactor) {
+  public boolean replace(CorruptRange range, DiskFile batches, Compactor compactor) {
     boolean[] whole = new boolean[1];
     try {
       OwnedLog log = new OwnedLog(partition.hosted(), partition);

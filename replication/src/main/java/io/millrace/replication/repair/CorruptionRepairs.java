@@ -15,7 +15,9 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.EventLoop;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -123,6 +125,13 @@ public final class CorruptionRepairs implements ScrubListener {
     Repair(Partition partition, CorruptRange range) {
       this.partition = partition;
       this.range = range;
+    }
+
+    void dropCopy() {
+      if (copy != null) {
+        copy.batches().release();
+        copy = null;
+      }
     }
 
     long nextOffset() {
@@ -241,7 +250,7 @@ public final class CorruptionRepairs implements ScrubListener {
   }
 
   private void askNext(Repair repair) {
-    repair.copy = null;
+    repair.dropCopy();
     Integer source = repair.sources.poll();
     if (source == null) {
       giveUp(repair);
@@ -293,7 +302,10 @@ public final class CorruptionRepairs implements ScrubListener {
   }
 
   private FetchRequestData fetchOf(Repair repair) {
-    repair.asLeader = repair.partition.corruption().isLeadersEnd(repair.range);
+    // During a comparison, followers have no current high watermark either.
+    repair.asLeader =
+        repair.partition.corruption().isLeadersEnd(repair.range)
+            || repair.partition.comparison().isWaiting();
     return PeerFetch.of(
         host,
         repair.partition.id(),
@@ -347,11 +359,27 @@ public final class CorruptionRepairs implements ScrubListener {
       onUnfit(repair, source, "it has nothing there");
     } else if (copy == null) {
       write(repair, source, batches);
-    } else if (copy.add(batches, 0, batches.limit())) {
-      onCopy(repair, source, copy);
     } else {
-      onUnfit(repair, source, "its batches are not whole, too many, or reach over the range's end");
+      addToCopy(repair, source, copy, batches);
     }
+  }
+
+  private void addToCopy(Repair repair, int source, RangeCopy copy, ByteBuffer batches) {
+    try {
+      if (copy.add(batches, 0, batches.limit())) {
+        onCopy(repair, source, copy);
+      } else {
+        onUnfit(repair, source, "its batches are not whole, or reach over the range's end");
+      }
+    } catch (IOException e) {
+      onCopyFailed(repair, e);
+      askNext(repair);
+    }
+  }
+
+  private static void onCopyFailed(Repair repair, IOException cause) {
+    LOG.warn("{}: the copy of {} cannot be stored", repair.partition, repair.range, cause);
+    repair.unheard = true;
   }
 
   private void onUnfit(Repair repair, int source, String why) {
@@ -385,9 +413,17 @@ public final class CorruptionRepairs implements ScrubListener {
     }
   }
 
-  private static boolean beginCopy(Repair repair) {
+  private boolean beginCopy(Repair repair) {
     CorruptRange all = repair.partition.corruption().replaceable(repair.range);
-    repair.copy = all == null ? null : new RangeCopy(all, repair.partition.logStartOffset());
+    Path folder = repair.partition.hosted().log().dir();
+    try {
+      repair.copy =
+          all == null
+              ? null
+              : new RangeCopy(all, repair.partition.logStartOffset(), host.world().disk(), folder);
+    } catch (IOException e) {
+      onCopyFailed(repair, e);
+    }
     return repair.copy != null;
   }
 
@@ -412,6 +448,7 @@ public final class CorruptionRepairs implements ScrubListener {
   }
 
   private void onRepaired(Repair repair, int source) {
+    repair.dropCopy();
     figures.onRepaired();
     LOG.warn(
         "{}: repaired up to offset {} from {}",

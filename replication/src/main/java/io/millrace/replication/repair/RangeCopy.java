@@ -2,9 +2,13 @@ package io.millrace.replication.repair;
 
 import io.millrace.log.append.BatchFraming;
 import io.millrace.log.format.BatchHeader;
+import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.CorruptRange;
-import java.io.ByteArrayOutputStream;
+import io.millrace.runtime.Disk;
+import io.millrace.runtime.DiskFile;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /// What another replica of a compacted log has for the offsets of a corrupt range, gathered over
@@ -12,15 +16,22 @@ import java.util.zip.CRC32C;
 /// reaches over the range's end.
 final class RangeCopy {
 
-  /// The copy is held on the heap.
-  private static final int MAX_BYTES = 32 << 20;
-
   private final CorruptRange range;
-  private final ByteArrayOutputStream batches = new ByteArrayOutputStream();
+  private final DiskFile batches;
   private final CRC32C crc = new CRC32C();
   private long next;
 
-  RangeCopy(CorruptRange range, long logStartOffset) {
+  /// The copy may be as large as a segment, so it goes to an unlinked file in the log's folder. The
+  /// caller releases [#batches].
+  RangeCopy(CorruptRange range, long logStartOffset, Disk disk, Path folder) throws IOException {
+    Path path = LogFiles.file(folder, range.segmentOffset(), ".copy" + LogFiles.DELETED);
+    this.batches = disk.open(path);
+    try {
+      disk.delete(path);
+    } catch (IOException e) {
+      batches.release();
+      throw e;
+    }
     this.range = range;
     this.next = Math.max(range.firstOffset(), logStartOffset);
   }
@@ -41,7 +52,7 @@ final class RangeCopy {
   /// Takes what was fetched from [#next] on.
   ///
   /// @return false where it cannot be used
-  boolean add(ByteBuffer bytes, int from, int length) {
+  boolean add(ByteBuffer bytes, int from, int length) throws IOException {
     int end = from + length;
     int at = from;
     for (int size = BatchFraming.sizeAt(bytes, at, end);
@@ -53,12 +64,10 @@ final class RangeCopy {
       long last = BatchHeader.lastOffset(bytes, at);
       if (BatchHeader.baseOffset(bytes, at) >= range.nextOffset()) {
         next = range.nextOffset();
-      } else if (last >= range.nextOffset() || batches.size() > MAX_BYTES - size) {
+      } else if (last >= range.nextOffset()) {
         return false;
       } else if (last >= next) {
-        byte[] batch = new byte[size];
-        bytes.get(at, batch);
-        batches.writeBytes(batch);
+        batches.write(bytes.duplicate().clear().slice(at, size), batches.size());
         next = last + 1;
       }
       at += size;
@@ -66,7 +75,7 @@ final class RangeCopy {
     return at > from;
   }
 
-  ByteBuffer batches() {
-    return ByteBuffer.wrap(batches.toByteArray());
+  DiskFile batches() {
+    return batches;
   }
 }
