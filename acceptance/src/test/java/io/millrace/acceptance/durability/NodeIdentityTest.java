@@ -1,5 +1,6 @@
 package io.millrace.acceptance.durability;
 
+import static io.millrace.acceptance.harness.NodeInPlace.Software.KAFKA;
 import static io.millrace.acceptance.harness.NodeInPlace.Software.MILLRACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,10 +21,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Restored, replaced and copied disks. Each node has its metadata on a separate disk.
+/// Restored, replaced and copied disks.
 @OnlyMillrace
 class NodeIdentityTest {
   private final List<NodeInPlace> nodes = new ArrayList<>();
@@ -85,6 +87,24 @@ class NodeIdentityTest {
     others.forEach(node -> node.startedWith("--cluster-id", "reused", "--no-initial-controllers"));
     start(all);
     assertThat(survivor.clients().readAll("orders")).hasSize(400);
+  }
+
+  @Test
+  void anExistingClusterGetsAnIncarnationThatSurvivesARollbackToKafka() throws IOException {
+    NodeInPlace node =
+        new NodeInPlace(1).with("metadata.log.max.record.bytes.between.snapshots", "1");
+    nodes.add(node);
+    node.formattedByKafka().start(KAFKA).stop();
+    node.start(MILLRACE).stop();
+    Path marker = node.logDirs().getFirst().resolve(".millrace_cluster");
+    String incarnation = Files.readString(marker).split(" ", -1)[0];
+    assertThat(Uuid.fromString(incarnation)).isNotEqualTo(Uuid.ZERO_UUID);
+
+    node.start(KAFKA).stop();
+    Files.delete(marker);
+    node.start(MILLRACE).stop();
+
+    assertThat(marker).content().startsWith(incarnation);
   }
 
   private NodeInPlace node(int id) {
