@@ -118,6 +118,14 @@ class CopyPermissionsTest {
       set(node.admin, "own-a", TOPIC, "dlq.a");
       ManagedNode.await(() -> end("dlq.a") > 0);
     }
+    forge(
+        "dlq.a",
+        null,
+        "__dlq.errors.topic=salaries",
+        "__dlq.errors.partition=0",
+        "__dlq.errors.offset=0");
+    assertThat(node.run("millrace topic send-back dlq.a --to mail --execute").err())
+        .contains("only they name salaries");
   }
 
   @Test
@@ -136,6 +144,12 @@ class CopyPermissionsTest {
 
   @Test
   void headersChooseNeitherTheSourceNorTheDestinationOfASendBack() throws Exception {
+    // The user can make any of its groups point at the topic, before the group subscribes.
+    set(user, "own-c", TOPIC, "dlq.mail");
+    try (var worker = worker("own-c", "salaries")) {
+      worker.acknowledge(worker.poll(Duration.ofMinutes(1)).iterator().next());
+      worker.commitSync();
+    }
     forge(
         "dlq.mail",
         null,
@@ -162,10 +176,6 @@ class CopyPermissionsTest {
 
   @Test
   void headersCannotMoveARecordBetweenTwoVerifiedTopics() throws Exception {
-    set(user, "own-c", TOPIC, "dlq.salaries");
-    try (var worker = worker("own-c", "mail")) {
-      rejectOne(worker);
-    }
     forge(
         "dlq.salaries",
         null,
@@ -174,9 +184,22 @@ class CopyPermissionsTest {
         "__dlq.errors.offset=0",
         "__connect.errors.topic=mail");
 
-    CommandRun run = node.run("millrace topic send-back dlq.salaries --execute");
+    CommandRun run = node.run("millrace topic send-back dlq.salaries --allow mail --execute");
     assertThat(run.err()).contains("only they name salaries");
     assertThat(run.status()).isOne();
+  }
+
+  @Test
+  void theGroupPageDoesNotNameAHiddenDeadLetterTopic() throws Exception {
+    set(node.admin, "own-d", TOPIC, "salaries");
+    try (var worker = worker("own-d", "mail")) {
+      rejectOne(worker);
+      ManagedNode.await(
+          () -> node.get("group?id=own-d").toString().contains("written to salaries"));
+      assertThat(node.getAs("eve", "group?id=own-d"))
+          .contains("written to [hidden]")
+          .doesNotContain("salaries");
+    }
   }
 
   @Test

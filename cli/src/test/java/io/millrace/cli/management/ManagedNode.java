@@ -177,6 +177,17 @@ final class ManagedNode implements AutoCloseable {
     return JSON.readTree(send(request("/api/" + call)));
   }
 
+  /// The same through a second console, whose token belongs to this user.
+  String getAs(String user, String call) throws Exception {
+    var other = WebConsole.Token.of(new KafkaPrincipal("User", user));
+    try (var own = WebConsole.open(node.view(), () -> "test", other)) {
+      return send(
+          request("")
+              .uri(URI.create("http://127.0.0.1:" + own.port() + "/api/" + call))
+              .setHeader("Authorization", "Bearer " + other.token()));
+    }
+  }
+
   /// @param fields of a JSON object, with backticks for quotes
   JsonNode plan(String fields) throws Exception {
     return post("plan", "{" + fields.replace('`', '"') + "}");

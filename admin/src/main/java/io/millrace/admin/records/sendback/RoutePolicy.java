@@ -24,8 +24,10 @@ import org.apache.kafka.common.resource.ResourceType;
 /// Finds the topics of a send-back that only headers name. Any producer of the dead-letter topic
 /// can write those headers, and the copy is made with the operator's permissions.
 ///
-/// A topic is verified if the operator has named it, if the dead-letter topic is named after it, or
-/// if it is the only topic of the share groups that use the dead-letter topic.
+/// A topic is verified if the operator has named it, or if the dead-letter topic is named after it.
+/// If there is no such topic, the only topic of the share groups that use the dead-letter topic is
+/// verified. A producer may be able to configure a group, so that topic's records go only to the
+/// topic itself or to one named after it.
 ///
 /// Without an authorizer, a producer can read and write every topic itself. Then all topics of
 /// those groups are verified. So is any destination of a framework's dead-letter topic, whose
@@ -52,7 +54,7 @@ public final class RoutePolicy {
         topics.add(route.destination());
       }
     }
-    topics.remove(AFFIX.matcher(letters.from()).replaceFirst(""));
+    topics.remove(baseName(letters.from()));
     if (!topics.isEmpty()) {
       topics.removeIf(expectedTopics(admin, letters));
     }
@@ -65,24 +67,28 @@ public final class RoutePolicy {
   private static Predicate<String> expectedTopics(Admin admin, DeadLetters letters)
       throws InterruptedException {
     Set<String> consumed = consumedTopics(admin, letters.from());
+    boolean named = isNamedAfterTopic(admin, letters.from());
     if (lacksAuthorizer(admin, letters.from())) {
-      boolean anyDestination =
-          letters.to() == null && consumed.isEmpty() && !isNamedAfterQueue(admin, letters.from());
-      return topic -> anyDestination || consumed.contains(topic);
+      boolean isQueue = !consumed.isEmpty() || (named && letters.from().startsWith(QUEUE_PREFIX));
+      return topic -> isQueue ? consumed.contains(topic) : letters.to() == null;
     }
-    // A group also consumes its retry topic, such as mail.retry beside mail.
-    if (letters.to() instanceof String to
-        && consumed.stream().anyMatch(it -> !to.equals(it) && to.startsWith(it))) {
+    if (letters.to() instanceof String to) {
+      // A group also consumes its retry topic, such as mail.retry beside mail.
       consumed.remove(to);
+      return topic -> !named && consumed.equals(Set.of(topic)) && to.startsWith(topic);
     }
-    return topic -> consumed.equals(Set.of(topic));
+    return topic -> !named && consumed.equals(Set.of(topic));
   }
 
-  /// Whether the name is `dlq.TOPIC` for an existing topic. True if that is unknown.
-  private static boolean isNamedAfterQueue(Admin admin, String name) throws InterruptedException {
+  private static String baseName(String deadLetterTopic) {
+    return AFFIX.matcher(deadLetterTopic).replaceFirst("");
+  }
+
+  /// True if unknown.
+  private static boolean isNamedAfterTopic(Admin admin, String name) throws InterruptedException {
+    String base = baseName(name);
     try {
-      return name.startsWith(QUEUE_PREFIX)
-          && admin.listTopics().names().get().contains(name.substring(QUEUE_PREFIX.length()));
+      return !base.equals(name) && admin.listTopics().names().get().contains(base);
     } catch (ExecutionException _) {
       return true;
     }
