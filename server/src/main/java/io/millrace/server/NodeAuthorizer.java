@@ -1,13 +1,13 @@
 package io.millrace.server;
 
 import io.millrace.coordination.execution.WorldTime;
-import io.millrace.linking.tail.SideTopicOrigins;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
 import io.millrace.security.PluggedAuthorization;
 import io.millrace.security.PluggedAuthorization.ServerInfo;
+import io.millrace.server.api.security.SideTopicOrigins;
 import io.millrace.server.config.NodeConfig;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -16,6 +16,8 @@ public record LinkReport(
   /// A side topic has the name of its topic with this suffix, and the same partitions.
   public static final String SIDE_TOPIC_SUFFIX = ".diverged";
 
+  private static final int MAX_BASE_NAME = 230;
+
   // Headers that follow a saved record's own. Their values are text.
   public static final String OFFSET_HEADER = "millrace.link.offset";
   public static final String LEADER_EPOCH_HEADER = "millrace.link.leader.epoch";
@@ -60,5 +62,12 @@ public record LinkReport(
     long records =
         copies.values().stream().mapToLong(byCluster -> Collections.max(byCluster.values())).sum();
     return new LinkReport(name, pending.isEmpty(), pending, records, tails);
+  }
+
+  public static String sideTopicOf(String topic) {
+    return (topic.length() <= MAX_BASE_NAME
+            ? topic
+            : topic.substring(0, MAX_BASE_NAME) + Integer.toHexString(topic.hashCode()))
+        + SIDE_TOPIC_SUFFIX;
   }
 }

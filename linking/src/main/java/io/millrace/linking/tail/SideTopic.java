@@ -43,7 +43,6 @@ record SideTopic(LinkHost host, TopicPartition origin) {
   /// Above all ids that a controller issues.
   private static final long FIRST_PRODUCER_ID = 1L << 62;
 
-  private static final int MAX_BASE_NAME = 230;
   private static final int PRODUCE_TIMEOUT_MS = 10_000;
   private static final String UNLIMITED = String.valueOf(Long.MAX_VALUE);
 
@@ -71,15 +70,8 @@ record SideTopic(LinkHost host, TopicPartition origin) {
   /// @param originOffset of the last saved record; -1 if there is none
   record End(long offset, long originOffset, long originEpoch) {}
 
-  static String nameFor(String topic) {
-    return (topic.length() <= MAX_BASE_NAME
-            ? topic
-            : topic.substring(0, MAX_BASE_NAME) + Integer.toHexString(topic.hashCode()))
-        + LinkReport.SIDE_TOPIC_SUFFIX;
-  }
-
   private String name() {
-    return nameFor(origin.topic());
+    return LinkReport.sideTopicOf(origin.topic());
   }
 
   CompletableFuture<?> create() {

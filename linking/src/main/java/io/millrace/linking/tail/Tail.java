@@ -131,7 +131,7 @@ final class Tail {
         recordsByEpoch,
         committed,
         List.copyOf(producers),
-        SideTopic.nameFor(partition.topic()),
+        LinkReport.sideTopicOf(partition.topic()),
         nowMs);
   }
 

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class TailSaver {
   /// [SavedTail] by `LINK TOPIC-ID PARTITION OFFSET EPOCH`. An entry lasts as long as its side
   /// topic.
-  public static final String TABLE = "tails";
+  public static final String TABLE = LinkStore.TAILS_TABLE;
 
   private static final Logger LOG = LoggerFactory.getLogger(TailSaver.class);
 

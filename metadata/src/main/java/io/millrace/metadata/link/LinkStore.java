@@ -15,6 +15,9 @@ public final class LinkStore {
   /// Links as JSON, by name.
   public static final String LINKS_TABLE = "links";
 
+  /// The ranges of records that were moved to side topics, as JSON.
+  public static final String TAILS_TABLE = "tails";
+
   private static final String PREFIX = "/link/";
 
   private LinkStore() {}

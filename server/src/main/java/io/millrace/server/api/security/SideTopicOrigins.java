@@ -1,6 +1,7 @@
-package io.millrace.linking.tail;
+package io.millrace.server.api.security;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
@@ -16,16 +17,16 @@ public final class SideTopicOrigins {
 
   public static boolean areChanged(MetadataDelta delta) {
     return LinkStore.isChanged(delta, LinkedTopic.TABLE)
-        || LinkStore.isChanged(delta, TailSaver.TABLE);
+        || LinkStore.isChanged(delta, LinkStore.TAILS_TABLE);
   }
 
   /// A topic is linked before its first record is saved, and a report entry outlives that topic.
   public static Map<String, String> of(MetadataImage image) {
     Map<String, String> origins = new HashMap<>();
     for (String topic : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
-      origins.put(SideTopic.nameFor(topic), topic);
+      origins.put(LinkReport.sideTopicOf(topic), topic);
     }
-    for (String json : LinkStore.table(image, TailSaver.TABLE).values()) {
+    for (String json : LinkStore.table(image, LinkStore.TAILS_TABLE).values()) {
       SavedTail tail = ApiJson.read(SavedTail.class, json);
       origins.put(tail.sideTopic(), tail.topic());
     }
