@@ -165,7 +165,8 @@ final class ManagementAssembly {
         UnreadableShard.OPERATION,
         _ -> CompletableFuture.completedFuture(broker.coordinators().unreadableShards()),
         shard -> shard.partition().topic());
-    new ConnectReports(partitions, groups, image, world.workers()).register(registry);
+    new ConnectReports(partitions, groups, image, world.workers(), world.clock())
+        .register(registry);
     broker.features().forEach(feature -> feature.registerOperations(registry));
     new AuditReports(world, nodeId, AuditSettings.of(configs.node().values().originals()).file())
         .register(registry);

@@ -37,7 +37,9 @@ final class ConnectHealth {
         return failures;
       }
     }
-    return Stream.concat(withoutWorkers(reports), failures.stream()).toList();
+    return Stream.of(withoutWorkers(reports), failures.stream(), CaptureHealth.problems(reports))
+        .flatMap(problems -> problems)
+        .toList();
   }
 
   private static Stream<Problem> withoutWorkers(Collection<ConnectReport> reports) {

@@ -22,6 +22,7 @@ public enum ProblemKind {
   REGION_NAME(Impact.ADVISORY, Visibility.PUBLIC),
   CONNECT_FAILED(Impact.ADVISORY, Visibility.CLUSTER),
   CONNECT_NO_WORKERS(Impact.ADVISORY, Visibility.CLUSTER),
+  CDC_STALLED(Impact.ADVISORY, Visibility.CLUSTER),
   DISK_FAILED(Impact.DEGRADED, Visibility.CLUSTER),
   LOG_MISSING(Impact.OUTAGE, Visibility.CLUSTER),
   LEADER_UNCONFIRMED(Impact.OUTAGE, Visibility.CLUSTER),

@@ -7,6 +7,7 @@ import io.millrace.admin.text.Redaction;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -36,17 +37,23 @@ public record ConnectFailure(
     return topic.contains("connect") && topic.contains("status");
   }
 
-  /// The innermost exception of a Java stack trace, on one line and without credentials.
+  /// The innermost exception of a Java stack trace that has a message, on one line and without
+  /// credentials.
   public static String rootCause(String trace) {
-    int last = trace.lastIndexOf("\n" + CAUSED_BY);
+    List<String> causes =
+        Stream.of(trace.split("\n" + CAUSED_BY, -1))
+            .map(part ->
+                part.lines()
+                    .takeWhile(line -> !line.matches("\t(at |\\.\\.\\. |Suppressed: ).*"))
+                    .map(String::strip)
+                    .collect(Collectors.joining(" ")))
+            .toList();
     String cause =
-        trace
-            .substring(last < 0 ? 0 : last + 1 + CAUSED_BY.length())
-            .lines()
-            .takeWhile(line -> !line.startsWith("\t"))
-            .map(String::strip)
-            .collect(
-                Collectors.collectingAndThen(Collectors.joining(" "), Redaction::withoutSecrets));
+        Redaction.withoutSecrets(
+            causes.reversed().stream()
+                .filter(each -> each.contains(": "))
+                .findFirst()
+                .orElse(causes.getLast()));
     return cause.length() <= MAX_CAUSE_CHARS ? cause : cause.substring(0, MAX_CAUSE_CHARS) + "...";
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
@@ -13,11 +14,14 @@ import org.apache.kafka.common.TopicPartition;
 /// @param activePartitions status partitions with a connector that should be running
 /// @param topicsWithWorkers the status topics of worker groups that have members
 /// @param otherWorkers whether there is also such a group whose status topic is unknown
+/// @param runningCaptures the connectors that have a running task and a heartbeat topic
 public record ConnectReport(
     List<ConnectFailure> failures,
     List<TopicPartition> activePartitions,
     List<String> topicsWithWorkers,
-    boolean otherWorkers) {
+    boolean otherWorkers,
+    List<String> runningCaptures,
+    List<CaptureHeartbeat> heartbeats) {
   public static final ConnectReport EMPTY =
       new ConnectReport(List.of(), List.of(), List.of(), false);
 
@@ -27,6 +31,21 @@ public record ConnectReport(
           "Failed Kafka Connect connectors and tasks, and whether workers are running.",
           Operation.NoParameters.class,
           new TypeReference<>() {});
+
+  public ConnectReport {
+    // Brokers of earlier releases omit both.
+    runningCaptures = Objects.requireNonNullElse(runningCaptures, List.of());
+    heartbeats = Objects.requireNonNullElse(heartbeats, List.of());
+  }
+
+  /// A report without captures.
+  public ConnectReport(
+      List<ConnectFailure> failures,
+      List<TopicPartition> activePartitions,
+      List<String> topicsWithWorkers,
+      boolean otherWorkers) {
+    this(failures, activePartitions, topicsWithWorkers, otherWorkers, List.of(), List.of());
+  }
 
   /// The prefix that `millrace connect start` gives to the internal topics of a worker group.
   public static String topicPrefix(String group) {
@@ -41,6 +60,10 @@ public record ConnectReport(
             .toList(),
         activePartitions.stream().filter(it -> topics.test(it.topic())).toList(),
         topicsWithWorkers.stream().filter(topics).toList(),
-        otherWorkers);
+        otherWorkers,
+        runningCaptures.stream()
+            .filter(it -> topics.test(it + CaptureHeartbeat.TOPIC_SUFFIX))
+            .toList(),
+        heartbeats.stream().filter(it -> topics.test(it.partition().topic())).toList());
   }
 }

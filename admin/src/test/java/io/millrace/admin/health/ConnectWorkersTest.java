@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.report.CaptureHeartbeat;
 import io.millrace.admin.report.ConnectReport;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -27,6 +28,36 @@ class ConnectWorkersTest {
   void workersWithAnUnknownTopicMayServeAnyCluster() {
     report.brokers().put(2, new ConnectReport(List.of(), List.of(), List.of(), true));
     assertThat(ConnectHealth.problems(report)).isEmpty();
+  }
+
+  @Test
+  void aRunningCaptureIsStalledAfterAMinuteWithoutAHeartbeat() {
+    report
+        .brokers()
+        .put(
+            1,
+            new ConnectReport(
+                List.of(), List.of(), List.of(), true, List.of("idle", "silent"), List.of()));
+    var silent = heartbeat("silent", 60_001);
+    report
+        .brokers()
+        .put(
+            2,
+            new ConnectReport(
+                List.of(),
+                List.of(),
+                List.of(),
+                true,
+                List.of(),
+                List.of(heartbeat("idle", 60_000), heartbeat("paused", 90_000), silent)));
+    assertThat(ConnectHealth.problems(report))
+        .flatMap(Problem::partitions)
+        .containsExactly(silent.partition());
+  }
+
+  private static CaptureHeartbeat heartbeat(String capture, long ageMs) {
+    return new CaptureHeartbeat(
+        new TopicPartition(capture + CaptureHeartbeat.TOPIC_SUFFIX, 0), ageMs, null);
   }
 
   @Test

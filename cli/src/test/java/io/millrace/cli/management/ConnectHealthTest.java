@@ -19,7 +19,7 @@ class ConnectHealthTest {
   private static final String FAILED =
       """
       {"state": "FAILED", "worker_id": "w:8083",
-       "trace": "Outer\\n\\tat a\\nCaused by: Middle\\n\\tat b\\nCaused by: Root: no\\n  Detail: why\\n\\t... 3 more"}
+       "trace": "Outer\\n\\tat a\\nCaused by: Middle\\n\\tat b\\nCaused by: Root: no\\n  Detail: why\\n\\t... 3 more\\nCaused by: NoMessage\\n\\tat c"}
       """;
 
   @Test

@@ -1,5 +1,6 @@
 package io.millrace.server.management;
 
+import io.millrace.admin.report.CaptureHeartbeat;
 import io.millrace.admin.report.ConnectFailure;
 import io.millrace.admin.report.ConnectReport;
 import io.millrace.coordination.group.GroupView;
@@ -7,8 +8,10 @@ import io.millrace.network.management.OperationRegistry;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -23,7 +26,11 @@ import org.apache.kafka.image.MetadataImage;
 /// that this broker leads, and the groups that it coordinates. The broker never calls a worker,
 /// whose REST port may be on another host's loopback.
 public record ConnectReports(
-    Partitions partitions, GroupReports groups, Supplier<MetadataImage> image, Executor workers) {
+    Partitions partitions,
+    GroupReports groups,
+    Supplier<MetadataImage> image,
+    Executor workers,
+    Clock clock) {
   private static final int MAX_FAILURES = 1_000;
 
   public void register(OperationRegistry registry) {
@@ -64,24 +71,49 @@ public record ConnectReports(
   private ConnectReport scan(List<String> topics, List<String> expected) {
     List<ConnectFailure> failures = new ArrayList<>();
     List<TopicPartition> active = new ArrayList<>();
+    List<String> captures = new ArrayList<>();
+    Set<String> existing = image.get().topics().topicsByName().keySet();
+    for (Partition partition : led(topics)) {
+      var scan = new ConnectStatusScan(partition);
+      scan.run().stream().limit(MAX_FAILURES - (long) failures.size()).forEach(failures::add);
+      if (scan.hasActiveConnectors()) {
+        active.add(partition.topicPartition());
+      }
+      scan.runningConnectors().stream()
+          .filter(name -> existing.contains(name + CaptureHeartbeat.TOPIC_SUFFIX))
+          .forEach(captures::add);
+    }
+    List<CaptureHeartbeat> heartbeats =
+        led(
+                existing.stream()
+                    .filter(name -> name.endsWith(CaptureHeartbeat.TOPIC_SUFFIX))
+                    .sorted()
+                    .toList())
+            .stream()
+            .filter(partition -> partition.highWatermark() > 0)
+            .map(partition -> HeartbeatScan.latest(partition, clock.wallMs()))
+            .toList();
+    return new ConnectReport(
+        failures,
+        active,
+        topics.stream().filter(expected::contains).toList(),
+        !topics.containsAll(expected),
+        captures,
+        heartbeats);
+  }
+
+  private List<Partition> led(List<String> topics) {
+    List<Partition> led = new ArrayList<>();
     for (String name : topics) {
       HostedTopic topic = partitions.table().topic(name);
       for (int i = 0; topic != null && i < topic.bound(); i++) {
         Partition partition = topic.partition(i);
         if (partition != null && partition.isLeader()) {
-          var scan = new ConnectStatusScan(partition);
-          scan.run().stream().limit(MAX_FAILURES - (long) failures.size()).forEach(failures::add);
-          if (scan.hasActiveConnectors()) {
-            active.add(partition.topicPartition());
-          }
+          led.add(partition);
         }
       }
     }
-    return new ConnectReport(
-        failures,
-        active,
-        topics.stream().filter(expected::contains).toList(),
-        !topics.containsAll(expected));
+    return led;
   }
 
   private boolean isStatusTopic(String name) {

@@ -42,6 +42,7 @@ final class ConnectStatusScan {
   private final Partition partition;
   private final Map<String, ConnectFailure> failures = new TreeMap<>();
   private final Set<String> activeConnectors = new TreeSet<>();
+  private final Map<String, String> runningTasks = new TreeMap<>();
   private long decodedBytes;
 
   ConnectStatusScan(Partition partition) {
@@ -52,7 +53,7 @@ final class ConnectStatusScan {
     try {
       long offset = partition.logStartOffset();
       for (long end = partition.highWatermark(); offset < end; ) {
-        ByteBuffer bytes = read(offset);
+        ByteBuffer bytes = read(partition, offset);
         offset = end;
         for (RecordBatch batch : MemoryRecords.readableRecords(bytes.duplicate()).batches()) {
           if (!batch.isControlBatch()
@@ -75,7 +76,12 @@ final class ConnectStatusScan {
     return !activeConnectors.isEmpty();
   }
 
-  private ByteBuffer read(long offset) throws IOException {
+  /// The connectors with a running task. Call after [#run].
+  Collection<String> runningConnectors() {
+    return runningTasks.values();
+  }
+
+  static ByteBuffer read(Partition partition, long offset) throws IOException {
     var request = new ReadRequest();
     request.fetchOffset = offset;
     request.maxBytes = READ_BYTES;
@@ -114,6 +120,7 @@ final class ConnectStatusScan {
               "it exceeds 16 MiB; lower its segment.bytes so that it is compacted");
         }
         failures.remove(key);
+        runningTasks.remove(key);
         activeConnectors.remove(key);
         Matcher id = KEY.matcher(key);
         if (id.matches() && record.hasValue()) {
@@ -135,6 +142,8 @@ final class ConnectStatusScan {
     boolean task = id.group(1) == null;
     if (!task && ACTIVE_STATES.contains(state)) {
       activeConnectors.add(id.group());
+    } else if (task && state.equals("RUNNING")) {
+      runningTasks.put(id.group(), id.group(2));
     } else if (state.equals("FAILED")) {
       failures.put(
           id.group(),
