@@ -72,6 +72,7 @@ class CommandTimeoutTest {
           cdc add postgresql://u:p@SERVER/d --tables t -b SERVER URL
           cdc add mariadb://u:p@SERVER/d --tables t -b SERVER URL
           cdc status -b SERVER URL; cdc remove c --keep-slot URL
+          cdc verify -b SERVER URL; cdc snapshot t -b SERVER URL
           tier restore --store file:DIR -b SERVER
           """
               .strip()

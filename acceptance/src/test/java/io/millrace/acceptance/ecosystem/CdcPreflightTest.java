@@ -94,7 +94,14 @@ class CdcPreflightTest {
         CREATE UNLOGGED TABLE rest PARTITION OF "No ""Key" DEFAULT;
         INSERT INTO rest VALUES (1);
         """);
-    repair(postgres, "--tables=No \"Key", "permissions", "primary_key", "unlogged", "publication");
+    repair(
+        postgres,
+        "--tables=No \"Key",
+        "permissions",
+        "primary_key",
+        "unlogged",
+        "table_kind",
+        "publication");
     preflight(postgres, "--tables=No \"Key").expectSuccess();
     assertThat(postgres.sql("UPDATE rest SET n = 2 RETURNING n")).isEqualTo("2");
   }
@@ -129,6 +136,35 @@ class CdcPreflightTest {
     repair(postgres, "--tables=docs", "inheritance", "generated_column", "toast", "publication");
     postgres.sql("DROP TABLE drafts; ALTER TABLE docs DROP next");
     assertThat(preflight(postgres, "--tables=docs").expectSuccess().out()).isEmpty();
+  }
+
+  @Test
+  void takesSettingsIntoAccount() throws IOException {
+    postgres.sql("CREATE TABLE prices (id int PRIMARY KEY, amount numeric, area box)");
+    assertThat(preflight(postgres, "--tables=prices").out())
+        .contains("prices.area")
+        .doesNotContain("prices.amount");
+    assertThat(
+            preflight(
+                    postgres,
+                    "--tables=prices",
+                    "--set=decimal.handling.mode=double",
+                    "--set=column.exclude.list=public.prices.area",
+                    "--set=skipped.operations=d",
+                    "--set=publication.name=other")
+                .out())
+        .contains("prices.amount", "skipped.operations is untested", "CREATE PUBLICATION other")
+        .doesNotContain("prices.area");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ENGINE MyISAM", "WITH SYSTEM VERSIONING", "PARTITION BY HASH (id)"})
+  void warnsOfUntestedKindsOfTables(String kind) throws IOException {
+    mariaDb.sql(
+        "CREATE OR REPLACE TABLE shop.kind (id int PRIMARY KEY) "
+            + kind
+            + "; GRANT SELECT ON shop.kind TO `Cdc User`");
+    assertThat(preflight(mariaDb, "--tables=kind").out()).contains("table_kind");
   }
 
   @Test
@@ -172,9 +208,12 @@ class CdcPreflightTest {
     database.sql(String.join("\n", findings.findValuesAsText("fix")));
   }
 
-  private static Program.Ended preflight(DatabaseServer database, String selection) {
+  private static Program.Ended preflight(DatabaseServer database, String... options) {
     return Commands.run(
-        List.of("cdc", "add", url(database, "secret"), selection, "--check", "--json"));
+        Stream.concat(
+                Stream.of("cdc", "add", url(database, "secret"), "--check", "--json"),
+                Stream.of(options))
+            .toList());
   }
 
   private static String url(DatabaseServer database, String password) {

@@ -199,6 +199,18 @@ class CdcTest {
     withCluster("cdc", "add", postgresUrl(), "--name=events", "--outbox");
     awaitChanges("events.unroutable", "first null");
     awaitChanges("events.order", "second null");
+    postgres.sql(
+        """
+        INSERT INTO outbox VALUES
+          (3, 'order.item', 'a', '{"op": "dot"}'),
+          (4, 'order_item', 'a', '{"op": "collides"}'),
+          (5, NULL, 'a', '{"op": "untyped"}'),
+          (6, 'debezium-heartbeat', 'a', '{"op": "reserved"}'),
+          (7, 'order.item', 'a', '{"op": "last"}');
+        """);
+    awaitChanges("events.order.item", "dot null", "last null");
+    awaitChanges(
+        "events.unroutable", "first null", "collides null", "untyped null", "reserved null");
     run("cdc", "remove", "events", "--keep-slot").expectSuccess();
   }
 

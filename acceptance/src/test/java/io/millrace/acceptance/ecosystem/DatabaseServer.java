@@ -147,12 +147,24 @@ public final class DatabaseServer implements AutoCloseable {
         .reading(file);
   }
 
+  boolean isPostgres() {
+    return postgres;
+  }
+
+  /// Takes or restores a disk snapshot. The server's own directory is `data`.
+  void stopAndCopy(String from, String to) {
+    stop();
+    Suite.delete(home.resolve(to));
+    Program.ofSystem("cp", "coreutils", "-a", from, to).in(home).run().expectSuccess();
+  }
+
   private void stop() {
     if (server != null) {
       if (postgres) {
         postgresProgram("pg_ctl", "stop", "-m", "immediate").run();
       }
       server.terminate().awaitEnd(Await.PATIENCE);
+      server = null;
     }
   }
 

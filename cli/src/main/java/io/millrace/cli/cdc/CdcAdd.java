@@ -1,10 +1,15 @@
 package io.millrace.cli.cdc;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.cli.cdc.database.Capture;
+import io.millrace.cli.cdc.database.CaptureSettings;
 import io.millrace.cli.cdc.database.Database;
 import io.millrace.cli.cdc.database.DatabaseUrl;
+import io.millrace.cli.cdc.database.Engine;
 import io.millrace.cli.cdc.database.Finding;
+import io.millrace.cli.cdc.database.Table;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.client.DeadlineAdmin;
 import io.millrace.cli.client.Failures;
@@ -18,14 +23,13 @@ import io.millrace.cli.connect.rest.ConnectorStatus;
 import io.millrace.cli.connect.worker.BackgroundWorker;
 import io.millrace.cli.connect.worker.SecretStore;
 import io.millrace.cli.connect.worker.WorkerProperties;
-import io.millrace.cli.input.NodeProperties;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupState;
 import org.jspecify.annotations.Nullable;
@@ -68,22 +72,11 @@ final class CdcAdd extends RestCommand {
   @Nullable String name;
 
   @Option(
-      names = "--partitions",
-      paramLabel = "N",
-      description = "For new topics (default: the broker's num.partitions).")
-  int partitions = -1;
-
-  @Option(
-      names = "--set",
-      paramLabel = "KEY=VALUE",
-      description = "A Debezium property. Repeatable.")
-  List<String> assignments = List.of();
-
-  @Option(
       names = {"--check", "--dry-run"},
       description = "Only run the preflight.")
   boolean checkOnly;
 
+  @Mixin ConnectorOptions options = new ConnectorOptions();
   @Mixin StartPosition position = new StartPosition();
   @Mixin DatabaseOptions source = new DatabaseOptions();
   @Mixin ClientOptions client = new ClientOptions();
@@ -102,36 +95,43 @@ final class CdcAdd extends RestCommand {
     if (tables.isEmpty() == (outbox == null)) {
       throw CommandFailure.usage("give either --tables or --outbox", "see millrace cdc add --help");
     }
-    if (partitions < 1 && partitions != -1) {
-      throw CommandFailure.usage("--partitions " + partitions, "allowed: 1 or more");
-    }
+    options.validate();
     position.validate();
     DatabaseUrl url = source.withPassword(console, DatabaseUrl.parse(address));
     String connector = connectorName(url);
     try (Database database = source.open(console, url, timeout())) {
-      var selected =
-          new TableSelector(database.tables()).select(outbox == null ? tables : List.of(outbox));
-      var capture = new Capture(connector, selected, outbox != null, position.resume);
-      List<Finding> findings = database.preflight(capture);
+      var selector = new TableSelector(database.tables());
+      var selection =
+          new Capture(
+              connector,
+              selector.select(outbox == null ? tables : List.of(outbox)),
+              outbox != null,
+              position.resume,
+              new CaptureSettings(Map.of()));
+      Map<String, String> base = options.baseConfig(url, database, selection);
+      base.put(
+          SchemaCheck.WHOLE_SCHEMAS,
+          selector.wholeSchemas(tables).stream()
+              .map(Table::pattern)
+              .collect(Collectors.joining(",")));
+      Capture capture =
+          selection.withConfig(options.complete(base, true, MissingNode.getInstance()));
+      List<Finding> findings = new ArrayList<>(database.preflight(capture));
+      findings.addAll(CaptureSettings.check(options.overrides().keySet()));
       findings.forEach(finding -> print(ApiJson.toMap(finding), finding.lines()));
-      if (findings.stream().anyMatch(Finding::isError)) {
-        throw CommandFailure.failed(
-            "the preflight failed, and nothing was changed",
-            "apply the fixes as a database administrator, then repeat this command");
-      }
+      Finding.requireNoErrors(findings);
       console.note("The preflight of " + url + " passed.");
       if (checkOnly) {
         return ExitCode.OK;
       }
-      Map<String, String> config = DebeziumConfig.of(capture, partitions);
-      config.putAll(url.connectorProperties());
-      config.putAll(database.connectorProperties(capture));
-      config.put(DatabaseOptions.PASSWORD, url.password());
-      NodeProperties.override(config, assignments);
-      if (!capture.outbox() && !DebeziumConfig.captureTruncate(config)) {
-        console.note("Compacted topics cannot store TRUNCATE events. Use DELETE on these tables.");
+      if (!isLocal()) {
+        DebeziumConfig.requireNoSecrets(base);
       }
-      return report(capture, create(database, capture, config));
+      Map<String, Object> kafka = client.connect();
+      try (Admin admin = DeadlineAdmin.create(kafka)) {
+        var running = new RunningCapture(worker(admin, kafka), database, capture, admin, kafka);
+        return report(running, create(running, url.engine(), base));
+      }
     }
   }
 
@@ -147,15 +147,12 @@ final class CdcAdd extends RestCommand {
     return chosen;
   }
 
-  private ConnectorStatus create(Database database, Capture capture, Map<String, String> config)
+  private ConnectorStatus create(RunningCapture running, Engine engine, Map<String, String> base)
       throws IOException, InterruptedException {
-    Map<String, String> secrets = DebeziumConfig.secrets(config);
-    if (!isLocal() && !secrets.isEmpty()) {
-      throw CommandFailure.usage(
-          "the worker would store " + String.join(", ", secrets.keySet()) + " in its config topic",
-          "refer to one of its config providers, for example --set 'database.password=${env:DB_PASSWORD}'");
-    }
-    ConnectClient connect = worker();
+    ConnectClient connect = running.connect();
+    Database database = running.database();
+    Capture capture = running.capture();
+    Map<String, String> secrets = DebeziumConfig.secrets(base);
     if (connect
         .get("/connectors")
         .valueStream()
@@ -163,16 +160,25 @@ final class CdcAdd extends RestCommand {
       throw CommandFailure.failed(
           "the connector " + capture.name() + " already exists", "choose another --name");
     }
-    DebeziumConfig.connectSchemaHistory(config, workerConnection());
+    DebeziumConfig.connectSchemaHistory(base, workerConnection());
     SecretStore store = directory().secrets(capture.name());
-    secrets.keySet().forEach(key -> config.put(key, store.reference(key)));
+    secrets.keySet().forEach(key -> base.put(key, store.reference(key)));
+    boolean plugin = PluginConfig.isAvailable(connect, engine);
+    if (!plugin) {
+      console.note("warning: on this worker, " + PluginConfig.MISSING);
+    }
+    if (!capture.outbox()) {
+      capture.tables().forEach(table -> Baseline.of(database, capture, table).store(table, base));
+    }
+    Map<String, String> config = options.complete(base, plugin, MissingNode.getInstance());
+    JsonNode resumed;
     Runnable undo = database.prepare(capture);
     if (isLocal()) {
       store.write(secrets);
     }
     try {
       connect.createStopped(capture.name(), config);
-      position.apply(console, connect, capture.name());
+      resumed = position.apply(console, connect, capture.name());
     } catch (CommandFailure e) {
       // After any other failure, such as a time-out, the connector may exist.
       if (e.exitCode() == ExitCode.USAGE) {
@@ -182,6 +188,14 @@ final class CdcAdd extends RestCommand {
         }
       }
       throw e;
+    }
+    if (!resumed.isEmpty()) {
+      config = options.complete(base, plugin, resumed);
+      SnapshotRequest.onResume(console, running, config, resumed);
+      running.reconfigure(config);
+    }
+    if ("t".equals(config.get("skipped.operations"))) {
+      console.note("These topics get no TRUNCATE events. Use DELETE on their tables.");
     }
     connect.send("PUT", ConnectClient.path(capture.name()) + "/resume", null);
     ConnectorStatus status = connect.await(capture.name(), ConnectorStatus.RUNNING);
@@ -194,34 +208,24 @@ final class CdcAdd extends RestCommand {
   }
 
   /// A worker that writes to the selected cluster.
-  private ConnectClient worker() throws IOException, InterruptedException {
-    Map<String, Object> config = client.connect();
+  private ConnectClient worker(Admin admin, Map<String, Object> config)
+      throws IOException, InterruptedException {
     boolean start = isLocal() && directory().running().isEmpty();
-    String clusterId;
-    try (Admin admin = DeadlineAdmin.create(config)) {
-      clusterId = Failures.await("cluster", admin.describeCluster().clusterId());
-      if (start
-          && Failures.await("groups", admin.listGroups().all()).stream()
-              .anyMatch(group ->
-                  group.groupId().equals(WorkerProperties.DEFAULT_GROUP)
-                      && !group.groupState().equals(Optional.of(GroupState.EMPTY)))) {
-        throw CommandFailure.failed(
-            "this cluster already has Connect workers", "select one with --url or --dir");
-      }
+    Failures.await("cluster", admin.describeCluster().clusterId());
+    if (start
+        && Failures.await("groups", admin.listGroups().all()).stream()
+            .anyMatch(group ->
+                group.groupId().equals(WorkerProperties.DEFAULT_GROUP)
+                    && !group.groupState().equals(Optional.of(GroupState.EMPTY)))) {
+      throw CommandFailure.failed(
+          "this cluster already has Connect workers", "select one with --url or --dir");
     }
     Deadline.current().lift();
     if (start) {
       BackgroundWorker.start(console, directory(), WorkerProperties.connection(config));
     }
     ConnectClient connect = connect();
-    if (!connect.kafkaClusterId().equals(clusterId)) {
-      throw CommandFailure.usage(
-          "the worker at "
-              + connect.url()
-              + " belongs to another cluster than "
-              + client.bootstrap(),
-          "select its cluster with -b, or another worker with --url or --dir");
-    }
+    RunningCapture.requireCluster(connect.kafkaClusterId(), admin);
     return connect;
   }
 
@@ -233,18 +237,21 @@ final class CdcAdd extends RestCommand {
     return store.read().keySet().stream().collect(Collectors.toMap(key -> key, store::reference));
   }
 
-  private int report(Capture capture, ConnectorStatus status) {
+  private int report(RunningCapture running, ConnectorStatus status) {
+    Capture capture = running.capture();
     List<String> topics =
         capture.outbox()
             ? List.of(capture.name() + ".<aggregatetype>")
-            : capture.tables().stream().map(table -> table.topic(capture.name())).toList();
+            : capture.tables().stream().map(capture::topic).toList();
     Map<String, Object> result = status.toJson();
     result.put("topics", topics);
-    print(
-        result,
-        Stream.concat(
-                status.lines(false).stream(), topics.stream().map(topic -> "  topic " + topic))
-            .toList());
+    if (options.keepForever && !capture.outbox()) {
+      topics.forEach(topic -> Retention.keepExistingTopic(running.admin(), topic));
+    }
+    List<String> lines = new ArrayList<>(status.lines(false));
+    topics.forEach(topic -> lines.add("  topic " + topic));
+    Retention.report(() -> Retention.of(running.admin(), capture), result, lines);
+    print(result, lines);
     return status.failed() ? ExitCode.FAILED : ExitCode.OK;
   }
 }

@@ -12,6 +12,8 @@ public final class CdcCommands {
     return CommandGroup.of("cdc", "Capture changes of PostgreSQL or MariaDB into topics.")
         .addSubcommand(new CdcAdd(console))
         .addSubcommand(new CdcStatus(console))
+        .addSubcommand(new CdcVerify(console))
+        .addSubcommand(new CdcSnapshot(console))
         .addSubcommand(new CdcRemove(console));
   }
 }

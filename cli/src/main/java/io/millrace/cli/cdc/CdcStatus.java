@@ -3,6 +3,7 @@ package io.millrace.cli.cdc;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.text.Durations;
+import io.millrace.cli.cdc.database.Capture;
 import io.millrace.cli.cdc.database.Database;
 import io.millrace.cli.cdc.database.DatabaseUrl;
 import io.millrace.cli.cdc.database.Engine;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "status",
     description = {
-      "Show snapshot progress, delay and retained WAL.",
+      "Show snapshot progress, delay, retained WAL and retention, and repeat the preflight.",
       "Exits with 1 if a task has failed, or the database reports a problem."
     })
 final class CdcStatus extends RestCommand {
@@ -77,17 +79,28 @@ final class CdcStatus extends RestCommand {
       throws IOException, InterruptedException {
     DatabaseUrl url = source.ofConnector(console, config, directory().secrets(status.name()));
     JsonNode offset = connect.firstOffset(status.name());
-    boolean inSnapshot = offset.has("snapshot") && !offset.path("snapshot_completed").asBoolean();
+    boolean inSnapshot = RunningCapture.isInInitialSnapshot(offset);
     String phase = offset.isEmpty() ? "starting" : inSnapshot ? "snapshot" : "streaming";
     Map<String, Object> result = status.toJson();
     result.putAll(Json.object("database", url, "phase", phase));
     List<String> lines =
         new ArrayList<>(status.failed() ? status.lines(false) : List.of(status.summary()));
-    lines.add("  " + url + "  " + phase);
+    boolean repairing = SnapshotRequest.isPending(config, offset);
+    result.put("incremental_snapshot", repairing);
+    lines.add("  " + url + "  " + phase + (repairing ? ", with an incremental snapshot" : ""));
 
     Database.Lag lag;
+    SchemaCheck schema = SchemaCheck.NONE;
     try (Database database = source.open(console, url, timeout())) {
       lag = database.lag(config, offset);
+      // Other connectors may select their tables in ways that the preflight does not know.
+      if (Table.literal(config.getOrDefault(Table.INCLUDE_LIST, "").split(",")[0]).isPresent()) {
+        Capture capture = Capture.of(status.name(), config, database.tables());
+        schema = SchemaCheck.run(database, capture);
+        Map<String, String> local = isLocal() ? directory().kafkaProperties().read() : Map.of();
+        String clusterId = connect.kafkaClusterId();
+        Retention.report(() -> retention(capture, local, clusterId), result, lines);
+      }
       if (inSnapshot) {
         var snapshot =
             new Snapshot(records(connect, status.name()), estimatedRows(database, config));
@@ -110,11 +123,28 @@ final class CdcStatus extends RestCommand {
             + (url.engine() == Engine.POSTGRESQL
                 ? "  retained WAL " + text(lag.retainedWalBytes(), ByteCount::text)
                 : ""));
-    if (lag.problem() != null) {
-      lines.add("  problem: " + lag.problem());
-    }
+    List<String> problems =
+        Stream.concat(Stream.ofNullable(lag.problem()), schema.problems().stream()).toList();
+    result.put("problem", problems.isEmpty() ? null : String.join("; ", problems));
+    result.put("findings", schema.findings().stream().map(ApiJson::toMap).toList());
+    problems.forEach(problem -> lines.add("  problem: " + problem));
+    schema.findings().forEach(finding -> lines.addAll(finding.lines()));
     print(result, lines);
-    return !status.failed() && lag.problem() == null;
+    return !status.failed() && problems.isEmpty();
+  }
+
+  /// @param local the connection properties of a local worker; else empty
+  private List<Retention> retention(Capture capture, Map<String, String> local, String clusterId) {
+    if (capture.outbox()) {
+      return List.of();
+    }
+    Map<String, Object> config = local.isEmpty() ? client.connect() : new HashMap<>(local);
+    Stream.of("request.timeout.ms", "default.api.timeout.ms")
+        .forEach(key -> config.put(key, (int) timeout().toMillis()));
+    try (Admin admin = DeadlineAdmin.create(config)) {
+      RunningCapture.requireCluster(clusterId, admin);
+      return Retention.of(admin, capture);
+    }
   }
 
   private static @Nullable Long estimatedRows(Database database, Map<String, String> config) {
@@ -131,12 +161,7 @@ final class CdcStatus extends RestCommand {
   private @Nullable Long records(ConnectClient connect, String connector)
       throws InterruptedException {
     try (Admin admin = DeadlineAdmin.create(client.connect())) {
-      if (!connect
-          .kafkaClusterId()
-          .equals(Failures.await("cluster", admin.describeCluster().clusterId()))) {
-        throw CommandFailure.failed(
-            "the worker belongs to another cluster than " + client.bootstrap(), "");
-      }
+      RunningCapture.requireCluster(connect.kafkaClusterId(), admin);
       List<String> topics =
           connect
               .get(ConnectClient.path(connector) + "/topics")

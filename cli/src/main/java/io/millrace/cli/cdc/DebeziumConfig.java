@@ -1,10 +1,13 @@
 package io.millrace.cli.cdc;
 
+import io.millrace.admin.report.CaptureHeartbeat;
 import io.millrace.cli.cdc.database.Capture;
 import io.millrace.cli.cdc.database.Table;
+import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.connect.worker.WorkerProperties;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -62,21 +65,18 @@ final class DebeziumConfig {
   }
 
   /// Debezium omits TRUNCATE by default. Its event has no key, so a compacted topic would reject it
-  /// and fail the task.
-  ///
-  /// @return false if the topics are compacted
-  static boolean captureTruncate(Map<String, String> config) {
+  /// and fail the task, unless the plug-in adds one.
+  static void captureTruncate(Map<String, String> config) {
     boolean compacted =
         config.entrySet().stream()
             .anyMatch(entry ->
                 entry.getKey().matches("topic\\.creation\\..+\\.cleanup\\.policy")
                     && entry.getValue().contains("compact"));
     config.putIfAbsent("skipped.operations", compacted ? "t" : "none");
-    return !compacted;
   }
 
   static String heartbeatTopic(String capture) {
-    return capture + ".debezium-heartbeat";
+    return capture + CaptureHeartbeat.TOPIC_SUFFIX;
   }
 
   /// The schema history has its own Kafka clients, which inherit nothing from the worker.
@@ -90,6 +90,15 @@ final class DebeziumConfig {
           config.putIfAbsent(HISTORY + client + key, value);
         }
       });
+    }
+  }
+
+  static void requireNoSecrets(Map<String, String> config) {
+    Set<String> keys = secrets(config).keySet();
+    if (!keys.isEmpty()) {
+      throw CommandFailure.usage(
+          "the worker would store " + String.join(", ", keys) + " in its config topic",
+          "refer to one of its config providers, for example --set 'database.password=${env:DB_PASSWORD}'");
     }
   }
 

@@ -1,5 +1,7 @@
 package io.millrace.cli.cdc;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.connect.rest.ConnectClient;
@@ -28,21 +30,27 @@ final class StartPosition {
   /// Deletes the connector and fails if it has offsets that no option accounts for.
   ///
   /// @param connector is stopped, and has never run
-  void apply(Console console, ConnectClient connect, String connector) throws InterruptedException {
-    if (connect.firstOffset(connector).isEmpty()) {
+  /// @return the offset from which it resumes; else a missing node
+  JsonNode apply(Console console, ConnectClient connect, String connector)
+      throws InterruptedException {
+    JsonNode offset = connect.firstOffset(connector);
+    if (offset.isEmpty()) {
       if (resume) {
         console.note("There are no offsets to resume from. Starting with a snapshot.");
       }
     } else if (resume) {
-      console.note("Resuming. Tables that the earlier capture did not include get no snapshot.");
+      return offset;
     } else if (drop) {
       connect.send("DELETE", ConnectClient.path(connector) + "/offsets", null);
-      console.note("Dropped the earlier offsets. Rows that were deleted since then get no event.");
+      console.note(
+          "Dropped the earlier offsets. For rows that were deleted since then, run: millrace cdc snapshot --deletes-only --name "
+              + connector);
     } else {
       connect.send("DELETE", ConnectClient.path(connector), null);
       throw CommandFailure.usage(
           "an earlier capture named " + connector + " has left offsets",
           "continue it with --resume, take a new snapshot with --drop-offsets, or choose another --name");
     }
+    return MissingNode.getInstance();
   }
 }

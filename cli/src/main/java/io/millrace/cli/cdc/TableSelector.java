@@ -27,6 +27,20 @@ record TableSelector(List<Table> catalog) {
     if (selected.isEmpty()) {
       throw CommandFailure.usage("the list of tables is empty", "");
     }
+    requireDistinctTopics(selected);
+    return selected;
+  }
+
+  /// The schemas that are selected as `SCHEMA.*`.
+  List<String> wholeSchemas(List<String> arguments) {
+    return arguments.stream()
+        .flatMap(this::split)
+        .filter(name -> name.endsWith(".*"))
+        .map(name -> find(name).getFirst().schema())
+        .toList();
+  }
+
+  static void requireDistinctTopics(List<Table> selected) {
     Map<String, Table> byTopic = new HashMap<>();
     for (Table table : selected) {
       // Kafka treats '.' and '_' in topic names as colliding.
@@ -37,7 +51,6 @@ record TableSelector(List<Table> catalog) {
             "capture them separately, each with its own --name");
       }
     }
-    return selected;
   }
 
   private Stream<String> split(String argument) {

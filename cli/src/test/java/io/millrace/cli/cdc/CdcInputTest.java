@@ -3,6 +3,7 @@ package io.millrace.cli.cdc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.cdc.database.DatabaseUrl;
 import io.millrace.cli.cdc.database.Table;
 import io.millrace.cli.command.CommandFailure;
@@ -79,6 +80,36 @@ class CdcInputTest {
   }
 
   @Test
+  void translatesTheParametersOfOtherDrivers() {
+    assertThat(
+            DatabaseUrl.parse("mysql://a@db/x?ssl-mode=VERIFY_IDENTITY&charset=utf8").parameters())
+        .isEqualTo(Map.of("sslMode", "verify-full"));
+    assertThat(DatabaseUrl.parse("postgres://a@db/x?channel_binding=require").connectorProperties())
+        .containsEntry("driver.channelBinding", "require");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "oracle://a@db/x, scheme oracle",
+    "postgres://a@db/x?sslcrl=f, parameter sslcrl",
+    "mysql://a@db, no database",
+    "mysql://a@db:x/y, host or port"
+  })
+  void namesTheInvalidPartOfAUrl(String url, String message) {
+    assertThatThrownBy(() -> DatabaseUrl.parse(url)).hasMessageContaining(message);
+  }
+
+  @Test
+  void aResumedCaptureOfAnEarlierReleaseKeepsItsFormat() {
+    var base = DatabaseUrl.parse("mariadb://a@db/x").connectorProperties();
+    var offset = new ObjectMapper().createObjectNode();
+    assertThat(new ConnectorOptions().complete(base, true, offset))
+        .containsKey("key.converter.decimal.format");
+    assertThat(new ConnectorOptions().complete(base, true, offset.put("pos", 4)))
+        .doesNotContainKey("key.converter.decimal.format");
+  }
+
+  @Test
   void aPatternMatchesOnlyItsTable() {
     for (Table table : selector.catalog()) {
       var pattern = Pattern.compile(table.pattern(), Pattern.CASE_INSENSITIVE);
@@ -94,6 +125,7 @@ class CdcInputTest {
       strings = {
         "postgres://app:p%40s+s%2F@db_1/shop?sslmode=require",
         "postgresql://app:p@s+s/@db_1:5432/shop",
+        "postgresql+psycopg://app:p@s+s/@db_1/shop?schema=public&channel_binding=require",
         "jdbc:postgresql://db_1/shop?user=app&password=p%40s+s/"
       })
   void parsesUrlsAndRestoresThemFromAConnector(String text) {

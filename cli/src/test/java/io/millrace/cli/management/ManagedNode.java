@@ -40,7 +40,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 
 /// A real node in this process, reached through the command line, the console and the metrics.
-final class ManagedNode implements AutoCloseable {
+public final class ManagedNode implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -57,7 +57,7 @@ final class ManagedNode implements AutoCloseable {
   private final WebConsole.Token token = WebConsole.Token.of(new KafkaPrincipal("User", "root"));
   private final HttpClient http = HttpClient.newHttpClient();
 
-  ManagedNode(Path dir) throws Exception {
+  public ManagedNode(Path dir) throws Exception {
     this(dir, Map.of());
   }
 
@@ -118,7 +118,7 @@ final class ManagedNode implements AutoCloseable {
     return started;
   }
 
-  Map<String, Object> connection() {
+  public Map<String, Object> connection() {
     return new HashMap<>(Map.of("bootstrap.servers", "127.0.0.1:" + port));
   }
 

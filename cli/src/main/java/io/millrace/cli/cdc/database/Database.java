@@ -1,9 +1,11 @@
 package io.millrace.cli.cdc.database;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// An open connection to a source database.
@@ -23,6 +25,10 @@ public sealed interface Database extends AutoCloseable permits Postgres, MariaDb
     }
   }
 
+  interface RowHandler {
+    void accept(List<@Nullable String> row) throws IOException;
+  }
+
   /// @param drivers has the JDBC driver
   static Database open(DatabaseUrl url, ClassLoader drivers, Duration timeout) {
     var sql = new Sql(url, drivers, timeout);
@@ -36,6 +42,40 @@ public sealed interface Database extends AutoCloseable permits Postgres, MariaDb
 
   /// Finds all obstacles, and changes nothing.
   List<Finding> preflight(Capture capture);
+
+  /// The part of the preflight for one table.
+  List<Finding> check(Capture capture, Table table);
+
+  /// The part of the preflight for server settings that can change while a connector runs.
+  default List<Finding> checkLog() {
+    return List.of();
+  }
+
+  List<Column> columns(Table table, CaptureSettings settings);
+
+  default boolean hasKey(Table table, CaptureSettings settings) {
+    return columns(table, settings).stream().anyMatch(Column::keyPart);
+  }
+
+  /// Identifies the storage of each partition of a table.
+  List<String> partitions(Table table);
+
+  /// Whether one of [#partitions] may have had rows before it became part of its table.
+  default boolean wasAttachedWithRows(String partition) {
+    return false;
+  }
+
+  /// Reads all rows from one snapshot, in bounded memory.
+  void scan(Table table, List<String> expressions, RowHandler handler) throws IOException;
+
+  /// A transaction can be in the log before queries see it. Waits for those that are now.
+  void awaitVisibleCommits() throws IOException, InterruptedException;
+
+  /// Tests whether a connector's offset has reached the present end of the log.
+  Predicate<JsonNode> logEnd();
+
+  /// The part of an offset that changes only when the connector advances.
+  String position(JsonNode offset);
 
   /// The Debezium properties that are specific to this type of database.
   Map<String, String> connectorProperties(Capture capture);

@@ -5,12 +5,12 @@ import java.io.File;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +28,8 @@ public record DatabaseUrl(
     Map<String, String> parameters) {
   private static final Pattern SYNTAX =
       Pattern.compile(
-          "(?:jdbc:)?(?<scheme>postgres|postgresql|mariadb)://(?:(?<user>[^:/?]*)(?::(?<password>.*))?@)?"
-              + "(?<host>[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(?<port>\\d{1,5}))?/(?<database>[^/?]+)(?:\\?(?<query>.+))?");
+          "(?:jdbc:)?(?<scheme>\\w+)(?:\\+\\w+)?://(?:(?<user>[^:/?]*)(?::(?<password>.*))?@)?"
+              + "(?<host>[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(?<port>\\d{1,5}))?/(?<database>[^/?]+)(?:\\?(?<query>.*))?");
 
   private static final Set<String> FILE_PARAMETERS =
       Set.of("sslrootcert", "sslcert", "sslkey", "trustStore");
@@ -37,9 +37,21 @@ public record DatabaseUrl(
   public static DatabaseUrl parse(String text) {
     Matcher url = SYNTAX.matcher(text.strip());
     if (!url.matches()) {
-      throw invalid("the database URL is invalid");
+      throw invalid(
+          "the database URL "
+              + (!text.contains("://")
+                  ? "has no scheme"
+                  : text.matches(".*://.*/[^/?]+(\\?.*)?")
+                      ? "has an invalid host or port"
+                      : "has no database"));
     }
-    Engine engine = url.group("scheme").equals("mariadb") ? Engine.MARIADB : Engine.POSTGRESQL;
+    Engine engine =
+        switch (url.group("scheme").toLowerCase(Locale.ROOT)) {
+          case "postgres", "postgresql" -> Engine.POSTGRESQL;
+          case "mariadb", "mysql", "mysql2" -> Engine.MARIADB;
+          default ->
+              throw invalid("the database URL has the unsupported scheme " + url.group("scheme"));
+        };
     Map<String, String> parameters = new TreeMap<>();
     if (url.group("query") != null) {
       for (String pair : url.group("query").split("&")) {
@@ -53,12 +65,7 @@ public record DatabaseUrl(
     if (user.isEmpty()) {
       throw invalid("the database URL has no user");
     }
-    if (!engine.parameters.keySet().containsAll(parameters.keySet())) {
-      throw CommandFailure.usage(
-          "the database URL has an unsupported parameter",
-          "supported: user, password, "
-              + String.join(", ", new TreeSet<>(engine.parameters.keySet())));
-    }
+    parameters = UrlParameters.forDriver(engine, parameters);
     // The worker has another working directory.
     parameters.replaceAll((name, value) ->
         FILE_PARAMETERS.contains(name) && !value.isEmpty()
@@ -75,7 +82,9 @@ public record DatabaseUrl(
   /// The inverse of [#connectorProperties]. Empty for other types of connectors.
   public static Optional<DatabaseUrl> ofConnector(Map<String, String> config) {
     return Arrays.stream(Engine.values())
-        .filter(engine -> engine.connectorClass.equals(config.get("connector.class")))
+        .filter(engine ->
+            Set.of(engine.connectorClass, engine.pluginClass())
+                .contains(config.getOrDefault("connector.class", "")))
         .findFirst()
         .map(engine -> {
           Map<String, String> parameters = new TreeMap<>();

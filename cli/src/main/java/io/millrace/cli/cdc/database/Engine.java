@@ -1,5 +1,6 @@
 package io.millrace.cli.cdc.database;
 
+import io.millrace.cli.cdc.plugin.CaptureKeys;
 import java.util.Locale;
 import java.util.Map;
 
@@ -17,7 +18,11 @@ public enum Engine {
           "sslcert",
           "database.sslcert",
           "sslkey",
-          "database.sslkey")),
+          "database.sslkey",
+          "channelBinding",
+          "driver.channelBinding",
+          "options",
+          "driver.options")),
   MARIADB(
       "io.debezium.connector.mariadb.MariaDbConnector",
       3306,
@@ -46,6 +51,11 @@ public enum Engine {
     this.defaultPort = defaultPort;
     this.passwordVariable = passwordVariable;
     this.parameters = parameters;
+  }
+
+  /// The connector of Millrace's plug-in, which runs Debezium's.
+  public String pluginClass() {
+    return CaptureKeys.PACKAGE + (this == POSTGRESQL ? ".PostgresCapture" : ".MariaDbCapture");
   }
 
   /// The URL scheme, and the alias of the plug-in.

@@ -1,21 +1,22 @@
 package io.millrace.cli.cdc.database;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.cli.cdc.plugin.CaptureKeys;
 import io.millrace.cli.command.CommandFailure;
-import java.util.ArrayList;
-import java.util.HashSet;
+import io.millrace.cli.command.Poll;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
 /// MariaDB, captured from its binary log.
 record MariaDb(Sql sql, String database) implements Database {
   private static final String QUOTE = "`";
-  private static final List<String> PRIVILEGES =
-      List.of("RELOAD", "REPLICATION SLAVE", "BINLOG MONITOR");
+  private static final Duration XA_TIMEOUT = Duration.ofSeconds(10);
 
   /// Above the ids that administrators usually give to servers.
   private static final int MIN_SERVER_ID = 1 << 20;
@@ -27,7 +28,7 @@ record MariaDb(Sql sql, String database) implements Database {
             .rows(
                 """
                 SELECT table_schema, table_name, coalesce(table_rows, -1) FROM information_schema.tables
-                WHERE table_schema = ? AND table_type = 'BASE TABLE' ORDER BY 2
+                WHERE table_schema = ? AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY 2
                 """,
                 database)
             .stream()
@@ -35,101 +36,78 @@ record MariaDb(Sql sql, String database) implements Database {
             .toList();
     if (tables.isEmpty()) {
       throw CommandFailure.failed(
-          "the database " + database + " has no table that " + account() + " may read",
-          "GRANT SELECT ON " + Table.quote(database, QUOTE) + ".* TO " + account() + ";");
+          "the database " + database + " has no table that " + checks().account() + " may read",
+          "GRANT SELECT ON " + Table.quote(database, QUOTE) + ".* TO " + checks().account() + ";");
     }
     return tables;
   }
 
+  private MariaDbPreflight checks() {
+    return new MariaDbPreflight(sql, database);
+  }
+
   @Override
   public List<Finding> preflight(Capture capture) {
-    List<Finding> findings = new ArrayList<>();
-    if (!variable("log_bin").equals("ON")) {
-      findings.add(
-          Finding.error(
-              "log_bin",
-              "the binary log is disabled",
-              "-- Add log_bin under [mariadbd] in my.cnf, then restart MariaDB."));
-    }
-    checkVariable("binlog_format", "ROW", findings);
-    checkVariable("binlog_row_image", "FULL", findings);
-    checkVariable("log_bin_compress", "OFF", findings);
-    checkFilter().ifPresent(findings::add);
-    if (!variable("gtid_slave_pos").isEmpty() && !variable("log_slave_updates").equals("ON")) {
-      findings.add(
-          Finding.warning(
-              "log_slave_updates",
-              "this server is or was a replica, and its binary log omits replicated changes",
-              "-- Add log_slave_updates under [mariadbd] in my.cnf, then restart MariaDB."));
-    }
-    checkPrivileges(findings);
-    for (Table table : capture.tables()) {
-      table.checkName(QUOTE).ifPresent(findings::add);
-      String quoted = table.quoted(QUOTE);
-      if (!sql.isPermitted("SELECT * FROM " + quoted + " LIMIT 0")) {
-        findings.add(
-            Finding.error(
-                "permissions",
-                account() + " may not read " + table,
-                "GRANT SELECT ON " + quoted + " TO " + account() + ";"));
-      } else if (capture.outbox()) {
-        findings.addAll(OutboxColumns.check(sql, table, QUOTE));
-      } else if (sql.rows("SHOW KEYS FROM " + quoted + " WHERE Key_name = 'PRIMARY'").isEmpty()) {
-        findings.add(
-            Finding.warning(
-                "primary_key",
-                table + " has no primary key, so its records may have no key",
-                "-- ALTER TABLE " + quoted + " ADD PRIMARY KEY (...);"));
-      }
-    }
-    return findings;
+    return checks().run(capture);
   }
 
-  /// A disabled log and a missing privilege have their own checks.
-  private Optional<Finding> checkFilter() {
-    String query = "SHOW MASTER STATUS";
-    return sql.isPermitted(query)
-        ? sql.rows(query).stream()
-            .findFirst()
-            .flatMap(row -> new BinlogFilter(row.text(2), row.text(3)).check(database))
-        : Optional.empty();
+  @Override
+  public List<Finding> check(Capture capture, Table table) {
+    return checks().checkTable(capture, table);
   }
 
-  private void checkVariable(String name, String required, List<Finding> findings) {
-    String actual = variable(name);
-    if (!actual.equals(required)) {
-      findings.add(
-          Finding.error(
-              name,
-              name + " is " + actual + ", not " + required,
-              "SET GLOBAL "
-                  + name
-                  + " = '"
-                  + required
-                  + "'; -- also in my.cnf; then reconnect all applications"));
+  @Override
+  public List<Finding> checkLog() {
+    return checks().checkLog();
+  }
+
+  @Override
+  public List<Column> columns(Table table, CaptureSettings settings) {
+    return MariaDbTypes.columns(sql, table, settings);
+  }
+
+  @Override
+  public List<String> partitions(Table table) {
+    return sql
+        .rows(
+            "SELECT md5(partition_name) FROM information_schema.partitions WHERE table_schema = ? AND table_name = ? AND partition_name IS NOT NULL",
+            table.schema(),
+            table.name())
+        .stream()
+        .map(row -> row.text(0))
+        .toList();
+  }
+
+  @Override
+  public void scan(Table table, List<String> expressions, RowHandler handler) throws IOException {
+    sql.rows("SET time_zone = '+00:00', sql_mode = '', sql_select_limit = 18446744073709551615");
+    sql.rows("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+    sql.scan(
+        "SELECT "
+            + (expressions.isEmpty() ? "1" : String.join(", ", expressions))
+            + " FROM "
+            + table.quoted(QUOTE),
+        handler);
+  }
+
+  @Override
+  public void awaitVisibleCommits() throws IOException, InterruptedException {
+    List<Sql.Row> prepared = sql.rows("XA RECOVER");
+    if (!Poll.until(XA_TIMEOUT, () -> Collections.disjoint(prepared, sql.rows("XA RECOVER")))) {
+      throw CommandFailure.failed(
+          "an XA transaction stays prepared: its rows are published, but not yet in the tables",
+          "see XA RECOVER, and commit it or roll it back");
     }
   }
 
-  /// Unlike `information_schema`, SHOW GRANTS includes the active role.
-  private void checkPrivileges(List<Finding> findings) {
-    Set<String> granted = new HashSet<>();
-    for (Sql.Row row : sql.rows("SHOW GRANTS")) {
-      int end = row.text(0).indexOf(" ON *.* TO ");
-      if (end > 0) {
-        granted.addAll(List.of(row.text(0).substring("GRANT ".length(), end).split(", ")));
-      }
-    }
-    String missing =
-        PRIVILEGES.stream()
-            .filter(each -> !granted.contains(each))
-            .collect(Collectors.joining(", "));
-    if (!missing.isEmpty() && !granted.contains("ALL PRIVILEGES")) {
-      findings.add(
-          Finding.error(
-              "permissions",
-              account() + " lacks " + missing,
-              "GRANT " + missing + " ON *.* TO " + account() + ";"));
-    }
+  @Override
+  public Predicate<JsonNode> logEnd() {
+    return new BinlogEnd(sql);
+  }
+
+  @Override
+  public String position(JsonNode offset) {
+    return BinlogEnd.position(offset);
   }
 
   @Override
@@ -146,13 +124,17 @@ record MariaDb(Sql sql, String database) implements Database {
         "precise",
         "schema.history.internal.kafka.topic",
         capture.name() + ".schema-history",
+        // Any table of the server may have a definition that Debezium cannot parse. If a captured
+        // one does, its next row with other columns fails the task.
+        "schema.history.internal.skip.unparseable.ddl",
+        "true",
         "schema.history.internal.store.only.captured.databases.ddl",
         "true");
   }
 
   @Override
   public Lag lag(Map<String, String> config, JsonNode offset) {
-    Optional<Finding> excluded = checkFilter().filter(Finding::isError);
+    Optional<Finding> excluded = checks().checkFilter().filter(Finding::isError);
     if (!database.isEmpty() && excluded.isPresent()) {
       return Lag.unknown(excluded.get().text());
     }
@@ -164,10 +146,19 @@ record MariaDb(Sql sql, String database) implements Database {
         sql.rows("SHOW BINARY LOGS").stream().dropWhile(log -> !log.text(0).equals(file)).toList();
     if (unread.isEmpty()) {
       return Lag.unknown(
-          "the binary log " + file + " was purged: run cdc remove --drop-offsets, then cdc add");
+          "the binary log "
+              + file
+              + " was purged: "
+              + CaptureKeys.repair(config.getOrDefault("name", "NAME")));
+    }
+    if (offset.path("pos").asLong() > unread.getFirst().number(1)) {
+      return Lag.unknown(
+          "the database was restored to an earlier state: "
+              + CaptureKeys.repair(config.getOrDefault("name", "NAME")));
     }
     long behind = unread.stream().mapToLong(log -> log.number(1)).sum() - position(file, offset);
-    if (behind <= 0 || variable("gtid_binlog_pos").equals(offset.path("gtids").asText(null))) {
+    if (behind <= 0
+        || checks().variable("gtid_binlog_pos").equals(offset.path("gtids").asText(null))) {
       return new Lag(0L, 0L, null, null);
     }
     long seconds = offset.path("ts_sec").asLong();
@@ -194,21 +185,6 @@ record MariaDb(Sql sql, String database) implements Database {
         .mapToLong(commit -> commit.number(4))
         .findFirst()
         .orElse(start);
-  }
-
-  private String variable(String name) {
-    return sql.row(
-            "SELECT variable_value FROM information_schema.global_variables WHERE variable_name = ?",
-            name)
-        .text(0);
-  }
-
-  private String account() {
-    String account = sql.row("SELECT current_user()").text(0);
-    int at = account.lastIndexOf('@');
-    return Table.quote(account.substring(0, at), QUOTE)
-        + "@"
-        + Table.quote(account.substring(at + 1), QUOTE);
   }
 
   @Override

@@ -6,8 +6,7 @@ import java.util.Map;
 
 /// Checks the columns that Debezium's outbox event router reads.
 final class OutboxColumns {
-  private static final List<String> REQUIRED =
-      List.of("id", "aggregatetype", "aggregateid", "payload");
+  static final List<String> REQUIRED = List.of("id", "aggregatetype", "aggregateid", "payload");
 
   private OutboxColumns() {}
 

@@ -1,15 +1,20 @@
 package io.millrace.cli.cdc.database;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.cli.cdc.plugin.CaptureKeys;
+import io.millrace.cli.command.CommandFailure;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// PostgreSQL, captured through a publication and a logical replication slot.
 public final class Postgres implements Database {
-  private static final String RECREATE = ": run cdc remove --drop-slot, then cdc add";
+
+  private static final String EMIT_MESSAGE = "SELECT pg_logical_emit_message(true, 'millrace', '')";
 
   private final Sql sql;
 
@@ -48,25 +53,116 @@ public final class Postgres implements Database {
   }
 
   @Override
+  public List<Finding> check(Capture capture, Table table) {
+    return new PostgresPreflight(sql, capture).checkTable(table);
+  }
+
+  @Override
+  public List<Column> columns(Table table, CaptureSettings settings) {
+    return PostgresTypes.columns(sql, table, settings);
+  }
+
+  @Override
+  public List<String> partitions(Table table) {
+    return sql
+        .rows(
+            "SELECT pg_relation_filenode(relid) FROM pg_partition_tree(?::regclass) WHERE isleaf",
+            table.quoted("\""))
+        .stream()
+        .map(row -> row.text(0))
+        .toList();
+  }
+
+  /// Looks for rows that are older than the link to the parent. Without the permission to read
+  /// them, tests whether the partition itself is older.
+  @Override
+  public boolean wasAttachedWithRows(String partition) {
+    return sql
+        .rows(
+            """
+            SELECT c.oid::regclass, has_table_privilege(c.oid, 'SELECT'), i.xmin, NOT i.xmin = t.xmin
+            FROM pg_class c JOIN pg_inherits i ON inhrelid = c.oid JOIN pg_type t ON t.oid = reltype
+            WHERE relfilenode::text = ? AND pg_relation_size(c.oid) > 0
+            """,
+            partition)
+        .stream()
+        .anyMatch(row ->
+            row.flag(1)
+                ? sql.row(
+                        "SELECT bool_or(age(created) >= age(?::text::xid)) FROM (SELECT xmin AS created FROM "
+                            + row.text(0)
+                            + " LIMIT 10000) sample",
+                        row.text(2))
+                    .flag(0)
+                : row.flag(3));
+  }
+
+  @Override
+  public void scan(Table table, List<String> expressions, RowHandler handler) throws IOException {
+    // A policy then fails the query, instead of hiding rows whose keys would be deleted.
+    sql.rows("SET row_security = off; SET extra_float_digits = 3");
+    String only = partitions(table).isEmpty() ? "ONLY " : "";
+    sql.scan(
+        "SELECT "
+            + String.join(", ", expressions)
+            + " FROM "
+            + only
+            + table.quoted("\"")
+            + " captured",
+        handler);
+  }
+
+  /// This commit waits for synchronous standbys, behind all earlier ones.
+  @Override
+  public void awaitVisibleCommits() {
+    sql.rows(EMIT_MESSAGE);
+  }
+
+  @Override
+  public Predicate<JsonNode> logEnd() {
+    long end = sql.row(EMIT_MESSAGE + " - '0/0'").number(0);
+    return offset -> offset.path("lsn_commit").asLong() >= end;
+  }
+
+  @Override
+  public String position(JsonNode offset) {
+    return offset.path("lsn").asText();
+  }
+
+  @Override
   public Map<String, String> connectorProperties(Capture capture) {
     return Map.of(
-        "plugin.name", "pgoutput",
-        "slot.name", Capture.slot(capture.name()),
-        "publication.name", Capture.slot(capture.name()),
-        "publication.autocreate.mode", "disabled",
+        "plugin.name",
+        "pgoutput",
+        "slot.name",
+        Capture.slot(capture.name()),
+        "publication.name",
+        Capture.slot(capture.name()),
+        "publication.autocreate.mode",
+        "disabled",
         // While the captured tables are idle, only these messages let the slot release WAL.
-        "heartbeat.action.query", "SELECT pg_logical_emit_message(true, 'millrace', '')",
-        "message.prefix.exclude.list", ".*");
+        "heartbeat.action.query",
+        EMIT_MESSAGE,
+        "message.prefix.exclude.list",
+        ".*");
   }
 
   @Override
   public Runnable prepare(Capture capture) {
-    String publication = Capture.slot(capture.name());
+    String publication = capture.publication();
     if (!sql.rows("SELECT 1 FROM pg_publication WHERE pubname = ?", publication).isEmpty()) {
+      for (Table table : capture.tables()) {
+        String add =
+            "ALTER PUBLICATION " + publication + " ADD TABLE ONLY " + table.quoted("\"") + ";";
+        if (!published(publication).contains(table.toString()) && !sql.isPermitted(add)) {
+          throw CommandFailure.failed(
+              publication + " does not publish " + table, "its owner can run: " + add);
+        }
+      }
       return () -> {};
     }
     sql.rows(PostgresPreflight.createPublication(capture));
-    return () -> dropPublication(capture.name());
+    return () -> sql.isPermitted("DROP PUBLICATION " + publication);
   }
 
   @Override
@@ -75,7 +171,8 @@ public final class Postgres implements Database {
         sql.rows(
             """
             SELECT active, wal_status, pg_current_wal_lsn() - confirmed_flush_lsn,
-              pg_current_wal_lsn() - restart_lsn, (extract(epoch FROM now()) * 1000)::bigint
+              pg_current_wal_lsn() - restart_lsn, (extract(epoch FROM now()) * 1000)::bigint,
+              pg_current_wal_insert_lsn() - '0/0'
             FROM pg_replication_slots WHERE slot_name = ?
             """,
             slot(config));
@@ -83,11 +180,17 @@ public final class Postgres implements Database {
       return Lag.unknown(
           offset.isEmpty()
               ? null
-              : "the slot " + slot(config) + " of the stored offsets does not exist" + RECREATE);
+              : "the slot "
+                  + slot(config)
+                  + " of the stored offsets does not exist"
+                  + repair(config));
     }
     Sql.Row slot = slots.getFirst();
     if (slot.text(1).equals("lost")) {
-      return Lag.unknown("the slot has lost required WAL" + RECREATE);
+      return Lag.unknown("the slot has lost required WAL" + repair(config));
+    }
+    if (offset.path("lsn").asLong() > slot.number(5)) {
+      return Lag.unknown("the database was restored to an earlier state" + repair(config));
     }
     return new Lag(
         offset.has("ts_usec")
@@ -107,14 +210,7 @@ public final class Postgres implements Database {
     if (publication == null) {
       return null;
     }
-    List<String> published =
-        sql
-            .rows(
-                "SELECT schemaname || '.' || tablename FROM pg_publication_tables WHERE pubname = ?",
-                publication)
-            .stream()
-            .map(row -> row.text(0))
-            .toList();
+    List<String> published = published(publication);
     List<String> missing =
         Stream.of(config.getOrDefault(Table.INCLUDE_LIST, "").split(","))
             .flatMap(pattern -> Table.literal(pattern).stream())
@@ -122,7 +218,24 @@ public final class Postgres implements Database {
             .toList();
     return missing.isEmpty()
         ? null
-        : publication + " no longer publishes " + String.join(", ", missing) + RECREATE;
+        : publication
+            + " no longer publishes "
+            + String.join(", ", missing)
+            + ": if the table exists, run cdc snapshot on it";
+  }
+
+  private List<String> published(String publication) {
+    return sql
+        .rows(
+            "SELECT schemaname || '.' || tablename FROM pg_publication_tables WHERE pubname = ?",
+            publication)
+        .stream()
+        .map(row -> row.text(0))
+        .toList();
+  }
+
+  private static String repair(Map<String, String> config) {
+    return ": " + CaptureKeys.repair(config.getOrDefault("name", "NAME"));
   }
 
   /// @return false while the slot is in use

@@ -1,5 +1,6 @@
 package io.millrace.cli.cdc.database;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -8,7 +9,7 @@ import java.util.stream.Stream;
 /// @param oid of `table`
 record PostgresOmissions(Sql sql, Capture capture, Table table, String oid) {
   List<Finding> find() {
-    return Stream.of(childTables(), generatedColumns(), toastedValues(), publicationFilters())
+    return Stream.of(childTables(), tableKinds(), columns(), toastedValues(), publicationFilters())
         .flatMap(findings -> findings)
         .toList();
   }
@@ -30,15 +31,63 @@ record PostgresOmissions(Sql sql, Capture capture, Table table, String oid) {
                 "-- Add the child table to --tables."));
   }
 
-  private Stream<Finding> generatedColumns() {
+  /// The allow-list has ordinary heap tables.
+  private Stream<Finding> tableKinds() {
     return names(
-            "SELECT attname FROM pg_attribute WHERE attrelid = ?::oid AND attgenerated <> '' AND NOT attisdropped",
+            """
+            SELECT CASE relkind
+              WHEN 'p' THEN 'is partitioned: attaching, detaching, dropping or truncating a partition produces no events'
+              ELSE 'has the untested access method ' || amname END
+            FROM pg_class c LEFT JOIN pg_am a ON a.oid = relam WHERE c.oid = ?::oid AND (relkind = 'p' OR amname <> 'heap')
+            """,
             oid)
-        .map(column ->
+        .filter(_ -> !capture.outbox())
+        .map(text -> Finding.warning("table_kind", table + " " + text, Finding.VERIFY));
+  }
+
+  private Stream<Finding> columns() {
+    List<String> generated =
+        names(
+                "SELECT attname FROM pg_attribute WHERE attrelid = ?::oid AND attgenerated <> '' AND NOT attisdropped",
+                oid)
+            .toList();
+    List<Column> columns = PostgresTypes.columns(sql, table, capture.settings());
+    List<Finding> findings =
+        new ArrayList<>(
+            capture.checkTypes(
+                table,
+                columns.stream().filter(column -> !generated.contains(column.name())).toList()));
+    for (Column column : columns) {
+      if (!capture.settings().includes(table, column)) {
+        continue;
+      }
+      if (generated.contains(column.name())) {
+        findings.add(
             Finding.warning(
                 "generated_column",
-                "only the snapshot of " + table + " has the generated column " + column,
+                "only the snapshot of " + table + " has the generated column " + column.name(),
                 "-- Compute it in the consumer, or fill an ordinary column with a trigger."));
+      } else if (column.reader() != null && column.reader().array() && hasNestedArrays(column)) {
+        findings.add(
+            Finding.warning(
+                "column_type",
+                table
+                    + "."
+                    + column.name()
+                    + " has arrays with several dimensions, which records cannot represent",
+                "-- Store them as jsonb."));
+      }
+    }
+    return findings.stream();
+  }
+
+  /// PostgreSQL does not enforce the declared dimensions, so this samples the rows.
+  private boolean hasNestedArrays(Column column) {
+    String values =
+        "SELECT " + Table.quote(column.name(), "\"") + " AS a FROM " + table.quoted("\"");
+    return sql.isPermitted(values + " LIMIT 0")
+        && sql.row("SELECT bool_or(array_ndims(a) > 1) FROM (" + values + " LIMIT 10000) sample")
+            .flag(0);
   }
 
   /// Nearly every table can have such values, so only those that have had one are reported.
@@ -73,7 +122,7 @@ record PostgresOmissions(Sql sql, Capture capture, Table table, String oid) {
               AND coalesce(to_jsonb(r) ->> 'prqual', to_jsonb(r) ->> 'prattrs') IS NOT NULL
             """,
             oid,
-            Capture.slot(capture.name()))
+            capture.publication())
         .map(publication ->
             Finding.warning(
                 "publication",

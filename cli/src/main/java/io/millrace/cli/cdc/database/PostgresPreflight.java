@@ -21,13 +21,13 @@ final class PostgresPreflight {
   PostgresPreflight(Sql sql, Capture capture) {
     this.sql = sql;
     this.capture = capture;
-    this.slot = Capture.slot(capture.name());
+    this.slot = capture.slot();
     this.user = sql.row("SELECT quote_ident(current_user)").text(0);
   }
 
   static String createPublication(Capture capture) {
     return "CREATE PUBLICATION "
-        + Capture.slot(capture.name())
+        + capture.publication()
         + " FOR TABLE "
         + capture.tables().stream()
             .map(table -> "ONLY " + table.quoted(QUOTE))
@@ -46,15 +46,19 @@ final class PostgresPreflight {
     }
     checkServer();
     checkSlot();
-    for (Table table : capture.tables()) {
-      table.checkName(QUOTE).ifPresent(findings::add);
-      checkAccess(table);
-      String oid = sql.row("SELECT c.oid" + BY_NAME, table.schema(), table.name()).text(0);
-      checkIdentity(oid);
-      findings.addAll(new PostgresOmissions(sql, capture, table, oid).find());
-    }
+    capture.tables().forEach(this::checkTable);
     checkPublication();
     return findings.stream().distinct().toList();
+  }
+
+  /// @return all findings so far
+  List<Finding> checkTable(Table table) {
+    table.checkName(QUOTE).ifPresent(findings::add);
+    checkAccess(table);
+    String oid = sql.row("SELECT c.oid" + BY_NAME, table.schema(), table.name()).text(0);
+    checkIdentity(oid);
+    findings.addAll(new PostgresOmissions(sql, capture, table, oid).find());
+    return findings;
   }
 
   private void checkServer() {
@@ -191,10 +195,11 @@ final class PostgresPreflight {
   }
 
   private void checkPublication() {
+    String publication = capture.publication();
     List<Sql.Row> existing =
         sql.rows(
-            "SELECT pubinsert AND pubupdate AND pubdelete, pubviaroot FROM pg_publication WHERE pubname = ?",
-            slot);
+            "SELECT pubinsert AND pubupdate AND pubdelete, pubviaroot, pg_has_role(pubowner, 'USAGE') FROM pg_publication WHERE pubname = ?",
+            publication);
     if (existing.isEmpty()) {
       boolean mayCreate =
           sql.row("SELECT has_database_privilege(current_database(), 'CREATE')").flag(0)
@@ -203,29 +208,33 @@ final class PostgresPreflight {
       require(
           mayCreate,
           "publication",
-          "the publication " + slot + " does not exist, and " + user + " may not create it",
+          "the publication " + publication + " does not exist, and " + user + " may not create it",
           createPublication(capture));
       return;
     }
-    String alter = "ALTER PUBLICATION " + slot;
+    String alter = "ALTER PUBLICATION " + publication;
     require(
         existing.getFirst().flag(0),
         "publication",
-        slot + " omits some types of changes",
+        publication + " omits some types of changes",
         alter + " SET (publish = 'insert, update, delete, truncate');");
     for (Table table : capture.tables()) {
       boolean published =
           !sql.rows(
                   "SELECT 1 FROM pg_publication_tables WHERE pubname = ? AND schemaname = ? AND tablename = ?",
-                  slot,
+                  publication,
                   table.schema(),
                   table.name())
               .isEmpty();
       boolean needsRoot = !existing.getFirst().flag(1) && holds("relkind = 'p'", table);
+      boolean mayAdd =
+          !needsRoot
+              && existing.getFirst().flag(2)
+              && holds("pg_has_role(relowner, 'USAGE')", table);
       require(
-          published,
+          published || mayAdd,
           "publication",
-          slot + " does not publish " + table,
+          publication + " does not publish " + table,
           alter
               + (needsRoot
                   ? " SET (publish_via_partition_root = true);"

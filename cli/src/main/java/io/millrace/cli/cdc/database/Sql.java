@@ -2,6 +2,7 @@ package io.millrace.cli.cdc.database;
 
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -9,6 +10,7 @@ import java.sql.Driver;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +21,13 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /// A JDBC connection that returns rows as text, and reports failures as [CommandFailure]s.
 final class Sql implements AutoCloseable {
+  private static final int FETCH_CHARS = 4 << 20;
+  private static final int MAX_FETCH_ROWS = 500;
+
   private final DatabaseUrl url;
   private final Connection connection;
 
@@ -96,6 +102,33 @@ final class Sql implements AutoCloseable {
         rows.add(new Row(columns));
       }
       return rows;
+    } catch (SQLException e) {
+      throw new CommandFailure(ExitCode.FAILED, url + ": " + e.getMessage(), "", e);
+    }
+  }
+
+  /// Streams the rows of a query, in a transaction of its own.
+  void scan(String query, Database.RowHandler handler) throws IOException {
+    try (Statement statement = connection.createStatement()) {
+      // PostgreSQL's driver uses a cursor only within a transaction.
+      connection.setAutoCommit(false);
+      statement.setFetchSize(1);
+      ResultSet result = statement.executeQuery(query);
+      int width = result.getMetaData().getColumnCount();
+      long widestChars = 1;
+      while (result.next()) {
+        List<@Nullable String> row = new ArrayList<>(width);
+        long chars = 0;
+        for (int i = 1; i <= width; i++) {
+          String value = result.getString(i);
+          row.add(value);
+          chars += value == null ? 0 : value.length();
+        }
+        widestChars = Math.max(widestChars, chars);
+        result.setFetchSize(Math.clamp(FETCH_CHARS / widestChars, 1, MAX_FETCH_ROWS));
+        handler.accept(row);
+      }
+      connection.setAutoCommit(true);
     } catch (SQLException e) {
       throw new CommandFailure(ExitCode.FAILED, url + ": " + e.getMessage(), "", e);
     }

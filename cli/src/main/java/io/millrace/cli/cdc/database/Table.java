@@ -25,7 +25,7 @@ public record Table(String schema, String name, long estimatedRows) {
     return mark + identifier.replace(mark, mark + mark) + mark;
   }
 
-  String quoted(String mark) {
+  public String quoted(String mark) {
     return quote(schema, mark) + "." + quote(name, mark);
   }
 
@@ -48,7 +48,7 @@ public record Table(String schema, String name, long estimatedRows) {
   }
 
   /// Debezium ignores case by default, splits its lists at commas, and trims the entries.
-  static String pattern(String literal) {
+  public static String pattern(String literal) {
     return MATCH_CASE
         + Pattern.compile("\\W")
             .matcher(literal)
@@ -60,7 +60,7 @@ public record Table(String schema, String name, long estimatedRows) {
   }
 
   /// The inverse of [#pattern]. Empty for a regular expression that a user has written.
-  static Optional<String> literal(String pattern) {
+  public static Optional<String> literal(String pattern) {
     String literal =
         ESCAPE
             .matcher(pattern.replace(MATCH_CASE, "").replace("\\.", "."))

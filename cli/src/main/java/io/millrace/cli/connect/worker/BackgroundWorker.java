@@ -60,7 +60,7 @@ public final class BackgroundWorker {
       console.note(
           "Started a Connect worker in the background, pid "
               + worker.pid()
-              + ". Stop it with: millrace connect stop --dir "
+              + ". It ends at a reboot, unlike systemd/millrace-connect.service. Stop it with: millrace connect stop --dir "
               + ShellWords.word(directory.path().toString()));
     } finally {
       Files.deleteIfExists(clientFile);

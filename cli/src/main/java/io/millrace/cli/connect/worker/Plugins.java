@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.utils.Utils;
 
 /// A worker's `plugin.path`.
 ///
@@ -50,6 +51,8 @@ public record Plugins(Path path, boolean haveManifests, List<Path> classPath) {
       for (Path entry : entries) {
         if (Files.isSymbolicLink(entry)) {
           Files.delete(entry);
+        } else if (entry.getFileName().toString().startsWith(CapturePlugin.DIRECTORY_PREFIX)) {
+          Utils.delete(entry.toFile());
         } else {
           haveManifests = false;
         }
@@ -60,7 +63,11 @@ public record Plugins(Path path, boolean haveManifests, List<Path> classPath) {
       Path target = locate(console, plugins.get(i));
       if (Jars.isCoordinates(plugins.get(i)) && isRestExtension(new Jars(target))) {
         classPath.addAll(new Jars(target).files());
-      } else {
+      } else if (!CapturePlugin.install(
+          target,
+          DEBEZIUM_VERSION,
+          path.resolve(CapturePlugin.DIRECTORY_PREFIX + i),
+          directory.kafkaProperties())) {
         Files.createSymbolicLink(path.resolve(i + "-" + target.getFileName()), target);
       }
     }

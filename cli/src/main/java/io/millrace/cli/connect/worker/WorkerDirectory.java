@@ -24,7 +24,7 @@ import java.util.Optional;
 /// worker.lock    locked while the worker runs
 /// worker.json    its pid and URL, once it is ready
 /// worker.log     the output of a background worker
-/// plugins/       one link per plug-in
+/// plugins/       one link per plug-in; see also CapturePlugin
 /// secrets/       see SecretStore
 /// ```
 public record WorkerDirectory(Path path) {

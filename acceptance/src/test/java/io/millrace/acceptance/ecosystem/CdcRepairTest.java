@@ -1,0 +1,235 @@
+package io.millrace.acceptance.ecosystem;
+
+import static io.millrace.acceptance.ecosystem.CaptureSite.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Each way in which a topic can differ from its table is reported, and the named repair works.
+@OnlyMillrace
+class CdcRepairTest {
+  private static final CaptureSite SITE = new CaptureSite();
+  private static DatabaseServer postgres;
+  private static DatabaseServer mariaDb;
+
+  @BeforeAll
+  static void start() throws IOException {
+    SITE.cluster.start();
+    postgres = CaptureSite.postgres();
+    mariaDb = CaptureSite.mariaDb();
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    try (var _ = postgres;
+        var _ = mariaDb) {
+      SITE.close();
+    }
+  }
+
+  @Test
+  void reportsAndRepairsSchemaChangesWhileRowsChange() throws IOException {
+    sql(
+        postgres,
+        """
+        CREATE SCHEMA s;
+        CREATE TABLE s.parts (id int PRIMARY KEY, n int, grid int[]) PARTITION BY RANGE (id);
+        CREATE TABLE low PARTITION OF s.parts FOR VALUES FROM (0) TO (10);
+        CREATE TABLE hot PARTITION OF s.parts FOR VALUES FROM (100) TO (9000);
+        CREATE TABLE late (LIKE s.parts);
+        INSERT INTO s.parts SELECT generate_series(100, 3000), 0 UNION VALUES (1, 0);
+        INSERT INTO late SELECT generate_series(10, 59);
+        """);
+    assertThat(SITE.add(postgres, "parts", "--tables s.* --partitions 3"))
+        .contains("is partitioned", "rebuild each table for 7");
+    try (var _ =
+        postgres
+            .client(
+                """
+                WITH gone AS (DELETE FROM hot WHERE random() < 0.002)
+                INSERT INTO hot SELECT 100 + random() * 2900, 0 ON CONFLICT (id) DO UPDATE SET n = hot.n + 1 \\watch 0.1
+                """)
+            .start()) {
+      SITE.succeed("cdc verify parts");
+      sql(
+          postgres,
+          "CREATE TABLE next PARTITION OF s.parts FOR VALUES FROM (60) TO (70); INSERT INTO s.parts VALUES (60)");
+      SITE.succeed("cdc status parts");
+      sql(postgres, "ALTER TABLE s.parts ATTACH PARTITION late FOR VALUES FROM (10) TO (60)");
+      assertThat(SITE.fail("cdc status parts")).contains("a partition was attached");
+      sql(
+          postgres,
+          """
+          DROP TABLE low;
+          UPDATE next SET grid = '{{1,2},{3,4}}';
+          CREATE TABLE s."New, One" (id uuid PRIMARY KEY);
+          INSERT INTO s."New, One" SELECT gen_random_uuid() FROM generate_series(1, 1500);
+          """);
+      assertThat(SITE.fail("cdc status parts"))
+          .contains("several dimensions", "dropped", "was created later");
+      assertThat(SITE.fail("cdc verify parts"))
+          .contains(
+              "50 missing, 1 extra, 1 different",
+              "missing    {\"id\":10}",
+              "extra      {\"id\":1}",
+              "{\"id\":60}  grid");
+      sql(postgres, "UPDATE next SET grid = NULL");
+      assertThat(SITE.succeed("cdc snapshot s.* --add --name parts"))
+          .contains("1500 rows compared  matches");
+    }
+    SITE.succeed("cdc status parts");
+    sql(postgres, "ALTER TABLE s.parts RENAME TO renamed");
+    SITE.awaitHealth("no longer published");
+    SITE.succeed("cdc remove parts --drop-slot");
+  }
+
+  @Test
+  void truncateReachesAllPartitionsAndAddedTablesGetASnapshot() throws IOException {
+    sql(
+        postgres,
+        """
+        CREATE TABLE a (id int PRIMARY KEY, at timestamp(3) DEFAULT '2020-01-02 03:04:05.678');
+        CREATE TABLE b (LIKE a INCLUDING ALL);
+        INSERT INTO b VALUES (1);
+        """);
+    String options =
+        " --partitions 3 --keep-forever --set topic.creation.default.cleanup.policy=compact,delete";
+    assertThat(SITE.add(postgres, "cut", "--tables a --iso-timestamps" + options))
+        .contains("at any time");
+    SITE.succeed("cdc verify cut");
+    sql(
+        postgres,
+        "BEGIN; INSERT INTO a SELECT generate_series(1, 30); TRUNCATE a; INSERT INTO a VALUES (7); COMMIT");
+    SITE.succeed("cdc verify cut");
+    assertThat(SITE.records("cut.public.a"))
+        .filteredOn(record -> record.value().contains("\"op\":\"t\""))
+        .map(ConsumerRecord::partition)
+        .containsExactlyInAnyOrder(0, 1, 2);
+
+    SITE.succeed("cdc remove cut --keep-slot");
+    Await.untilTrue(
+        "the slot is free",
+        () ->
+            postgres
+                .sql("SELECT active FROM pg_replication_slots WHERE slot_name = 'millrace_cut'")
+                .equals("f"));
+    SITE.add(postgres, "cut", "--tables a,b --resume" + options);
+    SITE.succeed("cdc verify cut");
+    assertThat(SITE.records("cut.public.b").getFirst().value()).contains("2020-01-02T03:04:05.678");
+    SITE.succeed("cdc remove cut --drop-slot");
+  }
+
+  @Test
+  void findsAndRepairsChangesThatTheBinaryLogMisreports() throws IOException {
+    sql(
+        mariaDb,
+        """
+        CREATE TABLE parent (id bigint unsigned PRIMARY KEY);
+        CREATE TABLE child (id uuid PRIMARY KEY, parent bigint unsigned, FOREIGN KEY (parent) REFERENCES parent (id) ON DELETE CASCADE);
+        CREATE TABLE heap (n int);
+        INSERT INTO parent VALUES (1), (42);
+        INSERT INTO child SELECT uuid(), 42 FROM seq_1_to_1500;
+        INSERT INTO heap VALUES (1), (1), (2);
+        """);
+    assertThat(SITE.add(mariaDb, "my", "--tables parent,child,heap")).contains("ON DELETE CASCADE");
+    SITE.awaitOutput("cdc status my", "streaming");
+    sql(
+        mariaDb,
+        """
+        CREATE TABLE visitors (address inet6);
+        INSERT INTO visitors VALUES ('::1');
+        INSERT INTO child VALUES ('123e4567-e89b-42d3-a456-426614174000', 1);
+        DELETE FROM parent WHERE id = 1;
+        XA START 'x'; INSERT INTO parent VALUES (43); XA END 'x'; XA PREPARE 'x'; XA ROLLBACK 'x';
+        UPDATE heap SET n = 3 LIMIT 1;
+        """);
+    assertThat(SITE.fail("cdc verify my"))
+        .contains(
+            "extra      {\"id\":43}",
+            "extra      {\"id\":\"123e4567-e89b-42d3-a456-426614174000\"}",
+            "3 rows compared  matches");
+    assertThat(SITE.succeed("cdc status my")).contains("XA transactions");
+    SITE.succeed("cdc snapshot parent child --name my");
+
+    // Idle after DDL, then restarted.
+    sql(mariaDb, "ALTER TABLE parent ADD note text");
+    SITE.succeed("cdc verify my");
+    mariaDb.restart(CaptureSite.BINLOG);
+    sql(mariaDb, "INSERT INTO parent VALUES (44, 'x')");
+    SITE.succeed("cdc verify my");
+    SITE.succeed("cdc remove my --drop-offsets");
+  }
+
+  @Test
+  void postgresSurvivesACrashButStopsAfterARestore() throws IOException {
+    assertStopsAfterRestore(postgres, "pgback", CaptureSite.LOGICAL);
+  }
+
+  @Test
+  void mariaDbSurvivesARestartButStopsAfterARestore() throws IOException {
+    assertStopsAfterRestore(mariaDb, "myback", CaptureSite.BINLOG);
+  }
+
+  private static void assertStopsAfterRestore(
+      DatabaseServer database, String name, String[] options) throws IOException {
+    sql(database, "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
+    SITE.add(database, name, "--tables t");
+    SITE.succeed("cdc verify " + name);
+    database.stopAndCopy("data", "backup");
+    SITE.awaitHealth(name + " is stalled");
+    database.restart(options);
+    sql(database, "INSERT INTO t VALUES (2)");
+    SITE.succeed("cdc verify " + name);
+
+    // The restored server writes past the connector's offset before the connector sees it.
+    SITE.succeed("connect pause " + name);
+    database.stopAndCopy("backup", "data");
+    database.restart(options);
+    sql(
+        database,
+        IntStream.range(3, 900)
+            .mapToObj(id -> "INSERT INTO t VALUES (" + id + ");")
+            .collect(Collectors.joining()));
+    SITE.run("connect resume " + name);
+    SITE.awaitOutput("connect status " + name, "restored to an earlier state");
+    assertThat(SITE.fail("cdc status " + name)).contains("cdc remove " + name + " --drop-slot");
+
+    SITE.succeed("cdc remove " + name + " --drop-slot");
+    SITE.add(database, name, "--tables t");
+    assertThat(SITE.run("cdc snapshot --deletes-only --name " + name).expectSuccess().err())
+        .contains(".t: 1");
+    SITE.succeed("cdc remove " + name + " --drop-slot");
+  }
+
+  @Test
+  @Tag("long")
+  void stopsAtAPromotedStandby() throws IOException {
+    for (DatabaseServer database : List.of(postgres, mariaDb)) {
+      String name = "standby" + database.port;
+      sql(database, "CREATE TABLE p (id int PRIMARY KEY)");
+      SITE.add(database, name, "--tables p");
+      SITE.succeed("cdc verify " + name);
+      if (database.isPostgres()) {
+        database.sql(
+            "COPY (SELECT) TO '" + database.sql("SHOW data_directory") + "/standby.signal'");
+        database.restart(CaptureSite.LOGICAL);
+        database.sql("SELECT pg_promote()");
+      } else {
+        database.restart("--log-bin=binlog", "--binlog-format=ROW", "--server-id=2");
+      }
+      SITE.awaitOutput("cdc status " + name, "replaced or promoted");
+      SITE.succeed("cdc remove " + name + " --drop-slot");
+    }
+    mariaDb.restart(CaptureSite.BINLOG);
+  }
+}

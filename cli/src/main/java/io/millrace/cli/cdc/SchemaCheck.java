@@ -1,0 +1,58 @@
+package io.millrace.cli.cdc;
+
+import io.millrace.cli.cdc.database.Capture;
+import io.millrace.cli.cdc.database.Database;
+import io.millrace.cli.cdc.database.Finding;
+import io.millrace.cli.cdc.database.Table;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Repeats the preflight for an existing capture.
+///
+/// @param problems errors, and changes since the last snapshot, each with its repair
+record SchemaCheck(List<Finding> findings, List<String> problems) {
+  /// The connector property with patterns for the schemas that were selected as `SCHEMA.*`.
+  static final String WHOLE_SCHEMAS = "millrace.schemas";
+
+  static final SchemaCheck NONE = new SchemaCheck(List.of(), List.of());
+
+  static SchemaCheck run(Database database, Capture capture) throws IOException {
+    List<Finding> findings = new ArrayList<>(database.checkLog());
+    List<String> problems = new ArrayList<>();
+    capture
+        .missingTables()
+        .forEach(table -> problems.add("the captured table " + table + " no longer exists"));
+    for (Table table : capture.tables()) {
+      List<Finding> ofTable = database.check(capture, table);
+      findings.addAll(ofTable);
+      Baseline.load(capture, table)
+          .map(baseline -> baseline.changes(database, capture, table, ofTable))
+          .filter(changes -> !changes.isEmpty() && ofTable.stream().noneMatch(Finding::isError))
+          .ifPresent(changes ->
+              problems.add(
+                  String.join(", and ", changes)
+                      + ": run "
+                      + CdcSnapshot.commandFor(capture, table)));
+    }
+    findings.stream().filter(Finding::isError).forEach(error -> problems.add(error.text()));
+    List<String> schemas = List.of(capture.settings().get(WHOLE_SCHEMAS).split(","));
+    for (Table table : database.tables()) {
+      if (schemas.contains(Table.pattern(table.schema())) && !capture.settings().includes(table)) {
+        findings.add(
+            Finding.warning(
+                "new_table",
+                table + " was created later, and is not captured",
+                "-- " + CdcSnapshot.commandFor(capture, table) + " --add"));
+      }
+    }
+    if (!capture.settings().hasPlugin()) {
+      findings.add(
+          Finding.warning(
+              "plugin",
+              PluginConfig.MISSING,
+              "-- On a worker of this version, run cdc remove --keep-slot, then cdc add --resume."));
+    }
+    return new SchemaCheck(findings, problems);
+  }
+}
