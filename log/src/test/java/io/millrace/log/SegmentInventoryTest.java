@@ -121,6 +121,16 @@ class SegmentInventoryTest {
     assertThat(on.reports.lacking).isEmpty();
   }
 
+  @Test
+  void retentionToleratesARemovedEmptySegment() throws IOException {
+    on.with("retention.ms", 1).log().roll();
+    delete(12, LogFiles.LOG);
+
+    on.log().applyRetention(StagedWorld.START_MS + 10, 12);
+
+    assertThat(on.log().logStartOffset()).isEqualTo(12);
+  }
+
   private void reindex() throws IOException {
     SegmentReindex reindex = Objects.requireNonNull(on.log().inventory().beginReindex());
     reindex.build();

@@ -252,7 +252,11 @@ public final class Segment {
   /// What retention goes by: the largest timestamp, or when the file was last written.
   public long retentionTimestamp() throws IOException {
     long timestamp = maxTimestamp();
-    return timestamp >= 0 ? timestamp : disk.lastModifiedMs(path(LogFiles.LOG));
+    if (timestamp >= 0) {
+      return timestamp;
+    }
+    // A cleanup of empty files may have removed it.
+    return disk.exists(path(LogFiles.LOG)) ? disk.lastModifiedMs(path(LogFiles.LOG)) : createdMs;
   }
 
   /// Whether appending a batch up to `lastOffset` asks for a new segment first.
