@@ -111,10 +111,11 @@ final class Retention {
   private int beyondAge(int from) throws IOException {
     long bound = log.config.localRetentionMs();
     int count = from;
+    // The age comes last: that of an empty segment needs its file, which may have been removed.
     while (bound >= 0
         && count < log.segments.count()
-        && nowMs - retentionTimestamp(count) > bound
-        && mayGo(count)) {
+        && mayGo(count)
+        && nowMs - retentionTimestamp(count) > bound) {
       count++;
     }
     return count;
