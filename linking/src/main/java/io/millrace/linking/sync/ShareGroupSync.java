@@ -2,6 +2,7 @@ package io.millrace.linking.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
@@ -68,6 +69,10 @@ final class ShareGroupSync {
     Set<String> unauthorized = new TreeSet<>();
     return source
         .shareStartOffsets(unauthorized)
+        .thenCompose(groups ->
+            drained || groups.isEmpty()
+                ? completedFuture(groups)
+                : retainVerified(source.link(), groups))
         .thenCompose(groups -> {
           denied = unauthorized;
           groups.values().removeIf(Map::isEmpty);
@@ -92,6 +97,24 @@ final class ShareGroupSync {
                     groups.entrySet(),
                     group -> copy(source.link(), group.getKey(), group.getValue()));
               });
+        });
+  }
+
+  /// A log that may still be truncated does not bound a start offset: the copy could overtake the
+  /// rewind, and the group would skip records after a failover.
+  private CompletableFuture<Map<String, Map<TopicPartition, Long>>> retainVerified(
+      Link link, Map<String, Map<TopicPartition, Long>> groups) {
+    return host.brokers()
+        .partitions(link)
+        .thenApply(logs -> {
+          groups
+              .values()
+              .forEach(starts ->
+                  starts
+                      .keySet()
+                      .removeIf(id ->
+                          !(logs.get(id) instanceof LinkedPartitionStatus log && log.verified())));
+          return groups;
         });
   }
 

@@ -120,6 +120,8 @@ public final class MirrorGuardScenes {
 
     pair.clusters.heal();
     pair.await(() -> String.valueOf(pair.status(pair.east)).contains("jobs. Stop its consumers"));
+    pair.runSeconds(2);
+    assertThat(east.shareStart("moved")).as("not copied into the diverged tail").isLessThan(2);
     east.shareHeartbeats("jobs", "orders", -1);
 
     pair.awaitEqual(ORDERS);
