@@ -7,6 +7,7 @@ import io.millrace.linking.tail.TailSaver;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionLink;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,10 +43,14 @@ record Truncation(
             return discardLog(start);
           }
           return abortedAcross(Math.max(offset, start))
-              .thenCompose(aborted -> tails.save(partition, log, offset, aborted))
-              .thenCompose(
-                  _ -> tails.rewindGroups(partition, log, Math.max(endAfterCut(offset), start)))
-              .thenCompose(_ -> cutAt(offset));
+              .thenCompose(aborted -> {
+                long end = Math.min(offset, Math.max(start, firstAffectedByCompaction(aborted)));
+                return tails
+                    .save(partition, log, offset, aborted)
+                    .thenCompose(
+                        _ -> tails.rewindGroups(partition, log, Math.max(endAfterCut(end), start)))
+                    .thenCompose(_ -> cutAt(end));
+              });
         });
   }
 
@@ -88,6 +93,15 @@ record Truncation(
             LOG.warn(
                 "{} is copied again, because mirroring was interrupted for longer than delete.retention.ms",
                 partition));
+  }
+
+  /// A transaction that was committed here and aborted at the source may have replaced older
+  /// values, although its records are below the divergence. So a compacted log is truncated before
+  /// them.
+  private long firstAffectedByCompaction(Map<Long, Long> aborted) {
+    return log.config().compact() && !aborted.isEmpty()
+        ? Math.max(log.startOffset(), Collections.min(aborted.values()))
+        : Long.MAX_VALUE;
   }
 
   /// A compacted log that is truncated below its active segment is copied again.

@@ -136,6 +136,22 @@ public final class LinkStorageScenes {
     assertThat(pair.status(pair.east).problems()).isEmpty();
   }
 
+  public static void healingRestoresAValueThatAnUndoneTransactionHadReplaced() {
+    var pair = new LinkPair(1).mirroring(COMPACTED);
+    Runnable commit = new SiteAdmin(pair.clusters, pair.east).beginTransaction("shop", ORDERS, "a");
+    pair.awaitEqual(ORDERS);
+    pair.runSeconds(1);
+    pair.clusters.isolate(pair.east);
+    commit.run();
+    pair.await(() -> pair.east.records(ORDERS).getFirst().offset() == 1);
+    pair.failOver();
+
+    pair.heal();
+
+    pair.await(
+        () -> pair.east.records(ORDERS).stream().map(Record::offset).toList().equals(List.of(0L)));
+  }
+
   public static void aReplicaThatMissedTheHealingAndTheFailbackRestoresItsValues() {
     var pair = new LinkPair(3).mirroring(COMPACTED);
     pair.write(pair.east, "b");
