@@ -116,6 +116,7 @@ final class Clients {
       }
       case TIERED -> {} // Its clients need the store, and join later.
       case QUEUE -> {} // Its clients inspect the nodes, and join later.
+      case MIXED, OPERATOR, BACKGROUND -> {} // The program lists their clients.
       case TRANSACTIONS -> transfers(scenario);
       case HOSTILE -> {
         topics.add(

@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import io.millrace.runtime.World;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.AcknowledgedStays;
@@ -32,32 +33,30 @@ import io.millrace.simulation.cluster.SlowIsNotDead;
 import io.millrace.simulation.cluster.SyncedSurvives;
 import io.millrace.simulation.cluster.WallClocks;
 import io.millrace.simulation.fault.FaultInjector;
+import io.millrace.simulation.program.Program;
 import io.millrace.simulation.queue.QueueWork;
 import io.millrace.simulation.replica.CommittedInRegions;
 import io.millrace.simulation.replica.ReplicaProbe;
-import io.millrace.simulation.rewrite.CoverageMark;
-import io.millrace.simulation.rewrite.CoverageMarks;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
-import io.millrace.simulation.scenario.FaultSchedule;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Workload;
 import io.millrace.simulation.tier.TieredWork;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.image.MetadataImage;
-import org.jspecify.annotations.Nullable;
 
-/// One run: a cluster forms, clients work while faults happen, faults end, everything comes to an
-/// end in bounded virtual time, and what is there is held against what was promised.
+/// One cluster of a [ProgramRun]: its nodes, its faults, and the observers of its replicas and
+/// disks. The first cluster also has the workloads with their own topics.
 ///
-/// Safety is judged all the time, liveness only after the faults. A run is a function of its seed,
-/// its scenario and the code; it must have the class loader to itself while it runs.
-public final class ClusterRun {
+/// Safety is checked all the time, liveness only after the faults.
+final class ClusterRun {
 
   private static final long SECOND = 1_000_000_000L;
 
@@ -77,23 +76,24 @@ public final class ClusterRun {
   private final Scenario scenario;
   private final Timeline timeline;
   private final Agenda agenda;
-  private final SimulatedCluster cluster;
+  private final Program program;
+  final SimulatedCluster cluster;
   private final QuorumOperator quorum;
   private final ElectionOperator elections;
-  private final FaultInjector injector;
-  private final ReplicaProbe probe = new ReplicaProbe();
+  final FaultInjector injector;
+  private final ReplicaProbe probe;
   private final CommittedInRegions regions;
   private final MetadataStalls stalls = new MetadataStalls();
-  private final WallClocks clocks;
+  final WallClocks clocks;
   private final ImagesAgree images = new ImagesAgree();
   private final SlowIsNotDead slow = new SlowIsNotDead();
   private final SyncedSurvives synced = new SyncedSurvives();
   private final DurableEndHolds durable = new DurableEndHolds();
   private final LeaderStory leaders;
-  private final Ledger ledger;
+  final Ledger ledger;
   private final VirtualNode clientMachine;
   private final EveryRequestAnswered answers;
-  private final Clients clients;
+  final Clients clients;
   private final Optional<TieredWork> tiered;
   private final Optional<QueueWork> queue;
   private final MinimumContent content;
@@ -103,24 +103,30 @@ public final class ClusterRun {
   /// Readers may be sent corrupt batches, and have to notice.
   private boolean mayBeCorrupt;
 
-  private ClusterRun(long seed, Scenario scenario) {
-    this.world =
-        VirtualWorld.builder(seed)
-            .loops(scenario.faults().stream().anyMatch(FaultKind::blocksLoop) ? 8 : 2)
-            .build();
-    this.scenario = scenario;
+  ClusterRun(Program program, String name, VirtualWorld world, Agenda agenda, Timeline timeline) {
+    boolean first = name.equals(Topology.ORIGIN);
+    boolean shared = !program.topics().isEmpty();
+    this.program = program;
+    this.world = world;
+    this.scenario =
+        first || program.scenario().hasDefaultTimers()
+            ? program.scenario()
+            : program.scenario().withWorkloads(Set.of());
+    this.probe = new ReplicaProbe(this::mayBeTruncated);
     this.regions = new CommittedInRegions(scenario);
     this.content = new MinimumContent(scenario);
-    this.timeline = new Timeline(world::nanos);
+    this.timeline = timeline;
     this.leaders = new LeaderStory(timeline);
-    this.agenda = new Agenda(world, this::afterEvent);
+    this.agenda = agenda;
+    Map<String, String> settings = shared ? SharedWork.settings(program, name) : settings(scenario);
     this.cluster =
-        new SimulatedCluster(world, scenario, timeline, this::mayFail, settings(scenario));
+        new SimulatedCluster(
+            world, scenario, timeline, this::mayFail, settings, shared ? name : "");
     this.clientMachine = world.node(SimulatedCluster.CLIENTS);
     this.clocks = new WallClocks(clientMachine.clock());
     this.answers = new EveryRequestAnswered(world::nanos, new Reach());
     NobodyStarves quotas = new NobodyStarves(world::nanos);
-    ClientMachine audited = new ClientMachine(clientMachine, answers, quotas);
+    World audited = first ? new ClientMachine(clientMachine, answers, quotas) : clientMachine;
     this.quorum =
         new QuorumOperator(
             audited,
@@ -129,7 +135,10 @@ public final class ClusterRun {
             SimulatedCluster.CONTROLLER_PORT,
             id -> cluster.nodes().get(id - 1).directoryId());
     this.elections = new ElectionOperator(audited, cluster.bootstrap());
-    this.injector = new FaultInjector(world, cluster, quorum, audited, scenario, agenda, timeline);
+    // The start of a shared topic may be deleted, after which a flipped bit there is never
+    // repaired.
+    Scenario bounds = shared ? scenario.withWorkloads(Set.of(Workload.DELETE_RECORDS)) : scenario;
+    this.injector = new FaultInjector(world, cluster, quorum, audited, bounds, agenda, timeline);
     this.ledger =
         new Ledger(
             new DeletionStays(partition -> probe.newestEpoch(cluster.nodes(), partition)),
@@ -157,6 +166,12 @@ public final class ClusterRun {
       settings.putAll(QueueWork.settings(scenario));
     }
     return settings;
+  }
+
+  /// Links and unclean elections remove committed records. The model checks those topics.
+  private boolean mayBeTruncated(String topic) {
+    return (scenario.clusters() > 1 || program.has("elect-leaders"))
+        && program.topicNames().contains(topic);
   }
 
   private boolean mayFail(SimulatedNode node) {
@@ -200,41 +215,8 @@ public final class ClusterRun {
     return injector.isSound(host, sinceNanos);
   }
 
-  /// Runs to the end, or to the first failure, which the report tells.
-  public static RunReport run(long seed, Scenario scenario) {
-    CoverageMarks.begin();
-    ClusterRun run = new ClusterRun(seed, scenario);
-    Throwable failure = null;
-    try {
-      run.run();
-    } catch (AssertionError | RuntimeException e) {
-      failure = e;
-      FailureStory.tell(e, run.ledger.acts(), run.cluster.nodes(), run.timeline);
-    }
-    return run.report(seed, failure);
-  }
-
-  private RunReport report(long seed, @Nullable Throwable failure) {
-    return new RunReport(
-        seed,
-        scenario.toString(),
-        failure,
-        world.trace().hash(),
-        world.trace().entries(),
-        world.nanos(),
-        clients.requests(),
-        ledger.sentRecords(),
-        ledger.acknowledgedRecords(),
-        ledger.readRecords(),
-        injector.done(),
-        scheduledFaults,
-        figures(),
-        CoverageMarks.reached().stream().map(CoverageMark::toString).toList(),
-        timeline.lines());
-  }
-
   /// What was reached, for the sums of an exploration.
-  private Map<String, Long> figures() {
+  Map<String, Long> figures() {
     Map<String, Long> figures = new LinkedHashMap<>();
     figures.put("produce", clients.produceRequests());
     figures.put("fetch", clients.fetchRequests());
@@ -245,19 +227,21 @@ public final class ClusterRun {
     return figures;
   }
 
-  private void run() {
+  void boot() {
     cluster.startAll();
     look();
+  }
+
+  void setUp() {
     within(FORMING_NANOS, cluster::allReady, "the cluster forms");
     clients.setUp();
     within(FORMING_NANOS, clients::isSetUp, "the topic is created");
     tiered.ifPresent(work -> work.begin(this::eventually));
     queue.ifPresent(work -> work.begin(this::eventually));
+  }
+
+  void start(List<Fault> faults, long to) {
     clients.start();
-    long from = world.nanos();
-    long to = from + scenario.seconds() * SECOND;
-    List<Fault> faults =
-        FaultSchedule.draw(world.seed(), from, to, scenario.nodes(), scenario.possibleFaults());
     scheduledFaults = faults.size();
     mayBeCorrupt =
         faults.stream()
@@ -265,10 +249,15 @@ public final class ClusterRun {
                 fault.kind() == FaultKind.BIT_FLIP || fault.kind() == FaultKind.CORRUPT_JOURNAL);
     injector.schedule(faults, to);
     chaos = true;
-    agenda.runUntil(to);
+  }
+
+  void heal() {
     chaos = false;
     injector.heal();
     tiered.ifPresent(TieredWork::heal);
+  }
+
+  void recover() {
     within(
         HEALING_NANOS,
         () -> injector.isSettled() && cluster.isWhole(),
@@ -280,7 +269,9 @@ public final class ClusterRun {
     // Nobody but their coordinator ends the transactions of producers that have vanished.
     within(
         HEALING_NANOS + clocks.apartNanos(), clients::areIdle, "everything sent is acknowledged");
-    audit();
+  }
+
+  void checkContent() {
     content.check(
         clients.produceRequests(),
         clients.fetchRequests(),
@@ -288,7 +279,7 @@ public final class ClusterRun {
         injector.done().values().stream().mapToInt(Integer::intValue).sum());
   }
 
-  private void audit() {
+  void audit() {
     timeline.tell("run", "everything is read back");
     mayBeCorrupt = false;
     ReaderClient auditor = clients.auditor();
@@ -308,17 +299,18 @@ public final class ClusterRun {
     queue.ifPresent(work -> work.audit(this::eventually));
     within(HEALING_NANOS, cluster::isWhole, "the cluster stays whole");
     // Groups are members still: one may have committed just now, and a follower is a fetch behind.
-    until(QUIET_NANOS, () -> LogMatching.endsAreEqual(cluster.nodes()));
-    LogMatching.check(cluster.nodes());
-    LeaderWasInSync.check(cluster.nodes(), elections::hasAskedFor);
+    until(QUIET_NANOS, () -> LogMatching.endsAreEqual(cluster.nodes(), program.topicNames()));
+    LogMatching.check(cluster.nodes(), program.topicNames());
+    LeaderWasInSync.check(
+        cluster.nodes(),
+        (topic, index) -> elections.hasAskedFor(topic, index) || program.has("elect-leaders"));
     CoordinatorTimes.check(cluster.nodes());
     quorum.look();
     within(HEALING_NANOS, quorum::isAsWanted, "every node votes");
-    rest();
   }
 
   /// All clients go, and what they leave behind is looked at.
-  private void rest() {
+  void rest() {
     clientMachine.kill();
     agenda.runUntil(world.nanos() + QUIET_NANOS);
     NothingLeaks leaks = NothingLeaks.since(cluster.nodes());
@@ -331,7 +323,7 @@ public final class ClusterRun {
     leaks.check();
   }
 
-  private void afterEvent() {
+  void afterEvent() {
     if (scenario.spansRegions()) {
       stalls.observe(cluster.nodes(), world.nanos());
     }
@@ -378,7 +370,7 @@ public final class ClusterRun {
         slow.look(cluster.nodes(), world.nanos());
       }
     }
-    agenda.after(PROBE_NANOS, this::look);
+    agenda.after(scenario.hasDefaultTimers() && chaos ? 5 * SECOND : PROBE_NANOS, this::look);
   }
 
   private void within(long nanos, BooleanSupplier condition, String what) {

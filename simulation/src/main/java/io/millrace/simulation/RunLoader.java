@@ -1,10 +1,9 @@
 package io.millrace.simulation;
 
+import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.rewrite.DeterministicLoader;
-import io.millrace.simulation.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -41,7 +40,7 @@ public final class RunLoader {
 
   /// Runs a seed to its end.
   ///
-  /// @param scenario as [Scenario#parse] takes it
+  /// @param scenario as [Programs#of] takes it
   /// @throws IllegalStateException when the run could not even begin
   public RunResult run(long seed, String scenario) {
     return unpack(
@@ -148,12 +147,9 @@ public final class RunLoader {
 
   /// Called in the runs' own loader; gives back what [#unpack] takes.
   public static Object[] inside(long seed, String scenario) {
-    Scenario parsed = Scenario.parse(scenario);
-    RunReport report =
-        parsed.clusters() > 1 ? LinkRun.run(seed, parsed) : ClusterRun.run(seed, parsed);
-    Map<String, Integer> faults = new LinkedHashMap<>();
-    report.faults().forEach((kind, count) -> faults.put(kind.name(), count));
+    RunReport report = ProgramRun.run(Programs.of(seed, scenario));
     List<String> story = new ArrayList<>(report.timeline());
+    report.knownFailures().forEach(known -> story.add("known failure " + known));
     Throwable thrown = report.failure();
     for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
       story.add("by " + cause);
@@ -169,11 +165,13 @@ public final class RunLoader {
       report.events(),
       report.virtualNanos(),
       report.requests(),
-      faults,
+      report.faults(),
       report.scheduledFaults(),
       report.figures(),
       report.coverageMarks(),
-      story
+      story,
+      report.effects(),
+      report.knownFailures()
     };
   }
 
@@ -192,6 +190,8 @@ public final class RunLoader {
         (Integer) parts[7],
         (Map<String, Long>) parts[8],
         (List<String>) parts[9],
-        (List<String>) parts[10]);
+        (List<String>) parts[10],
+        (List<String>) parts[11],
+        (List<String>) parts[12]);
   }
 }

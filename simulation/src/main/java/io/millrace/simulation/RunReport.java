@@ -1,7 +1,6 @@
 package io.millrace.simulation;
 
 import io.millrace.simulation.audit.InvariantBroken;
-import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// @param timeline the story, for people
 public record RunReport(
     long seed,
-    String scenario,
     @Nullable Throwable failure,
     long trace,
     long events,
@@ -31,11 +29,13 @@ public record RunReport(
     long sent,
     long acknowledged,
     long read,
-    Map<FaultKind, Integer> faults,
+    Map<String, Integer> faults,
     int scheduledFaults,
     Map<String, Long> figures,
     List<String> coverageMarks,
-    List<String> timeline) {
+    List<String> timeline,
+    List<String> effects,
+    List<String> knownFailures) {
 
   public int faultCount() {
     return faults.values().stream().mapToInt(Integer::intValue).sum();

@@ -1,5 +1,7 @@
 package io.millrace.simulation;
 
+import io.millrace.simulation.generator.Programs;
+import io.millrace.simulation.program.Program;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -14,6 +16,8 @@ import java.util.Map;
 /// @param figures what else was reached, by name
 /// @param coverageMarks rare situations that it came by
 ///   ([io.millrace.simulation.rewrite.CoverageMark])
+/// @param effects the features, commands and faults that took effect on shared topics
+/// @param knownFailures each as `name: evidence`
 public record RunResult(
     long seed,
     String scenario,
@@ -27,7 +31,71 @@ public record RunResult(
     int scheduledFaults,
     Map<String, Long> figures,
     List<String> coverageMarks,
-    List<String> story) {
+    List<String> story,
+    List<String> effects,
+    List<String> knownFailures) {
+
+  /// A run without shared topics.
+  public RunResult(
+      long seed,
+      String scenario,
+      String failure,
+      String summary,
+      long trace,
+      long events,
+      long virtualNanos,
+      long requests,
+      Map<String, Integer> faults,
+      int scheduledFaults,
+      Map<String, Long> figures,
+      List<String> coverageMarks,
+      List<String> story) {
+    this(
+        seed,
+        scenario,
+        failure,
+        summary,
+        trace,
+        events,
+        virtualNanos,
+        requests,
+        faults,
+        scheduledFaults,
+        figures,
+        coverageMarks,
+        story,
+        List.of(),
+        List.of());
+  }
+
+  /// The same run, failed if it has this known failure.
+  public RunResult failingOn(String name) {
+    return knownFailures.stream()
+        .filter(known -> !failed() && known.startsWith(name + ":"))
+        .findFirst()
+        .map(known ->
+            new RunResult(
+                seed,
+                scenario,
+                known,
+                summary.replace(": passed", ": FAILED: " + known),
+                trace,
+                events,
+                virtualNanos,
+                requests,
+                faults,
+                scheduledFaults,
+                figures,
+                coverageMarks,
+                story,
+                effects,
+                knownFailures))
+        .orElse(this);
+  }
+
+  public Program program() {
+    return Programs.of(seed, scenario);
+  }
 
   /// The kind of failure of a run that came to no report.
   public static final String BROKEN = "Simulator";

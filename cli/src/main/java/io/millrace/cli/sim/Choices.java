@@ -1,5 +1,6 @@
 package io.millrace.cli.sim;
 
+import io.millrace.simulation.model.KnownFailure;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
@@ -17,6 +18,13 @@ final class Choices {
     @Override
     public Iterator<String> iterator() {
       return Words.all(Durability.class).iterator();
+    }
+  }
+
+  static final class KnownFailures implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Words.all(KnownFailure.class).iterator();
     }
   }
 

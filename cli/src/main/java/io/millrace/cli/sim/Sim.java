@@ -53,7 +53,7 @@ public final class Sim implements Callable<Integer> {
     if (Files.isReadable(HUGE_PAGES) && Files.readString(HUGE_PAGES).contains("[madvise]")) {
       flags.add("-XX:+UseTransparentHugePages");
     }
-    if (arguments.stream().anyMatch(each -> each.equals("--seed") || each.startsWith("--seed="))) {
+    if (arguments.stream().anyMatch(each -> each.matches("--(seed|program)(=.*)?"))) {
       flags.add(QUICK_COMPILER);
     }
     for (String name : List.of("millrace.tty", "log.level", "log.config")) {

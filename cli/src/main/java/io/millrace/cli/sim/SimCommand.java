@@ -13,7 +13,15 @@ import io.millrace.simulation.explore.Limits;
 import io.millrace.simulation.explore.ScenarioMatrix;
 import io.millrace.simulation.explore.SeedRunner;
 import io.millrace.simulation.explore.Shrinker;
+import io.millrace.simulation.generator.Programs;
+import io.millrace.simulation.model.KnownFailure;
+import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Words;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,7 +41,7 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Simulate clusters under faults in virtual time, and check their guarantees.",
-      "With --seed: one run with its event trace.",
+      "With --seed or --program: one run with its event trace.",
       "With --seeds, --minutes or --virtual-days: runs on all cores until a limit is" + " reached.",
       "The same seed and options give the same run on every machine."
     },
@@ -45,6 +53,7 @@ import picocli.CommandLine.Option;
 final class SimCommand implements Callable<Integer> {
 
   private static final int MOST_SHRINKING_RUNS = 60;
+  private static final int MAX_PROGRAM_BYTES = 16 << 20;
 
   /// Each run has a heap's share of some hundred megabytes and keeps a core busy.
   private static final int MOST_JOBS = 4 * Runtime.getRuntime().availableProcessors();
@@ -57,6 +66,15 @@ final class SimCommand implements Callable<Integer> {
       paramLabel = "N",
       description = "Replay this seed and print its events.")
   @Nullable Long seed;
+
+  @Option(
+      names = "--program",
+      paramLabel = "FILE",
+      description = "Run this program; with --seed, in another schedule.")
+  @Nullable Path programFile;
+
+  @Option(names = "--print", description = "Print the program instead of running it.")
+  boolean print;
 
   @Option(names = "--seeds", paramLabel = "K", description = "Number of seeds to explore.")
   @Nullable Long seeds;
@@ -99,6 +117,13 @@ final class SimCommand implements Callable<Integer> {
   @Nullable Integer clusters;
 
   @Option(
+      names = "--topology",
+      paramLabel = "T",
+      description =
+          "single, pair, lease, chain or mirrors (explored with the workloads mixed and operator: all).")
+  @Nullable String topology;
+
+  @Option(
       names = "--durability",
       paramLabel = "D",
       completionCandidates = Choices.Durabilities.class,
@@ -134,7 +159,7 @@ final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--without",
       paramLabel = "LIST",
-      description = "Numbers of faults to leave out, as a shrunk run names them.")
+      description = "Ids of steps to leave out, as --print shows them.")
   @Nullable String without;
 
   @Option(names = "--jobs", paramLabel = "N", description = "Runs at a time (default: cores).")
@@ -150,11 +175,24 @@ final class SimCommand implements Callable<Integer> {
   @Option(names = "--no-shrink", description = "Do not shrink failing runs.")
   boolean noShrink;
 
+  @Option(
+      names = "--fail-on",
+      paramLabel = "NAME",
+      completionCandidates = Choices.KnownFailures.class,
+      description = "Treat this known failure as a failure: ${COMPLETION-CANDIDATES}.")
+  @Nullable String failOn;
+
   @Mixin JsonOption json = new JsonOption();
 
   SimCommand(Console console, Supplier<SeedRunner> runners) {
     this.console = console;
-    this.runners = runners;
+    this.runners =
+        () -> {
+          SeedRunner runner = runners.get();
+          return failOn instanceof String known
+              ? (one, source) -> runner.run(one, source).failingOn(known)
+              : runner;
+        };
   }
 
   @Override
@@ -170,13 +208,28 @@ final class SimCommand implements Callable<Integer> {
           "give at most " + MOST_JOBS);
     }
     boolean explores = seeds != null || minutes != null || virtualDays != null;
+    if (failOn != null && !Words.all(KnownFailure.class).contains(failOn)) {
+      throw CommandFailure.usage(
+          "--fail-on " + failOn + " is not a known failure", "see millrace sim --help");
+    }
+    if (programFile instanceof Path file) {
+      if (explores || !scenarioWords().isEmpty()) {
+        throw CommandFailure.usage(
+            "--program defines one whole run", "edit the file instead of adding options");
+      }
+      Program program = read(file);
+      return replay(seed == null ? program.seed() : seed, program.toString());
+    }
+    if (print && seed == null) {
+      throw CommandFailure.usage("--print needs one run", "give --seed N");
+    }
     Long one = seed;
     if (one != null) {
       if (explores) {
         throw CommandFailure.usage(
             "--seed replays one run, and the other options explore many", "give one of the two");
       }
-      return replay(one);
+      return replay(one, scenario().toString());
     }
     if (!explores) {
       throw CommandFailure.usage(
@@ -194,18 +247,47 @@ final class SimCommand implements Callable<Integer> {
     }
   }
 
-  private Scenario scenario() {
+  private static Program read(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_PROGRAM_BYTES);
+      if (in.read() >= 0) {
+        throw new IllegalArgumentException("a program has at most 16 MiB");
+      }
+      return Programs.parse(new String(bytes, StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "cannot read " + file, "check the path and its permissions", e);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          file + ": " + e.getMessage(),
+          "see an example: millrace sim --seed 1 --clusters 2 --print",
+          e);
+    }
+  }
+
+  private List<String> scenarioWords() {
     List<String> words = new ArrayList<>();
     add(words, "nodes", nodes);
     add(words, "regions", regions);
     add(words, "clusters", clusters);
+    add(words, "topology", topology);
     add(words, "durability", durability);
     add(words, "faults", faults);
     add(words, "workloads", workloads);
     add(words, "seconds", seconds);
     add(words, "without", without);
+    return words;
+  }
+
+  private Scenario scenario() {
     try {
-      return Scenario.parse(String.join(" ", words));
+      Scenario scenario = Scenario.parse(String.join(" ", scenarioWords()));
+      if (clusters != null && clusters != scenario.clusters()) {
+        throw new IllegalArgumentException(
+            "--topology " + topology + " needs --clusters " + scenario.clusters());
+      }
+      return scenario;
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(
           ExitCode.USAGE, String.valueOf(e.getMessage()), "see millrace sim --help", e);
@@ -218,11 +300,19 @@ final class SimCommand implements Callable<Integer> {
     }
   }
 
-  private int replay(long one) {
+  private int replay(long one, String source) {
+    Program program = Programs.of(one, source);
+    if (print) {
+      if (json.wanted()) {
+        console.json(Map.of("program", program.toString()));
+      } else {
+        program.toString().lines().forEach(console::line);
+      }
+      return ExitCode.OK;
+    }
     RunResult result;
-    Scenario chosen = scenario();
-    try (var _ = Progress.show(console, () -> "seed " + one + ", " + chosen)) {
-      result = runners.get().run(one, chosen.toString());
+    try (var _ = Progress.show(console, () -> "seed " + one + ", " + program.scenario())) {
+      result = runners.get().run(one, source);
     }
     if (json.wanted()) {
       console.json(asMap(result));
@@ -239,6 +329,7 @@ final class SimCommand implements Callable<Integer> {
     map.put("seed", result.seed());
     map.put("scenario", result.scenario());
     map.put("failure", result.failure());
+    map.put("knownFailures", result.knownFailures());
     map.put("virtualSeconds", result.virtualNanos() / 1e9);
     map.put("events", result.events());
     map.put("requests", result.requests());
@@ -260,7 +351,8 @@ final class SimCommand implements Callable<Integer> {
                 nodes == null && regions == null,
                 durability == null,
                 faults == null,
-                workloads == null),
+                workloads == null,
+                clusters == null && topology == null),
             runners);
     try (var _ = Progress.show(console, () -> explorer.totals().progress())) {
       explorer.explore(start, limits, jobs, this::onFailure);

@@ -89,9 +89,11 @@ class SimMainTest {
         .contains("1 failed");
     assertThat(err.toString(StandardCharsets.UTF_8)).contains("seed 6 FAILED: Lost: a record");
     List<String> saved = Files.readAllLines(folder.resolve("seed-6.txt"));
-    assertThat(saved.getFirst())
-        .startsWith("replay: millrace sim --seed 6 --nodes 1")
-        .contains("--workloads none");
+    Path program = folder.resolve("seed-6.program");
+    assertThat(saved.getFirst()).isEqualTo("replay: millrace sim --program " + program);
+    assertThat(program).content().contains("nodes=1", "workloads=none").doesNotContain("step");
+    assertThat(SimMain.run(console, () -> SimMainTest::failing, "--program", program.toString()))
+        .isEqualTo(ExitCode.FAILED);
     assertThat(saved).contains("the story", "trace 0000000000000abc");
     assertThat(folder).isDirectoryNotContaining("glob:**seed-5*");
   }
@@ -109,6 +111,9 @@ class SimMainTest {
     assertThat(run("--seed", "1", "--faults", "quake")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString(StandardCharsets.UTF_8)).contains("quake");
     assertThat(run()).isEqualTo(ExitCode.USAGE);
+    assertThat(run("--program", "missing.program")).isEqualTo(ExitCode.USAGE);
+    assertThat(run("--seed", "1", "--clusters", "2", "--topology", "chain"))
+        .isEqualTo(ExitCode.USAGE);
   }
 
   @Test

@@ -38,6 +38,7 @@ public final class ClusterClient {
   private final int patienceMs;
   private final @Nullable String user;
   private int bootstrapTurn;
+  private boolean toleratesLostState;
 
   /// A partition's leader as last told.
   private record Leader(int id, int epoch) {}
@@ -85,6 +86,17 @@ public final class ClusterClient {
   private WireClient wire(String host, int port) {
     String known = user == null && port == SignIn.PORT ? SignIn.MEMBER : user;
     return new WireClient(world, loop, name, host, port, patienceMs, known);
+  }
+
+  /// For runs in which a failover or an operator may remove producer state. The resulting errors
+  /// then end the producer, not the run.
+  public ClusterClient toleratingLostState() {
+    toleratesLostState = true;
+    return this;
+  }
+
+  public boolean toleratesLostState() {
+    return toleratesLostState;
   }
 
   public EventLoop loop() {

@@ -9,6 +9,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -87,6 +90,20 @@ public final class Requests {
         .isolationLevel(isolation)
         .build(version)
         .data();
+  }
+
+  /// Commits an offset without being a member of the group.
+  public static OffsetCommitRequestData commit(
+      ClusterClient cluster, String group, TopicPartition partition, long offset) {
+    var committed =
+        new OffsetCommitRequestPartition()
+            .setPartitionIndex(partition.partition())
+            .setCommittedOffset(offset);
+    var topic =
+        new OffsetCommitRequestTopic()
+            .setTopicId(cluster.topicId(partition.topic()))
+            .setPartitions(List.of(committed));
+    return new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
   }
 
   public static Optional<Integer> epoch(int leaderEpoch) {

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -31,7 +32,12 @@ public final class LogMatching {
 
   /// Holds all logs of all machines against each other, at rest.
   public static void check(List<SimulatedNode> nodes) {
-    String unequal = unequalEnds(nodes);
+    check(nodes, List.of());
+  }
+
+  /// @param compacted further topics that may be compacted
+  public static void check(List<SimulatedNode> nodes, List<String> compacted) {
+    String unequal = unequalEnds(nodes, compacted);
     if (unequal != null) {
       throw new InvariantBroken(LogMatching.class, unequal);
     }
@@ -39,11 +45,11 @@ public final class LogMatching {
 
   /// Whether all logs end at the same offsets, and so nothing is on its way to a follower; the rest
   /// is judged at once.
-  public static boolean endsAreEqual(List<SimulatedNode> nodes) {
-    return unequalEnds(nodes) == null;
+  public static boolean endsAreEqual(List<SimulatedNode> nodes, List<String> compacted) {
+    return unequalEnds(nodes, compacted) == null;
   }
 
-  private static @Nullable String unequalEnds(List<SimulatedNode> nodes) {
+  private static @Nullable String unequalEnds(List<SimulatedNode> nodes, List<String> compacted) {
     Map<Place, Found> batches = new LinkedHashMap<>();
     Map<String, Found> ends = new LinkedHashMap<>();
     String unequal = null;
@@ -53,7 +59,9 @@ public final class LogMatching {
         String folder = file.getName(1).toString();
         boolean replica = folder.matches(".+-\\d+") && !folder.startsWith("__cluster_metadata");
         if (replica && file.toString().endsWith(".log")) {
-          check(node, folder, node.machine().disk().peek(file), batches, own);
+          boolean byRecord =
+              Stream.concat(COMPACTED.stream(), compacted.stream()).anyMatch(folder::startsWith);
+          check(node, folder, byRecord, node.machine().disk().peek(file), batches, own);
         }
       }
       for (Map.Entry<String, Found> entry : own.entrySet()) {
@@ -73,6 +81,7 @@ public final class LogMatching {
   private static void check(
       SimulatedNode node,
       String folder,
+      boolean byRecord,
       byte[] content,
       Map<Place, Found> batches,
       Map<String, Found> ends) {
@@ -81,7 +90,7 @@ public final class LogMatching {
         return;
       }
       Found found = new Found(node.name(), batch.checksum(), batch.nextOffset());
-      if (COMPACTED.stream().anyMatch(folder::startsWith)) {
+      if (byRecord) {
         for (Record record : batch) {
           long checksum = Objects.hash(record.key(), record.value());
           match(

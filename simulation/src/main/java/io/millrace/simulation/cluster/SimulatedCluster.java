@@ -76,7 +76,7 @@ public final class SimulatedCluster {
     this.misfortune = misfortune;
     this.more = new TreeMap<>(more);
     this.directories = directories(world.seed(), scenario);
-    if (world.seed() % 2 == 1) {
+    if (world.seed() % 2 == 1 && !scenario.hasDefaultTimers()) {
       // Only what lies behind the active segment is compacted.
       this.more.putIfAbsent("log.roll.ms", "3000");
     }
@@ -228,15 +228,17 @@ public final class SimulatedCluster {
     properties.put("transaction.state.log.min.isr", minInSync);
     properties.put("transaction.state.log.num.partitions", "3");
     properties.put("share.coordinator.state.topic.num.partitions", "3");
-    properties.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
-    properties.put("log.cleaner.backoff.ms", id == scenario.slowCleaner() ? "25000" : "300");
-    properties.put("log.cleaner.min.cleanable.ratio", "0.3");
-    properties.put("group.initial.rebalance.delay.ms", "200");
-    properties.put("group.min.session.timeout.ms", "1000");
-    properties.put("group.consumer.min.session.timeout.ms", "1000");
-    properties.put("group.consumer.session.timeout.ms", "3000");
-    properties.put("group.consumer.min.heartbeat.interval.ms", "200");
-    properties.put("group.consumer.heartbeat.interval.ms", "400");
+    if (!scenario.hasDefaultTimers()) {
+      properties.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
+      properties.put("log.cleaner.backoff.ms", id == scenario.slowCleaner() ? "25000" : "300");
+      properties.put("log.cleaner.min.cleanable.ratio", "0.3");
+      properties.put("group.initial.rebalance.delay.ms", "200");
+      properties.put("group.min.session.timeout.ms", "1000");
+      properties.put("group.consumer.min.session.timeout.ms", "1000");
+      properties.put("group.consumer.session.timeout.ms", "3000");
+      properties.put("group.consumer.min.heartbeat.interval.ms", "200");
+      properties.put("group.consumer.heartbeat.interval.ms", "400");
+    }
     properties.put("auto.create.topics.enable", "false");
     properties.put("controlled.shutdown.max.retries", "2");
     if (scenario.possibleFaults().stream().anyMatch(FaultKind::isSilent)) {

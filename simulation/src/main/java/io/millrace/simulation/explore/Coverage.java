@@ -28,6 +28,8 @@ final class Coverage {
 
   private final Map<String, Sum> rows = new TreeMap<>();
 
+  private final PairCoverage pairs = new PairCoverage();
+
   private static final class Sum {
     private int seeds;
     private int failed;
@@ -55,6 +57,10 @@ final class Coverage {
         .forEach(workload -> add("4 clients: " + Words.of(workload), result, faults));
     result.faults().forEach((kind, count) -> add("5 fault: " + Words.of(kind), result, count));
     result.coverageMarks().forEach(mark -> add(REACHED + mark, result, faults));
+    result
+        .knownFailures()
+        .forEach(known -> add("7 known failure: " + known.split(":", 2)[0], result, faults));
+    pairs.add(result.effects());
   }
 
   private void add(String row, RunResult result, long faults) {
@@ -80,7 +86,7 @@ final class Coverage {
 
   /// The table's lines. A fault's row counts faults of that kind, the others all of their runs.
   List<String> lines() {
-    List<String> lines = new ArrayList<>();
+    List<String> lines = new ArrayList<>(pairs.lines());
     lines.add("| runs | seeds | failed | virtual hours | faults | requests |");
     lines.add("|---|---|---|---|---|---|");
     rows.forEach((row, sum) ->

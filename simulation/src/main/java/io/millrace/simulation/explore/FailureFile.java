@@ -17,7 +17,8 @@ public record FailureFile(Path path, String replay) {
   /// @param failed as it was found
   /// @param small the same failure, shrunk or not
   public static FailureFile write(Path folder, RunResult failed, RunResult small) {
-    String replay = command(small);
+    Path program = folder.resolve("seed-" + failed.seed() + ".program");
+    String replay = "millrace sim --program " + program;
     List<String> text = new ArrayList<>();
     text.add("replay: " + replay);
     text.add("found as: " + command(failed));
@@ -29,6 +30,8 @@ public record FailureFile(Path path, String replay) {
     try {
       Files.createDirectories(folder);
       Files.write(file, text);
+      Files.writeString(
+          program, "# " + small.failure().lines().findFirst().orElse("") + "\n" + small.program());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

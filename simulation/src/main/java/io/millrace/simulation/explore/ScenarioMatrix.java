@@ -3,8 +3,10 @@ package io.millrace.simulation.explore;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Workload;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /// Which scenario a seed is explored with: a function of the seed, so that the seed says it all.
@@ -22,12 +24,23 @@ import java.util.SplittableRandom;
 ///   is missing, and so is tiered storage; in the two others half of them are, but there are
 ///   producers and readers always: what one kind does hides the bugs of another (*swarm testing*),
 ///   and takes time
+/// @param topologyVaries whether the seed selects the links of a run with shared topics
 public record ScenarioMatrix(
     Scenario base,
     boolean nodesVary,
     boolean durabilityVaries,
     boolean faultsVary,
-    boolean workloadsVary) {
+    boolean workloadsVary,
+    boolean topologyVaries) {
+
+  public ScenarioMatrix(
+      Scenario base,
+      boolean nodesVary,
+      boolean durabilityVaries,
+      boolean faultsVary,
+      boolean workloadsVary) {
+    this(base, nodesVary, durabilityVaries, faultsVary, workloadsVary, false);
+  }
 
   /// The whole of it: nothing was chosen.
   public static final ScenarioMatrix WHOLE =
@@ -48,10 +61,10 @@ public record ScenarioMatrix(
     EnumSet<Workload> working = workloads(random);
     boolean spansRegions = random.nextInt(4) == 0 && nodes > 1;
 
-    if (base.clusters() > 1) {
-      // Linked clusters have their own clients and faults.
-      Scenario linked = nodesVary ? base.withNodes(random.nextBoolean() ? 1 : 3) : base;
-      return durabilityVaries ? linked.withDurability(durability) : linked;
+    if (base.hasSharedTopics()) {
+      return withSharedTopics(
+          durabilityVaries && random.nextBoolean() ? base.withDurability(durability) : base,
+          random);
     }
     Scenario scenario = nodesVary ? base.withNodes(nodes) : base;
     scenario = nodesVary && spansRegions ? scenario.withRegions(3) : scenario;
@@ -64,6 +77,28 @@ public record ScenarioMatrix(
       scenario = scenario.withFaults(FaultKind.general());
     }
     return scenario.mayHaveFewFaults() ? withKills(scenario) : scenario;
+  }
+
+  /// Most of these runs are small. Their generator selects the features.
+  private Scenario withSharedTopics(Scenario chosen, SplittableRandom random) {
+    List<Topology> topologies =
+        List.of(
+            Topology.SINGLE,
+            Topology.PAIR,
+            Topology.PAIR,
+            Topology.PAIR,
+            Topology.LEASE,
+            Topology.CHAIN,
+            Topology.MIRRORS);
+    Topology topology = topologies.get(random.nextInt(topologies.size()));
+    Scenario scenario =
+        topologyVaries && !chosen.hasDefaultTimers() ? chosen.withTopology(topology) : chosen;
+    boolean replicated =
+        random.nextInt(scenario.hasDefaultTimers() ? 4 : scenario.clusters() * scenario.clusters())
+            == 0;
+    int regions = random.nextInt(4) == 0 && replicated ? 3 : 1;
+    scenario = nodesVary ? scenario.withNodes(replicated ? 3 : 1).withRegions(regions) : scenario;
+    return faultsVary && random.nextBoolean() ? scenario.withFaults(FaultKind.general()) : scenario;
   }
 
   private static EnumSet<Workload> workloads(SplittableRandom random) {

@@ -2,6 +2,7 @@ package io.millrace.simulation.explore;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.millrace.simulation.RunResult;
+import io.millrace.simulation.link.WanFault;
 import io.millrace.simulation.rewrite.CoverageMark;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
@@ -14,6 +15,8 @@ import java.util.stream.Collectors;
 
 /// The sums over the runs of an exploration. Thread-safe.
 public final class Totals {
+
+  private static final int FAULT_KINDS = FaultKind.values().length + WanFault.values().length;
 
   private final long startedNanos = System.nanoTime();
   private final long startedCpuNanos = cpuNanos();
@@ -74,7 +77,7 @@ public final class Totals {
         events / seconds,
         faultCount(),
         faults.size(),
-        FaultKind.values().length,
+        FAULT_KINDS,
         coverage.marks(),
         CoverageMark.values().length,
         seeds == 0 ? 0.0 : cpuSeconds() / seeds);
@@ -111,7 +114,7 @@ public final class Totals {
         count,
         count == 0 ? 0.0 : virtualNanos / 1e9 / count,
         faults.size(),
-        FaultKind.values().length,
+        FAULT_KINDS,
         faults.entrySet().stream()
             .map(entry -> Words.of(entry.getKey()) + " " + entry.getValue())
             .collect(Collectors.joining(", ")));

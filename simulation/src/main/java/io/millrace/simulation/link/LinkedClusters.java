@@ -58,7 +58,15 @@ public final class LinkedClusters {
     }
   }
 
-  private static Map<String, String> remotes(List<String> names, int nodes) {
+  /// Clusters that were configured with [#remotes], by name.
+  public LinkedClusters(
+      VirtualWorld world, Timeline timeline, Map<String, SimulatedCluster> clusters) {
+    this.world = world;
+    this.timeline = timeline;
+    clusters.forEach((name, cluster) -> sites.put(name, new Site(name, cluster, this)));
+  }
+
+  public static Map<String, String> remotes(List<String> names, int nodes) {
     Map<String, String> properties = new TreeMap<>();
     for (String name : names) {
       properties.put(

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
 
@@ -44,6 +45,13 @@ public final class ReplicaProbe {
 
   private interface Look {
     void at(SimulatedNode node, Partition led);
+  }
+
+  private final Predicate<String> exempt;
+
+  /// @param exempt topics that are not checked
+  public ReplicaProbe(Predicate<String> exempt) {
+    this.exempt = exempt;
   }
 
   /// Reigns of leaders seen so far.
@@ -123,7 +131,12 @@ public final class ReplicaProbe {
   private List<Partition> hosted(int node, TopicTable table) {
     Hosted last = hosted.get(node);
     if (last == null || last.table() != table) {
-      last = new Hosted(table, table.partitions());
+      last =
+          new Hosted(
+              table,
+              table.partitions().stream()
+                  .filter(it -> !exempt.test(it.topicPartition().topic()))
+                  .toList());
       hosted.put(node, last);
     }
     return last.partitions();

@@ -2,6 +2,7 @@ package io.millrace.simulation.scenario;
 
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,7 +15,6 @@ import java.util.TreeSet;
 /// @param workloads the clients
 /// @param without numbers of the faults that are left out
 /// @param regions 1, or 3 with long links between them and `min.insync.racks=2`
-/// @param clusters 1; 2 with a cluster link; or 3, where the third is the witness of a lease
 public record Scenario(
     int nodes,
     Durability durability,
@@ -23,7 +23,7 @@ public record Scenario(
     Set<Workload> workloads,
     Set<Integer> without,
     int regions,
-    int clusters) {
+    Topology topology) {
 
   /// Three nodes, everything that usually goes wrong, every kind of client but those who administer
   /// or write in transactions, who are asked for by name or with `all`, as long faults are: seeds
@@ -34,19 +34,13 @@ public record Scenario(
           Durability.PAGE_CACHE,
           30,
           FaultKind.usual(),
-          EnumSet.complementOf(
-              EnumSet.of(
-                  Workload.ADMIN,
-                  Workload.DELETE_RECORDS,
-                  Workload.TRANSACTIONS,
-                  Workload.HOSTILE,
-                  Workload.STRANGER,
-                  Workload.QUOTAS,
-                  Workload.QUEUE,
-                  Workload.TIERED)),
+          EnumSet.range(Workload.IDEMPOTENT, Workload.CONSUMER_GROUP),
           Set.of(),
           1,
-          1);
+          Topology.SINGLE);
+
+  /// The default duration with [Workload#BACKGROUND].
+  public static final int BACKGROUND_SECONDS = 7_200;
 
   /// Of chaos, a virtual day: what a run remembers of every record grows with it. There are no more
   /// faults than seconds.
@@ -114,7 +108,7 @@ public record Scenario(
   public Set<FaultKind> possibleFaults() {
     EnumSet<FaultKind> possible = copy(FaultKind.class, faults);
 
-    if (clusters == 1 && !workloads.isEmpty()) {
+    if (clusters() == 1 && !workloads.isEmpty()) {
       possible.removeIf(FaultKind::destroysCluster);
     }
     if (nodes == 1) {
@@ -162,35 +156,51 @@ public record Scenario(
   }
 
   public Scenario withRegions(int count) {
-    return new Scenario(nodes, durability, seconds, faults, workloads, without, count, clusters);
+    return new Scenario(nodes, durability, seconds, faults, workloads, without, count, topology);
   }
 
-  public Scenario withClusters(int count) {
-    return new Scenario(nodes, durability, seconds, faults, workloads, without, regions, count);
+  public int clusters() {
+    return topology.clusters().size();
+  }
+
+  /// Whether a generated program has topics that clients, links and the operator share.
+  public boolean hasSharedTopics() {
+    return clusters() > 1
+        || workloads.contains(Workload.MIXED)
+        || workloads.contains(Workload.OPERATOR)
+        || hasDefaultTimers();
+  }
+
+  public boolean hasDefaultTimers() {
+    return workloads.contains(Workload.BACKGROUND);
+  }
+
+  public Scenario withTopology(Topology other) {
+    return new Scenario(nodes, durability, seconds, faults, workloads, without, regions, other);
   }
 
   public Scenario withNodes(int count) {
-    return new Scenario(count, durability, seconds, faults, workloads, without, regions, clusters);
+    return new Scenario(count, durability, seconds, faults, workloads, without, regions, topology);
   }
 
   public Scenario withDurability(Durability other) {
-    return new Scenario(nodes, other, seconds, faults, workloads, without, regions, clusters);
+    return new Scenario(nodes, other, seconds, faults, workloads, without, regions, topology);
   }
 
   public Scenario withSeconds(int other) {
-    return new Scenario(nodes, durability, other, faults, workloads, without, regions, clusters);
+    return new Scenario(nodes, durability, other, faults, workloads, without, regions, topology);
   }
 
   public Scenario withFaults(Set<FaultKind> kinds) {
-    return new Scenario(nodes, durability, seconds, kinds, workloads, without, regions, clusters);
+    return new Scenario(nodes, durability, seconds, kinds, workloads, without, regions, topology);
   }
 
   public Scenario withWorkloads(Set<Workload> kinds) {
-    return new Scenario(nodes, durability, seconds, faults, kinds, without, regions, clusters);
+    return new Scenario(nodes, durability, seconds, faults, kinds, without, regions, topology);
   }
 
   public Scenario withoutFaults(Set<Integer> numbers) {
-    return new Scenario(nodes, durability, seconds, faults, workloads, numbers, regions, clusters);
+    return new Scenario(nodes, durability, seconds, faults, workloads, numbers, regions, topology);
   }
 
   /// As [#parse] takes it.
@@ -208,7 +218,8 @@ public record Scenario(
                 : faults.equals(FaultKind.usual()) ? "usual" : Words.list(faults),
             workloads.equals(Workload.general()) ? "all" : Words.list(workloads));
     text += regions > 1 ? " regions=" + regions : "";
-    text += clusters > 1 ? " clusters=" + clusters : "";
+    text += clusters() > 1 ? " clusters=" + clusters() : "";
+    text += topology.links().size() > 1 ? " topology=" + Words.of(topology) : "";
     return without.isEmpty() ? text : text + " without=" + Words.list(without);
   }
 
@@ -223,6 +234,17 @@ public record Scenario(
         throw new IllegalArgumentException("'" + word + "' is not key=value");
       }
       scenario = scenario.with(word.substring(0, split), word.substring(split + 1));
+    }
+    if (scenario.clusters() > 1 && !text.contains("workloads=")) {
+      scenario = scenario.withWorkloads(Set.of(Workload.MIXED));
+    }
+    if (scenario.hasDefaultTimers() && !text.contains("seconds=")) {
+      scenario = scenario.withSeconds(BACKGROUND_SECONDS);
+    }
+    if (scenario.hasDefaultTimers()
+        && scenario.workloads.stream().anyMatch(kind -> kind.compareTo(Workload.MIXED) < 0)) {
+      throw new IllegalArgumentException(
+          "workloads: 'background' combines only with 'mixed' and 'operator'; the others need short timers");
     }
     return scenario;
   }
@@ -241,7 +263,11 @@ public record Scenario(
             default ->
                 throw new IllegalArgumentException("regions: '" + value + "' is neither 1 nor 3");
           };
-      case "clusters" -> withClusters(Words.number(key, value, 1, 3));
+      case "clusters" ->
+          withTopology(
+              List.of(Topology.SINGLE, Topology.PAIR, Topology.LEASE)
+                  .get(Words.number(key, value, 1, 3) - 1));
+      case "topology" -> withTopology(Words.one(Topology.class, value));
       case "durability" -> withDurability(Words.one(Durability.class, value));
       case "seconds" -> withSeconds(Words.number(key, value, 1, MOST_SECONDS));
       case "faults" ->

@@ -34,7 +34,7 @@ public final class Words {
   }
 
   /// @throws IllegalArgumentException with a message for people
-  static <E extends Enum<E>> E one(Class<E> type, String word) {
+  public static <E extends Enum<E>> E one(Class<E> type, String word) {
     try {
       return Enum.valueOf(type, word.toUpperCase(Locale.ROOT).replace('-', '_'));
     } catch (IllegalArgumentException e) {
@@ -60,7 +60,7 @@ public final class Words {
   }
 
   /// @throws IllegalArgumentException with a message for people
-  static int number(String key, String word, int least, int most) {
+  public static int number(String key, String word, int least, int most) {
     try {
       int number = Integer.parseInt(word);
       if (number >= least && number <= most) {

@@ -35,7 +35,13 @@ public enum Workload {
   /// with faults of its own.
   TIERED,
   /// A share group with dead letters, whose workers freeze and crash. Runs only when named.
-  QUEUE;
+  QUEUE,
+  /// Shared topics with a random subset of all features and clients. Runs only when named.
+  MIXED,
+  /// Random commands on shared topics, mistakes included. Runs only when named.
+  OPERATOR,
+  /// Slow clients on shared topics, and brokers with the default timers. Runs only when named.
+  BACKGROUND;
 
   /// The workloads that `all` selects and that explorations draw from.
   public static EnumSet<Workload> general() {

@@ -54,6 +54,10 @@ final class LinkMutants {
             "LinkStorageScenes.healingRestoresAValueThatTheTailHadReplaced",
             in("replication.partition.FollowerReplica", "decideCut").takes("compact", false)),
         scene(
+            "healing keeps a log that was compacted in favor of an undone transaction",
+            "LinkStorageScenes.healingRestoresAValueThatAnUndoneTransactionHadReplaced",
+            in("linking.mirror.Truncation", "firstAffectedByCompaction").takes("compact", false)),
+        scene(
             "a truncated tail returns from tiered storage",
             "LinkStorageScenes.remoteSegmentsAreMirroredAndATieredTailIsSaved",
             in("replication.partition.PartitionTier", "skipCheck").isEmpty()),
@@ -158,6 +162,6 @@ final class LinkMutants {
   }
 
   private static Mutant seeded(String name, int clusters, Edit edit) {
-    return Mutant.of(PREFIX + name, "nodes=1 seconds=15 faults=none clusters=" + clusters, edit);
+    return Mutant.of(PREFIX + name, "nodes=1 seconds=12 faults=none clusters=" + clusters, edit);
   }
 }

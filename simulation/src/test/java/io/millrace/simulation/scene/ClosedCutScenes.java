@@ -11,10 +11,13 @@ import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.runtime.virtual.Link;
-import io.millrace.simulation.audit.link.LinkLedger;
-import io.millrace.simulation.client.link.Application;
-import io.millrace.simulation.link.Applications;
+import io.millrace.simulation.client.application.Application;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
+import io.millrace.simulation.model.ClientHistory;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Program;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -127,15 +130,25 @@ public final class ClosedCutScenes {
 
   public static void aProducerThatReusesItsEpochIsCoveredOnceItPauses() {
     var pair = new LinkPair(1);
-    pair.east.createTopic("orders", Application.OUTPUT, Map.of());
-    var applications = new Applications(pair.clusters, pair.east, new LinkLedger(), 0);
-    applications.startProducers();
-    applications.awaitWrites();
+    pair.east.createTopic("orders", Program.SharedTopic.OUTPUT + 1, Map.of());
+    var history = new ClientHistory(pair.clusters.world::nanos);
+    var client = new Program.Client(ClientKind.OLD_TRANSACTIONAL, "orders");
+    var producer =
+        Application.of(
+            client,
+            new Application.Context(
+                pair.clusters.world.node(SimulatedCluster.CLIENTS),
+                "east",
+                pair.east.cluster.bootstrap(),
+                history,
+                120 * LinkedClusters.MS));
+    producer.setRunning(true);
+    pair.await(() -> history.hasWorked(client, "east"));
 
     pair.west.apply(LinkOperations.CREATE, SPEC);
-    awaitAtomicity(pair, "pause or restart: 'old-client'");
+    awaitAtomicity(pair, "pause or restart: 'orders-old-transactional'");
 
-    applications.drain();
+    producer.stop();
     awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
   }
 

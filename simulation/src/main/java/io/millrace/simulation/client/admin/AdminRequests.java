@@ -37,7 +37,7 @@ public final class AdminRequests {
 
   private AdminRequests() {}
 
-  static CreateTopicsRequestData create(String name, int partitions, int replicas) {
+  public static CreateTopicsRequestData create(String name, int partitions, int replicas) {
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
     request
         .topics()
@@ -49,13 +49,13 @@ public final class AdminRequests {
     return request;
   }
 
-  static DeleteTopicsRequestData delete(String name) {
+  public static DeleteTopicsRequestData delete(String name) {
     return new DeleteTopicsRequestData()
         .setTimeoutMs(TIMEOUT_MS)
         .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(name)));
   }
 
-  static CreatePartitionsRequestData grow(String name, int partitions) {
+  public static CreatePartitionsRequestData grow(String name, int partitions) {
     CreatePartitionsRequestData request =
         new CreatePartitionsRequestData().setTimeoutMs(TIMEOUT_MS);
     request
@@ -95,7 +95,7 @@ public final class AdminRequests {
     return elect(ElectionType.PREFERRED, name, partition);
   }
 
-  static ElectLeadersRequestData elect(ElectionType type, String name, int partition) {
+  public static ElectLeadersRequestData elect(ElectionType type, String name, int partition) {
     ElectLeadersRequestData request =
         new ElectLeadersRequestData().setElectionType(type.value).setTimeoutMs(TIMEOUT_MS);
     request

@@ -32,6 +32,7 @@ public final class QuorumOperator {
 
   private final EventLoop loop;
   private final ClusterClient cluster;
+  private final List<String> bootstrap;
   private final int nodes;
   private final int controllerPort;
   private final IntFunction<String> directories;
@@ -56,6 +57,7 @@ public final class QuorumOperator {
       IntFunction<String> directories) {
     this.directories = directories;
     this.loop = world.loops().getFirst();
+    this.bootstrap = bootstrap;
     this.cluster = new ClusterClient(world, loop, "quorum", bootstrap);
     this.nodes = nodes;
     this.controllerPort = controllerPort;
@@ -182,7 +184,7 @@ public final class QuorumOperator {
         .add(
             new AddRaftVoterRequestData.Listener()
                 .setName(LISTENER)
-                .setHost("n" + id)
+                .setHost(bootstrap.get(id - 1).split(":", 2)[0])
                 .setPort(controllerPort));
     return request;
   }

@@ -51,6 +51,7 @@ public final class BatchWriter {
   private FencedWritesNothing.@Nullable Answer heard;
 
   private long requests;
+  private long lastOffset = -1;
   private String last = "nothing";
 
   /// @param onSent called for each request; what it returns hears the answer
@@ -102,6 +103,11 @@ public final class BatchWriter {
     int sequence = sequences.getOrDefault(partition, 0);
     sequences.put(partition, sequence + count);
     batches.add(new Batch(new TopicPartition(topic, partition), sequence, records));
+  }
+
+  /// The base offset in the last response, or -1.
+  public long lastOffset() {
+    return lastOffset;
   }
 
   long requests() {
@@ -175,6 +181,7 @@ public final class BatchWriter {
       var result = data.responses().iterator().next().partitionResponses().getFirst();
       error = Errors.forCode(result.errorCode());
       last = "produce " + error + " " + result.errorMessage();
+      lastOffset = result.baseOffset();
       asked.is(error);
     }
     switch (error) {
@@ -183,9 +190,13 @@ public final class BatchWriter {
         heard = null;
         write(then);
       }
-      case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID ->
+      case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> {
+        if (!cluster.toleratesLostState()) {
           throw new InvariantBroken(
               StoredOnceInOrder.class, cluster.name() + " writes one by one and is told " + last);
+        }
+        then.accept(false);
+      }
       default -> {
         if (error.exception() instanceof RetriableException) {
           refresh(then);

@@ -31,6 +31,7 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /// One process's producer with a transactional id, as applications know the Java client's:
@@ -172,7 +173,7 @@ public final class TransactionalProducer {
   }
 
   private void fenced(Errors error, boolean repeated) {
-    if (!isFenced(error)) {
+    if (!isFenced(error) && !cluster.toleratesLostState()) {
       throw EveryRequestAnswered.refused(toString(), error);
     }
     owner.onFenced().run();
@@ -217,6 +218,12 @@ public final class TransactionalProducer {
   /// Puts a batch where [#flush] finds it.
   public void send(int partition, List<Transferred> records) {
     records.forEach(owner.ledger()::sent);
+    unflushed.add(partition);
+    writer.add(partition, records);
+  }
+
+  /// The same for records that the caller keeps track of.
+  public void send(int partition, SimpleRecord... records) {
     unflushed.add(partition);
     writer.add(partition, records);
   }

@@ -1,0 +1,175 @@
+package io.millrace.simulation;
+
+import static io.millrace.simulation.program.Step.SECOND;
+// clusters recover in bounded virtual time, and all data is read back.
+
+import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.simulation.audit.Ledger;
+import io.millrace.simulation.audit.Timeline;
+import io.millrace.simulation.cluster.Agenda;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.generator.Features;
+import io.millrace.simulation.generator.Programs;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.model.ClientHistory;
+import io.millrace.simulation.model.KnownFailure;
+import io.millrace.simulation.model.Model;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
+import io.millrace.simulation.rewrite.CoverageMark;
+import io.millrace.simulation.rewrite.CoverageMarks;
+import io.millrace.simulation.scenario.Words;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Executes a [Program]: the clusters form, clients work during its steps, the faults end, the
+///
+/// A run is a function of its program and the code. It needs the class loader to itself.
+final class ProgramRun {
+  private final Program program;
+  private final VirtualWorld world;
+  private final Timeline timeline;
+  private final Agenda agenda;
+  private final Model model;
+  private final Map<String, ClusterRun> clusters = new LinkedHashMap<>();
+  private final Optional<SharedWork> shared;
+
+  private ProgramRun(Program program) {
+    this.program = program;
+    world = VirtualWorld.builder(program.seed()).loops(program.loops()).build();
+    timeline = new Timeline(world::nanos);
+    agenda = new Agenda(world, () -> each(ClusterRun::afterEvent));
+    model = new Model(program, world::nanos);
+    Map<String, SimulatedCluster> nodes = new LinkedHashMap<>();
+    for (String name : program.topology().clusters()) {
+      var run = new ClusterRun(program, name, world, agenda, timeline);
+      clusters.put(name, run);
+      nodes.put(name, run.cluster);
+    }
+    shared =
+        program.topics().isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                new SharedWork(program, new LinkedClusters(world, timeline, nodes), model));
+  }
+
+  /// Runs to the end, or to the first failure.
+  static RunReport run(Program program) {
+    CoverageMarks.begin();
+    var run = new ProgramRun(program);
+    try {
+      run.run();
+      return run.report(null);
+    } catch (AssertionError | RuntimeException e) {
+      if (run.reportKnownOutage(run.report(e).reason())) {
+        return run.report(null);
+      }
+      List<SimulatedNode> nodes =
+          run.clusters.values().stream().flatMap(it -> it.cluster.nodes().stream()).toList();
+      FailureStory.tell(e, run.first().ledger.acts(), nodes, run.timeline);
+      return run.report(e);
+    }
+  }
+
+  private boolean reportKnownOutage(String reason) {
+    List<KnownFailure> known =
+        clusters.values().stream()
+            .filter(it ->
+                it.cluster.nodes().stream()
+                    .anyMatch(
+                        node -> reason.startsWith("MajorityProgresses: " + node.name() + " ")))
+            .flatMap(it -> it.injector.done().keySet().stream())
+            .flatMap(kind -> KnownFailure.ofOutage(kind).stream())
+            .toList();
+    known.forEach(failure -> model.report(failure, reason));
+    return !known.isEmpty();
+  }
+
+  private void run() {
+    each(ClusterRun::boot);
+    each(ClusterRun::setUp);
+    shared.ifPresent(SharedWork::start);
+    long from = world.nanos();
+    long to = from + program.scenario().seconds() * SECOND;
+    clusters.forEach((name, cluster) ->
+        cluster.start(
+            program.steps().stream()
+                .filter(step -> step.isFault() && step.cluster().equals(name))
+                .sorted(Comparator.comparingInt(Step::id))
+                .map(step -> step.toFault(from))
+                .toList(),
+            to));
+    for (Step step : program.steps()) {
+      if (shared.isPresent() && !program.scenario().without().contains(step.id())) {
+        agenda.at(from + step.atNanos(), () -> shared.orElseThrow().execute(step));
+      }
+    }
+    agenda.runUntil(to);
+    each(ClusterRun::heal);
+    shared.ifPresent(SharedWork::heal);
+    each(ClusterRun::recover);
+    shared.ifPresent(work ->
+        work.audit(() -> clusters.values().stream().mapToLong(it -> it.clocks.apartNanos()).sum()));
+    each(ClusterRun::audit);
+    if (shared.isEmpty()) {
+      // Links and tiering never become idle.
+      first().rest();
+      if (program.equals(Programs.of(program.seed(), program.scenario().toString()))) {
+        first().checkContent();
+      }
+    }
+  }
+
+  private void each(Consumer<ClusterRun> phase) {
+    clusters.values().forEach(phase);
+  }
+
+  private ClusterRun first() {
+    return clusters.values().iterator().next();
+  }
+
+  private RunReport report(@Nullable Throwable failure) {
+    Map<String, Integer> faults = new LinkedHashMap<>();
+    each(cluster ->
+        cluster
+            .injector
+            .done()
+            .forEach((kind, count) -> faults.merge(kind.name(), count, Integer::sum)));
+    shared.ifPresent(work -> faults.putAll(work.wanFaults));
+    Ledger ledger = first().ledger;
+    ClientHistory history = model.clients;
+    Map<String, Long> figures = first().figures();
+    List<String> effects = new ArrayList<>();
+    if (shared.isPresent()) {
+      figures.values().removeIf(count -> count == 0);
+      figures.put("commands", (long) model.operator.acceptedActions().size());
+      effects.addAll(Features.of(program, history));
+      effects.addAll(model.operator.acceptedActions());
+      faults.keySet().forEach(kind -> effects.add(Words.of(kind)));
+    }
+    return new RunReport(
+        program.seed(),
+        failure,
+        world.trace().hash(),
+        world.trace().entries(),
+        world.nanos(),
+        first().clients.requests() + history.writeCount(),
+        ledger.sentRecords() + history.sentRecords(),
+        ledger.acknowledgedRecords() + history.acknowledgedRecords(),
+        ledger.readRecords() + history.deliveredRecords(),
+        faults,
+        program.steps().size(),
+        figures,
+        CoverageMarks.reached().stream().map(CoverageMark::toString).toList(),
+        timeline.lines(),
+        effects,
+        model.knownFailures());
+  }
+}

@@ -1,0 +1,228 @@
+package io.millrace.simulation;
+
+import static io.millrace.simulation.program.Step.MS;
+// [Model].
+import static io.millrace.simulation.program.Step.SECOND;
+
+import io.millrace.admin.health.HealthReport;
+import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.audit.Progress;
+import io.millrace.simulation.bucket.Bucket;
+import io.millrace.simulation.bucket.StoreWeather;
+import io.millrace.simulation.bucket.VirtualObjectStore;
+import io.millrace.simulation.client.application.Application;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import io.millrace.simulation.link.WanFault;
+import io.millrace.simulation.model.BackgroundKeepsUp;
+import io.millrace.simulation.model.ClusterView;
+import io.millrace.simulation.model.Model;
+import io.millrace.simulation.operator.ClusterReader;
+import io.millrace.simulation.operator.Operator;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
+import io.millrace.simulation.queue.QueueWork;
+import io.millrace.simulation.scenario.Durability;
+import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Words;
+import io.millrace.simulation.tier.TieredWork;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
+
+/// The part of a run that uses the shared topics: clients in each cluster, the operator, and the
+final class SharedWork {
+  /// The clusters have about twice this time to converge.
+  private static final long MAX_RETRY_NANOS = 64 * SECOND;
+
+  private final Program program;
+  private final LinkedClusters clusters;
+  private final VirtualWorld world;
+  private final Model model;
+  private final Operator operator;
+  private final List<Application> applications = new ArrayList<>();
+  private final StoreWeather storeFaults;
+  final Map<String, Integer> wanFaults = new TreeMap<>();
+
+  SharedWork(Program program, LinkedClusters clusters, Model model) {
+    this.program = program;
+    this.clusters = clusters;
+    this.world = clusters.world;
+    this.model = model;
+    this.operator = new Operator(program, clusters, model);
+    this.storeFaults =
+        new StoreWeather(
+            world,
+            world.node(SimulatedCluster.CLIENTS).entropy().stream("store"),
+            clusters.timeline,
+            program.has("lost-catalog"));
+    Map<String, Bucket> buckets = new TreeMap<>();
+    world.objectStores(node ->
+        new VirtualObjectStore(
+            world,
+            node,
+            buckets.computeIfAbsent(
+                node.name().replaceFirst("\\d.*", ""), _ -> new Bucket(_ -> {})),
+            storeFaults));
+    for (Site one : clusters.sites()) {
+      clusters.sites().stream()
+          .filter(other -> other != one)
+          .forEach(other -> clusters.roundTrip(one, other, program.roundTripMs()));
+    }
+  }
+
+  static Map<String, String> settings(Program program, String cluster) {
+    Scenario scenario = program.scenario();
+    Map<String, String> settings =
+        LinkedClusters.remotes(program.topology().clusters(), scenario.nodes());
+    if (scenario.durability() == Durability.PAGE_CACHE) {
+      // A single topic may be synced, and virtual disks are in the heap.
+      settings.put("log.journal.bytes", "262144");
+    }
+    if (!scenario.hasDefaultTimers()) {
+      settings.putAll(QueueWork.settings(scenario));
+      settings.putAll(isTiered(program) ? TieredWork.SETTINGS : Map.of());
+      settings.put("group.share.record.lock.duration.ms", "2000");
+      settings.put("log.initial.task.delay.ms", "0");
+      settings.put("log.retention.check.interval.ms", "500");
+    }
+    if (isTiered(program)) {
+      settings.put("tier.store", "file:/" + cluster);
+    }
+    if (Operator.managesAcls(program)) {
+      settings.put("authorizer.class.name", StandardAuthorizer.class.getName());
+      settings.put("super.users", "User:ANONYMOUS");
+    }
+    return settings;
+  }
+
+  private static boolean isTiered(Program program) {
+    return program.topics().stream().anyMatch(Program.SharedTopic::isTiered);
+  }
+
+  void start() {
+    operator.setUp();
+    long pauseNanos = program.scenario().hasDefaultTimers() ? 2 * SECOND : 160 * MS;
+    for (String name : program.topology().dataClusters()) {
+      Site site = clusters.site(name);
+      var context =
+          new Application.Context(
+              world.node(SimulatedCluster.CLIENTS),
+              name,
+              site.cluster.bootstrap(),
+              model.clients,
+              pauseNanos);
+      List<Application> local =
+          program.clients().stream().map(client -> Application.of(client, context)).toList();
+      applications.addAll(local);
+      Runnable follow =
+          () ->
+              local.forEach(it ->
+                  it.setRunning(
+                      it.kind().isProducer()
+                          || it.kind() == ClientKind.REGIONAL_CONSUMER
+                          || model.operator.isPrimary(name)));
+      follow.run();
+      if (program.topology() != Topology.SINGLE) {
+        operator.monitor(site, 2 * pauseNanos, follow);
+      }
+    }
+    if (isTiered(program) && !program.scenario().faults().isEmpty()) {
+      storeFaults.change();
+    }
+  }
+
+  void execute(Step step) {
+    if (step.isFault()) {
+      model.operator.onFault(step);
+    } else if (WanFault.isOne(step)) {
+      wanFaults.merge(Words.one(WanFault.class, step.action()).name(), 1, Integer::sum);
+      WanFault.inject(clusters, step);
+    } else if (step.action().equals(Step.STOP_CLIENT)) {
+      clusters.timeline.tell("operator", step.toString());
+      long nanos =
+          Math.min(
+              step.options().nanos("for"), program.scenario().seconds() * SECOND - step.atNanos());
+      applications.stream()
+          .filter(it -> it.is(step.options().text("group"), step.cluster()))
+          .forEach(it -> it.suspend(nanos));
+    } else {
+      operator.execute(step);
+    }
+  }
+
+  void heal() {
+    if (isTiered(program)) {
+      storeFaults.settle(null);
+    }
+  }
+
+  /// After the clusters have recovered.
+  void audit(LongSupplier clockErrorNanos) {
+    clusters.await("the operator's commands end", operator::isIdle);
+    if (program.scenario().hasDefaultTimers()) {
+      List<ClusterView> views = new ArrayList<>();
+      eventually(() -> views.addAll(read().values()));
+      views.forEach(view ->
+          BackgroundKeepsUp.check(
+              model, view, world.clock().wallMs() - clockErrorNanos.getAsLong() / MS));
+    }
+    long healedNanos = world.nanos();
+    eventually(() -> requireWrites(healedNanos));
+    applications.stream().filter(it -> it.kind().isProducer()).forEach(Application::stop);
+    world.runFor(SECOND);
+    eventually(() -> model.check(read(), clockErrorNanos.getAsLong()));
+  }
+
+  private void requireWrites(long sinceNanos) {
+    for (String cluster : program.topology().dataClusters()) {
+      for (Program.Client client : program.clients()) {
+        if (client.kind().isProducer()
+            && model.operator.isPrimary(cluster)
+            && model.operator.followedRunbook()
+            && model.operator.leftUsable(client.topic())
+            && !model.clients.hasWritten(client, cluster, sinceNanos)) {
+          throw Progress.missed(client.name() + " cannot write to the primary " + cluster);
+        }
+      }
+    }
+  }
+
+  private Map<String, ClusterView> read() {
+    Map<String, ClusterView> views = new LinkedHashMap<>();
+    for (Site site : clusters.sites()) {
+      ClusterView view = new ClusterReader(program, clusters, site).read();
+      List<HealthReport.Entry> treated = operator.applyRemedies(site.name, view.health());
+      if (!treated.isEmpty()) {
+        throw Progress.missed("the remedy does not work in " + site + ": " + treated);
+      }
+      views.put(site.name, view);
+    }
+    return views;
+  }
+
+  /// Repeats a check at growing intervals until it passes.
+  private void eventually(Runnable check) {
+    for (long waitNanos = SECOND / 2; ; waitNanos *= 2) {
+      world.runFor(waitNanos);
+      try {
+        check.run();
+        return;
+      } catch (InvariantBroken | ApiException e) {
+        if (waitNanos >= MAX_RETRY_NANOS) {
+          throw e;
+        }
+        clusters.timeline.tell("run", "not yet: " + e.getMessage());
+      }
+    }
+  }
+}

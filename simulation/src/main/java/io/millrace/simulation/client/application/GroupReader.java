@@ -1,0 +1,108 @@
+package io.millrace.simulation.client.application;
+
+import io.millrace.simulation.client.ClientSoftware;
+import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.group.GroupOffsets;
+import io.millrace.simulation.client.transaction.Poll;
+import io.millrace.simulation.program.Program;
+import java.util.List;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.utils.Utils;
+
+/// Reads one partition with `read_committed`, from the committed offset of the group of its name.
+abstract class GroupReader extends Application {
+
+  interface Processor {
+    /// Processes the values, commits the offset, and then runs `done`.
+    void process(List<String> values, long nextOffset, Runnable done);
+  }
+
+  private final TopicPartition input;
+
+  GroupReader(Program.Client client, ClientSoftware software, Context context) {
+    super(client, software, context);
+    this.input = new TopicPartition(topic, client.kind().input());
+  }
+
+  final void consume(GroupOffsets group, Processor processor) {
+    group.fetch(
+        List.of(input.partition()),
+        GroupOffsets.NOBODY,
+        (error, offsets) -> {
+          if (error == Errors.NONE) {
+            poll(Math.max(0, offsets.getOrDefault(input.partition(), 0L)), processor);
+          } else {
+            restart();
+          }
+        });
+  }
+
+  private void resetToEarliest(int leader, Processor processor) {
+    var request =
+        Requests.offset(
+            input,
+            cluster.leaderEpoch(input),
+            ListOffsetsRequest.EARLIEST_TIMESTAMP,
+            IsolationLevel.READ_COMMITTED);
+    cluster
+        .broker(leader)
+        .send(
+            ApiKeys.LIST_OFFSETS,
+            request,
+            response -> {
+              long start =
+                  response instanceof ListOffsetsResponseData data
+                      ? data.topics().getFirst().partitions().getFirst().offset()
+                      : -1;
+              pause(start < 0 ? this::restart : () -> poll(start, processor));
+            });
+  }
+
+  private void poll(long offset, Processor processor) {
+    int leader = cluster.leader(input);
+    if (leader < 0) {
+      restart();
+      return;
+    }
+    var request =
+        Requests.fetch(cluster, input, offset, 64 << 10, 200, IsolationLevel.READ_COMMITTED);
+    cluster
+        .broker(leader)
+        .send(
+            ApiKeys.FETCH,
+            request,
+            response -> {
+              Poll poll =
+                  response instanceof FetchResponseData data
+                      ? new Poll(input, offset, data.responses().getFirst().partitions().getFirst())
+                      : null;
+              if (poll != null && poll.data().errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
+                resetToEarliest(leader, processor);
+                return;
+              }
+              if (poll == null
+                  || poll.data().errorCode() != Errors.NONE.code()
+                  || !poll.isSound(name, true)) {
+                restart();
+                return;
+              }
+              List<String> values =
+                  poll.committedRecords().stream()
+                      .map(record -> Utils.utf8(record.value()))
+                      .toList();
+              values.forEach(value -> history.delivered(client, context.cluster(), value));
+              Runnable next = () -> pause(() -> poll(poll.next(), processor));
+              if (!values.isEmpty()) {
+                processor.process(values, poll.next(), next);
+              } else {
+                next.run();
+              }
+            });
+  }
+}

@@ -1,0 +1,28 @@
+package io.millrace.simulation.generator;
+
+import java.util.List;
+import java.util.SplittableRandom;
+
+/// A random stream for one concern, so that a new draw in one does not change the others.
+
+final class Choices {
+  private final SplittableRandom random;
+
+  Choices(long seed, String concern) {
+    random =
+        new SplittableRandom(new SplittableRandom(seed).nextLong() ^ concern.hashCode()).split();
+  }
+
+  boolean oneIn(int count) {
+    return random.nextInt(count) == 0;
+  }
+
+  /// Both bounds are included.
+  int between(int min, int max) {
+    return random.nextInt(min, max + 1);
+  }
+
+  <T> T of(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+}

@@ -1,0 +1,58 @@
+package io.millrace.simulation.generator;
+
+import io.millrace.simulation.model.ClientHistory;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Durability;
+import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Words;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// The features of programs, by their names in the coverage report.
+public final class Features {
+  private static final Map<String, Predicate<Program>> TESTS = new LinkedHashMap<>();
+
+  static {
+    for (Topology topology : Topology.values()) {
+      TESTS.put(Words.of(topology), program -> program.topology() == topology);
+    }
+    TESTS.put("replicas", program -> program.scenario().replicas() > 1);
+    TESTS.put("regions", program -> program.scenario().spansRegions());
+    TESTS.put("default-timers", program -> program.scenario().hasDefaultTimers());
+    TESTS.put("compaction", anyTopic(Program.SharedTopic::isCompacted));
+    TESTS.put("tiering", anyTopic(Program.SharedTopic::isTiered));
+    TESTS.put("retention", anyTopic(topic -> topic.settings().has("retention.ms")));
+    TESTS.put(
+        "sync",
+        anyTopic(topic -> topic.settings().has("flush.messages"))
+            .or(program -> program.scenario().durability() == Durability.FSYNC));
+  }
+
+  private Features() {}
+
+  private static Predicate<Program> anyTopic(Predicate<Program.SharedTopic> test) {
+    return program -> program.topics().stream().anyMatch(test);
+  }
+
+  public static List<String> all() {
+    return Stream.concat(TESTS.keySet().stream(), Words.all(ClientKind.class).stream()).toList();
+  }
+
+  /// A client counts only if it has written or read a record.
+  public static List<String> of(Program program, ClientHistory history) {
+    return Stream.concat(
+            TESTS.entrySet().stream()
+                .filter(test -> test.getValue().test(program))
+                .map(Map.Entry::getKey),
+            program.clients().stream()
+                .filter(client ->
+                    program.topology().clusters().stream()
+                        .anyMatch(cluster -> history.hasWorked(client, cluster)))
+                .map(client -> Words.of(client.kind())))
+        .toList();
+  }
+}

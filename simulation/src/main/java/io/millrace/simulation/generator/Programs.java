@@ -1,0 +1,140 @@
+package io.millrace.simulation.generator;
+
+import static io.millrace.simulation.program.Step.SECOND;
+// topics; with `mixed`, the seed adds a random subset of the others (swarm testing).
+
+import io.millrace.simulation.link.WanFault;
+import io.millrace.simulation.operator.Command;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Options;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.ProgramParser;
+import io.millrace.simulation.program.Step;
+import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.FaultSchedule;
+import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Workload;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Generates and reads programs. A workload that the scenario names is also used on the shared
+public final class Programs {
+  private final long seed;
+  private final Scenario scenario;
+
+  private Programs(long seed, Scenario scenario) {
+    this.seed = seed;
+    this.scenario = scenario;
+  }
+
+  /// @param source one line with a [Scenario], or the lines of a program, whose seed is replaced
+  /// @throws IllegalArgumentException if it is invalid
+  public static Program of(long seed, String source) {
+    return isProgram(source)
+        ? parse(source).withSeed(seed)
+        : new Programs(seed, Scenario.parse(source)).generate();
+  }
+
+  public static boolean isProgram(String source) {
+    return source.contains("\n");
+  }
+
+  public static Program parse(String text) {
+    return ProgramParser.parse(
+        text,
+        step -> {
+          if (WanFault.isOne(step)) {
+            step.options().nanos("for");
+          } else if (step.action().equals(Step.STOP_CLIENT)) {
+            step.options().nanos("for");
+            step.options().text("group");
+          } else {
+            Command.named(step.action()).validate(step.options());
+          }
+        });
+  }
+
+  private Program generate() {
+    if (!scenario.hasSharedTopics()) {
+      List<Step> faults =
+          FaultSchedule.draw(
+                  seed, 0, scenario.seconds() * SECOND, scenario.nodes(), scenario.possibleFaults())
+              .stream()
+              .map(fault -> Step.of(fault, Topology.ORIGIN))
+              .toList();
+      return new Program(seed, loops(2), 0, scenario, List.of(), List.of(), faults);
+    }
+    var random = new Choices(seed, "layout");
+    List<String> names =
+        scenario.hasDefaultTimers() || random.oneIn(8)
+            ? List.of("events", "payments")
+            : List.of("events");
+    Set<Workload> separate = new TreeSet<>(scenario.workloads());
+    separate.removeAll(List.of(Workload.TIERED, Workload.MIXED, Workload.OPERATOR));
+    var program =
+        new Program(
+            seed,
+            loops(random.of(List.of(1, 1, 2, 2, 3, 4))),
+            random.of(List.of(30, 80, 80, 120, 120)),
+            scenario.withWorkloads(separate),
+            names.stream().map(this::topic).toList(),
+            names.stream().flatMap(this::clients).toList(),
+            List.of());
+    return program.withSteps(new StepGenerator(program, scenario).generate());
+  }
+
+  /// A loop that a fault blocks should seldom be the one that serves the quorum.
+  private int loops(int usual) {
+    return scenario.faults().stream().anyMatch(FaultKind::blocksLoop) ? 8 : usual;
+  }
+
+  private boolean selects(Choices random, int oneIn, Workload... counterparts) {
+    return (random.oneIn(oneIn) && scenario.workloads().contains(Workload.MIXED))
+        || Stream.of(counterparts).anyMatch(scenario.workloads()::contains);
+  }
+
+  private Program.SharedTopic topic(String name) {
+    var random = new Choices(seed, "topic " + name);
+    boolean slow = scenario.hasDefaultTimers();
+    boolean compacted = slow ? name.equals("events") : selects(random, 3);
+    boolean expires = slow ? !compacted : selects(random, 6);
+    String settings = "segment.ms=" + (slow ? 120_000 : random.of(List.of(1_500, 4_000)));
+    if (compacted) {
+      settings +=
+          " min.cleanable.dirty.ratio=0 cleanup.policy=compact" + (expires ? ",delete" : "");
+    }
+    if (expires) {
+      settings += " retention.ms=" + (slow ? 600_000 : 15_000);
+    }
+    if (selects(random, 4, Workload.TIERED)) {
+      settings += " remote.storage.enable=true local.retention.bytes=1";
+    }
+    if (selects(random, 5)) {
+      settings += " flush.messages=1";
+    }
+    return new Program.SharedTopic(name, slow && compacted ? 40 : 4, Options.parse(settings));
+  }
+
+  private Stream<Program.Client> clients(String topic) {
+    var random = new Choices(seed, "clients " + topic);
+    Set<ClientKind> kinds = EnumSet.allOf(ClientKind.class);
+    kinds.removeIf(kind ->
+        !switch (kind) {
+          case PLAIN -> selects(random, 5, Workload.AT_LEAST_ONCE);
+          case IDEMPOTENT -> selects(random, 2, Workload.IDEMPOTENT);
+          case TRANSACTIONAL, COPIER -> selects(random, 2, Workload.TRANSACTIONS);
+          case OLD_TRANSACTIONAL -> selects(random, 4, Workload.TRANSACTIONS);
+          case CONSUMER -> selects(random, 2, Workload.CLASSIC_GROUP, Workload.CONSUMER_GROUP);
+          case REGIONAL_CONSUMER -> selects(random, 5, Workload.READER);
+          case SHARE_CONSUMER -> selects(random, 3, Workload.QUEUE);
+        });
+    if (!scenario.workloads().isEmpty() && kinds.stream().noneMatch(ClientKind::isProducer)) {
+      kinds.add(ClientKind.IDEMPOTENT);
+    }
+    return kinds.stream().map(kind -> new Program.Client(kind, topic));
+  }
+}

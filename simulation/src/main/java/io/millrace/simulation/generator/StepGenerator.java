@@ -1,0 +1,214 @@
+package io.millrace.simulation.generator;
+
+import static io.millrace.simulation.program.Step.MS;
+// and faults. Commands and faults often come just after another step.
+
+import io.millrace.simulation.link.WanFault;
+import io.millrace.simulation.operator.Command;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Options;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
+import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Words;
+import io.millrace.simulation.scenario.Workload;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Draws the steps of a program with shared topics: switches as in the runbooks, random commands,
+final class StepGenerator {
+  private static final int SWITCH_INTERVAL_MS = 9_000;
+
+  /// A run with the default timers has the steps of this many seconds, spread over its first half.
+  private static final int BACKGROUND_SECONDS = 30;
+
+  private final Program program;
+  private final Scenario scenario;
+  private final Topology topology;
+  private final int durationMs;
+  private final long stretch;
+  private final List<Step> steps = new ArrayList<>();
+
+  /// @param scenario as requested, with all its workloads
+  StepGenerator(Program program, Scenario scenario) {
+    this.program = program;
+    this.scenario = scenario;
+    this.topology = scenario.topology();
+    this.stretch =
+        scenario.hasDefaultTimers() ? Math.max(1, scenario.seconds() / 2 / BACKGROUND_SECONDS) : 1;
+    this.durationMs = 1_000 * (stretch > 1 ? BACKGROUND_SECONDS : scenario.seconds());
+  }
+
+  List<Step> generate() {
+    if (topology != Topology.SINGLE) {
+      addSwitches();
+    }
+    if (scenario.workloads().contains(Workload.OPERATOR)) {
+      addCommands();
+    }
+    if (scenario.workloads().contains(Workload.DELETE_RECORDS)) {
+      addCommand(Command.named("delete-records"));
+    }
+    addFaults();
+    return steps.stream()
+        .map(it ->
+            new Step(it.id(), it.atNanos() * stretch, it.cluster(), it.action(), it.options()))
+        .toList();
+  }
+
+  private void add(int atMs, String cluster, String action, String options) {
+    steps.add(
+        new Step(
+            steps.size(),
+            Math.clamp(atMs, 0, durationMs - 1) * MS,
+            cluster,
+            action,
+            Options.parse(options)));
+  }
+
+  private Choices nextStream() {
+    return new Choices(program.seed(), "step " + steps.size());
+  }
+
+  private void addSwitches() {
+    Topology.Edge link = topology.links().getFirst();
+    String mirror = link.mirror();
+    for (int fromMs = 0;
+        fromMs == 0 || fromMs + SWITCH_INTERVAL_MS / 2 < durationMs;
+        fromMs += SWITCH_INTERVAL_MS) {
+      Choices random = nextStream();
+      if (random.oneIn(5) && scenario.workloads().contains(Workload.OPERATOR)) {
+        return;
+      }
+      int atMs = fromMs + random.between(2_000, 4_500);
+      boolean planned = random.oneIn(3);
+      if (!planned && !random.oneIn(5)) {
+        WanFault cut = random.oneIn(4) ? WanFault.WAN_CUT_ONE_WAY : WanFault.WAN_CUT;
+        add(
+            atMs - random.between(600, 1_200),
+            link.peerOf(mirror),
+            Words.of(cut),
+            "for=" + (random.between(2, 4) + (topology == Topology.LEASE ? 3 : 0)));
+      }
+      add(atMs, mirror, planned ? "links/reverse" : "links/failover", "link=" + link.name());
+      mirror = link.peerOf(mirror);
+    }
+  }
+
+  private void addCommands() {
+    var random = new Choices(program.seed(), "commands");
+    List<Command> weighted =
+        Command.ALL.stream()
+            .filter(it -> topology != Topology.SINGLE || !it.parameters().has("link"))
+            .flatMap(it -> Collections.nCopies(it.weight(), it).stream())
+            .toList();
+    for (int count = random.between(2, 2 + durationMs / 2_000); count > 0; count--) {
+      addCommand(random.of(weighted));
+    }
+  }
+
+  private void addCommand(Command command) {
+    Choices random = nextStream();
+    int atMs = time(random);
+    String cluster = random.of(random.oneIn(10) ? topology.clusters() : topology.dataClusters());
+    String arguments = arguments(command, random);
+    add(atMs, cluster, command.name(), arguments);
+    if (command.parameters().has("group") && !random.oneIn(4)) {
+      // Most changes of a group need its members to have left.
+      add(
+          atMs - 4_000,
+          random.of(topology.dataClusters()),
+          Step.STOP_CLIENT,
+          "for=" + random.between(5, 9) + " group=" + Options.parse(arguments).text("group"));
+    }
+    if (random.oneIn(4)) {
+      add(
+          atMs + random.of(List.of(0, 20, 1_500)),
+          random.of(topology.dataClusters()),
+          command.name(),
+          arguments);
+    }
+    // An operator often tries to undo a deletion.
+    if (command.name().equals("links/delete") && random.oneIn(2)) {
+      add(atMs + random.between(100, 3_000), cluster, "links/create", arguments);
+    } else if (command.name().equals("delete-topics") && random.oneIn(2)) {
+      add(atMs + random.between(100, 3_000), cluster, "create-topics", arguments + " partitions=4");
+    }
+  }
+
+  private int time(Choices random) {
+    return steps.isEmpty() || random.oneIn(2)
+        ? random.between(0, durationMs)
+        : (int) (random.of(steps).atNanos() / MS)
+            + random.between(0, random.of(List.of(60, 600, 3_000)));
+  }
+
+  private String arguments(Command command, Choices random) {
+    return command.parameters().values().entrySet().stream()
+        .map(it ->
+            it.getKey() + "=" + resolve(random.of(List.of(it.getValue().split("\\|"))), random))
+        .collect(Collectors.joining(" "));
+  }
+
+  private String resolve(String choice, Choices random) {
+    return switch (choice) {
+      case "LINK" -> random.of(topology.links()).name();
+      case "GROUP", "SHARE_GROUP" -> {
+        List<String> groups =
+            program.clients().stream()
+                .filter(it ->
+                    !it.kind().isProducer()
+                        && (it.kind() == ClientKind.SHARE_CONSUMER) == choice.equals("SHARE_GROUP"))
+                .map(Program.Client::name)
+                .toList();
+        yield groups.isEmpty() ? "idle" : random.of(groups);
+      }
+      default -> choice.replace("TOPIC", random.of(program.topicNames()));
+    };
+  }
+
+  private void addFaults() {
+    Set<FaultKind> kinds = new TreeSet<>(scenario.possibleFaults());
+    if (scenario.faults().contains(FaultKind.LOST_CATALOG)
+        && program.topics().stream().anyMatch(Program.SharedTopic::isTiered)) {
+      kinds.add(FaultKind.LOST_CATALOG);
+    }
+    if (!program.scenario().workloads().isEmpty()) {
+      kinds.removeIf(FaultKind::destroysCluster);
+    }
+    var random = new Choices(program.seed(), "faults");
+    for (int count = kinds.isEmpty() ? 0 : random.between(1, 1 + durationMs / 2_500);
+        count > 0;
+        count--) {
+      addFault(random.of(List.copyOf(kinds)));
+    }
+  }
+
+  private void addFault(FaultKind kind) {
+    Choices random = nextStream();
+    int nodes = scenario.nodes();
+    // These affect the whole world, and only the first cluster checks response times.
+    boolean global = kind == FaultKind.LOSS || kind == FaultKind.SILENT_CLIENTS;
+    String cluster = global ? Topology.ORIGIN : random.of(topology.clusters());
+    String duration =
+        "for=" + Step.seconds(random.between(100, random.of(List.of(1_000, 3_000, 6_000))) * MS);
+    String wan = "wan-" + Words.of(kind);
+    if (topology != Topology.SINGLE && Words.all(WanFault.class).contains(wan) && random.oneIn(2)) {
+      add(time(random), cluster, wan, duration);
+    } else {
+      int node = random.between(1, nodes);
+      int other = (node + random.between(0, nodes - 1)) % (nodes + 1) + 1;
+      add(
+          time(random),
+          cluster,
+          Words.of(kind),
+          duration + " node=" + node + " other=" + other + " detail=" + random.between(0, 999_999));
+    }
+  }
+}

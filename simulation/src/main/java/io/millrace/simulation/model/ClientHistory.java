@@ -1,0 +1,112 @@
+package io.millrace.simulation.model;
+
+import io.millrace.simulation.audit.NothingInvented;
+import io.millrace.simulation.program.Program;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/// The records that clients wrote and read.
+public final class ClientHistory {
+  final List<Write> writes = new ArrayList<>();
+  final Map<String, Write.Item> items = new LinkedHashMap<>();
+
+  /// The delivered values, by client name and cluster.
+  private final Map<List<String>, Set<String>> deliveries = new LinkedHashMap<>();
+
+  private final LongSupplier nanos;
+
+  public ClientHistory(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  public Write begin(Program.Client producer, String cluster) {
+    writes.add(new Write(producer, cluster, nanos.getAsLong()));
+    return writes.getLast();
+  }
+
+  /// Adds a record. One in three reuses its producer's key; compaction must keep all the others.
+  ///
+  /// @param input the value that the record is a copy of
+  public SimpleRecord add(Write write, int partition, long timestampMs, @Nullable String input) {
+    String value = write.producer.name() + "#" + items.size();
+    String key =
+        input == null && items.size() % 3 == 0
+            ? write.producer.name() + "@" + write.cluster
+            : value;
+    var item =
+        new Write.Item(write, new TopicPartition(write.topic(), partition), key, value, input);
+    write.items.add(item);
+    items.put(value, item);
+    return new SimpleRecord(timestampMs, Utils.utf8(key), Utils.utf8(value));
+  }
+
+  /// The partitions have acknowledged all records of this write.
+  public void stored(Write write, long offset) {
+    write.storedNanos = nanos.getAsLong();
+    write.offset = offset;
+  }
+
+  public void acknowledged(Write write) {
+    write.acknowledgedNanos = nanos.getAsLong();
+  }
+
+  public void aborted(Write write) {
+    write.aborted = true;
+  }
+
+  public void delivered(Program.Client consumer, String cluster, String value) {
+    deliveredTo(consumer, cluster).add(item(value).value());
+  }
+
+  Set<String> deliveredTo(Program.Client consumer, String cluster) {
+    return deliveries.computeIfAbsent(
+        List.of(consumer.name(), cluster), _ -> new LinkedHashSet<>());
+  }
+
+  Write.Item item(String value) {
+    Write.Item item = items.get(value);
+    if (item == null) {
+      throw NothingInvented.unknown(value);
+    }
+    return item;
+  }
+
+  /// Whether the cluster acknowledged a write that began at that time or later.
+  public boolean hasWritten(Program.Client producer, String cluster, long sinceNanos) {
+    return writes.reversed().stream()
+        .takeWhile(write -> write.beganNanos >= sinceNanos)
+        .anyMatch(write ->
+            write.isAcknowledged()
+                && write.producer.equals(producer)
+                && write.cluster.equals(cluster));
+  }
+
+  public boolean hasWorked(Program.Client client, String cluster) {
+    return hasWritten(client, cluster, 0) || !deliveredTo(client, cluster).isEmpty();
+  }
+
+  public long writeCount() {
+    return writes.size();
+  }
+
+  public long sentRecords() {
+    return items.size();
+  }
+
+  public long acknowledgedRecords() {
+    return items.values().stream().filter(item -> item.write().isAcknowledged()).count();
+  }
+
+  public long deliveredRecords() {
+    return deliveries.values().stream().mapToLong(Set::size).sum();
+  }
+}

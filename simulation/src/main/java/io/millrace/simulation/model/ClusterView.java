@@ -1,0 +1,64 @@
+package io.millrace.simulation.model;
+
+import io.millrace.admin.health.HealthReport;
+import io.millrace.admin.link.LinkReport;
+import io.millrace.admin.link.LinkStatus;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
+
+/// The responses of one cluster at the end of a run. Its statements were read before its records.
+///
+/// @param reports by link
+/// @param logs of the shared topics and their side topics
+/// @param acls the topics that [#PRINCIPAL] has an ACL for
+/// @param listedTopics the topics that a subscription pattern can match
+
+public record ClusterView(
+    String name,
+    HealthReport health,
+    List<LinkStatus> links,
+    Map<String, LinkReport> reports,
+    Map<TopicPartition, Contents> logs,
+    Set<String> acls,
+    Set<String> listedTopics) {
+
+  /// The subject of the operator's ACLs.
+  public static final String PRINCIPAL = "User:contractor";
+
+  /// A partition, read with `read_committed`.
+  ///
+  /// @param stable whether no transaction is open
+  /// @param offsets of the records, by value
+  public record Contents(
+      long startOffset, boolean stable, List<Record> records, Map<String, Long> offsets) {
+    public static Contents of(long startOffset, boolean stable, List<Record> records) {
+      Map<String, Long> offsets = new LinkedHashMap<>();
+      records.forEach(record -> offsets.put(Utils.utf8(record.value()), record.offset()));
+      return new Contents(startOffset, stable, records, offsets);
+    }
+  }
+
+  Contents log(TopicPartition partition) {
+    return logs.get(partition) instanceof Contents log ? log : Contents.of(0, true, List.of());
+  }
+
+  boolean keeps(Write.Item item) {
+    return log(item.partition()).offsets.containsKey(item.value());
+  }
+
+  boolean saved(Write.Item item) {
+    var side =
+        new TopicPartition(
+            item.partition().topic() + LinkReport.SIDE_TOPIC_SUFFIX, item.partition().partition());
+    return log(side).offsets.containsKey(item.value());
+  }
+
+  boolean warnsOfLinks() {
+    return health.problems().stream().anyMatch(problem -> problem.kind().startsWith("link_"));
+  }
+}

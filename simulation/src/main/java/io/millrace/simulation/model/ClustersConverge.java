@@ -1,0 +1,43 @@
+package io.millrace.simulation.model;
+
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
+// the operator followed the runbooks, every switch has ended, and its report is complete.
+import io.millrace.simulation.audit.InvariantBroken;
+
+/// After the faults and the remedies, every cluster is healthy and no transaction stays open. If
+final class ClustersConverge {
+  private ClustersConverge() {}
+
+  static void check(FinalState end) {
+    boolean regular =
+        end.operator.followedRunbook()
+            && end.program.topicNames().stream().allMatch(end.operator::leftUsable)
+            && !end.operator.any(it -> it.is("links/promote"));
+    for (ClusterView view : end.views()) {
+      require(view.health().healthy(), view, view.health().problems());
+      if (regular) {
+        for (LinkStatus link : view.links()) {
+          require(
+              link.state() == LinkState.PRIMARY || link.state() == LinkState.MIRRORING, view, link);
+          // A third cluster reports the switches of the other two as errors.
+          if (end.operator.switches().isEmpty() || end.program.topology().links().size() == 1) {
+            require(!view.warnsOfLinks(), view, link);
+            view.reports().values().forEach(report -> require(report.complete(), view, report));
+          }
+        }
+        if (end.operator.isPrimary(view.name())) {
+          view.logs()
+              .forEach((partition, log) ->
+                  require(log.stable(), view, "an open transaction in " + partition));
+        }
+      }
+    }
+  }
+
+  private static void require(boolean condition, ClusterView view, Object evidence) {
+    if (!condition) {
+      throw new InvariantBroken(ClustersConverge.class, view.name() + " still reports " + evidence);
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.millrace.simulation.model;
+
+import static io.millrace.simulation.program.Step.MS;
+
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Options;
+import io.millrace.simulation.program.Program;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/// The clusters at the end of a run, and the valid reasons for a record to be absent from them.
+final class FinalState {
+  final Program program;
+  final ClientHistory clients;
+  final OperatorHistory operator;
+  final Map<KnownFailure, String> known = new EnumMap<>(KnownFailure.class);
+  private final Map<String, ClusterView> views;
+  private final long latestClockNanos;
+
+  FinalState(Model model, Map<String, ClusterView> views, long clockErrorNanos) {
+    this.program = model.program;
+    this.clients = model.clients;
+    this.operator = model.operator;
+    this.views = views;
+    this.latestClockNanos = model.nanos.getAsLong() + clockErrorNanos;
+  }
+
+  List<ClusterView> views() {
+    return List.copyOf(views.values());
+  }
+
+  ClusterView view(String cluster) {
+    return Objects.requireNonNull(views.get(cluster));
+  }
+
+  List<ClusterView> primaries() {
+    return views.values().stream().filter(view -> operator.isPrimary(view.name())).toList();
+  }
+
+  Stream<Write.Item> items(ClusterView view, TopicPartition partition) {
+    return view.log(partition).offsets().keySet().stream().map(clients::item);
+  }
+
+  void report(KnownFailure failure, String evidence) {
+    known.putIfAbsent(failure, evidence);
+  }
+
+  boolean isMissing(Write.Item item, ClusterView view) {
+    return !view.keeps(item)
+        && !isCleanedUp(item, view)
+        && !isRemovedByOperator(item, view)
+        && !isAfterBackup(item);
+  }
+
+  /// Whether a restored cluster may lack the record, its marker, or its copy in a side topic.
+  boolean isAfterBackup(Write.Item item) {
+    Write write = item.write();
+    return operator
+        .all("restore-cluster")
+        .anyMatch(it ->
+            !operator.switches().isEmpty()
+                || (it.isAt(write.cluster) && write.acknowledgedNanos > it.sentNanos));
+  }
+
+  /// By the settings that the topic was created with.
+  boolean isCleanedUp(Write.Item item, ClusterView view) {
+    Program.SharedTopic topic = topic(item.write().topic());
+    return (topic.isCompacted() && isSuperseded(item, view))
+        || (topic.settings().has("retention.ms")
+            && isExpired(item, topic.settings().number("retention.ms"))
+            && isBeforeStart(item, view));
+  }
+
+  boolean isRemovedByOperator(Write.Item item, ClusterView view) {
+    String topic = item.write().topic();
+    Predicate<Attempt> affects =
+        it -> it.has("topic", topic) && item.write().beganNanos < it.acceptedNanos;
+    boolean trimmed =
+        operator
+                .all("delete-records")
+                .filter(affects)
+                .anyMatch(it -> trims(it.step.options(), item))
+            || operator
+                .values(topic, "retention.ms")
+                .anyMatch(ms -> isExpired(item, Long.parseLong(ms)))
+            || operator.values(topic, "retention.bytes").findAny().isPresent();
+    return (trimmed && isBeforeStart(item, view))
+        || (mayBeCompacted(topic) && isSuperseded(item, view))
+        || operator.any(affects.and(it -> it.has("type", "unclean")))
+        || operator
+            .all("delete-topics")
+            .anyMatch(it -> it.has("topic", topic) && precedesCreation(item, it));
+  }
+
+  /// A broker acknowledges writes to a deleted topic until it learns of the deletion.
+  private boolean precedesCreation(Write.Item item, Attempt deletion) {
+    return operator
+        .all("create-topics")
+        .noneMatch(it ->
+            it.has("topic", item.write().topic())
+                && it.isAt(item.write().cluster)
+                && it.sentNanos > deletion.acceptedNanos
+                && it.acceptedNanos < item.write().beganNanos
+                && program.scenario().nodes() == 1);
+  }
+
+  private static boolean trims(Options trim, Write.Item item) {
+    return trim.integer("partition") == item.partition().partition()
+        && (trim.number("offset") == -1 || item.write().offset < trim.number("offset"));
+  }
+
+  boolean mayBeCompacted(String topic) {
+    return topic(topic).isCompacted()
+        || operator.values(topic, "cleanup.policy").anyMatch(policy -> policy.contains("compact"));
+  }
+
+  private boolean isExpired(Write.Item item, long retentionMs) {
+    return retentionMs >= 0 && (latestClockNanos - item.write().beganNanos) / MS >= retentionMs;
+  }
+
+  /// Retention and trims remove only a prefix. That of a former primary's log is no longer visible.
+  private boolean isBeforeStart(Write.Item item, ClusterView view) {
+    long start = view.log(item.partition()).startOffset();
+    return !operator.failoversAffecting(item.write()).isEmpty()
+        || (start > Math.max(0, item.write().offset)
+            && items(view, item.partition())
+                .limit(1)
+                .noneMatch(first ->
+                    first.write().acknowledgedNanos < item.write().beganNanos
+                        && first.write().producer.kind() != ClientKind.PLAIN));
+  }
+
+  private boolean isSuperseded(Write.Item item, ClusterView view) {
+    if (item.key().equals(item.value())) {
+      return false;
+    }
+    // A delayed retry of a plain producer can follow its later records.
+    Predicate<Write.Item> supersedes =
+        other ->
+            other.key().equals(item.key())
+                && !other.equals(item)
+                && other.partition().equals(item.partition())
+                && (other.write().acknowledgedNanos > item.write().beganNanos
+                    || other.write().producer.kind() == ClientKind.PLAIN);
+    return items(view, item.partition()).anyMatch(supersedes)
+        || (!operator.failoversAffecting(item.write()).isEmpty()
+            && clients.items.values().stream().filter(supersedes).anyMatch(view::saved));
+  }
+
+  private Program.SharedTopic topic(String name) {
+    return program.topics().get(program.topicNames().indexOf(name));
+  }
+}

@@ -1,0 +1,128 @@
+package io.millrace.simulation.model;
+
+import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Topology;
+// aborted record. A copier processes each exactly once, unless a failover's plan said otherwise.
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// A group gets every record that the primary keeps, unless its offsets were reset there, and no
+final class GroupsSkipNothing {
+  private final FinalState end;
+  private final Program.Client group;
+  private final TopicPartition input;
+
+  private GroupsSkipNothing(FinalState end, Program.Client group) {
+    this.end = end;
+    this.group = group;
+    this.input = new TopicPartition(group.topic(), group.kind().input());
+  }
+
+  static void check(FinalState end) {
+    for (Program.Client client : end.program.clients()) {
+      if (!client.kind().isProducer() && end.operator.leftUsable(client.topic())) {
+        var rule = new GroupsSkipNothing(end, client);
+        rule.checkIsolation();
+        end.primaries()
+            .forEach(
+                client.kind() == ClientKind.COPIER ? rule::checkCopies : rule::checkDeliveries);
+      }
+    }
+  }
+
+  private void checkIsolation() {
+    for (ClusterView view : end.views()) {
+      for (String value : end.clients.deliveredTo(group, view.name())) {
+        if (end.clients.item(value).write().aborted) {
+          fail(
+              lacksSettings(view) ? KnownFailure.SHARE_SETTINGS_NOT_COPIED : null,
+              "got the aborted " + end.clients.item(value));
+        }
+      }
+    }
+  }
+
+  private boolean lacksSettings(ClusterView view) {
+    return group.kind() == ClientKind.SHARE_CONSUMER && !view.name().equals(Topology.ORIGIN);
+  }
+
+  private void checkDeliveries(ClusterView primary) {
+    boolean regional = group.kind() == ClientKind.REGIONAL_CONSUMER;
+    List<ClusterView> places = regional ? List.of(primary) : end.views();
+    primary
+        .log(input)
+        .offsets()
+        .forEach((value, offset) -> {
+          if (places.stream()
+              .anyMatch(view -> end.clients.deliveredTo(group, view.name()).contains(value))) {
+            return;
+          }
+          List<Attempt> resets =
+              end.operator
+                  .all("offset-commit", "alter-share-group-offsets")
+                  .filter(it ->
+                      it.has("group", group.name()) && it.step.options().number("offset") > offset)
+                  .toList();
+          String message =
+              "skipped "
+                  + end.clients.item(value)
+                  + " at offset "
+                  + offset
+                  + " in "
+                  + primary.name();
+          if (resets.isEmpty()) {
+            fail(
+                regional && end.views().size() > 1 ? KnownFailure.REGIONAL_GROUP_SKIPS : null,
+                message);
+          } else if (!regional && resets.stream().noneMatch(it -> it.atPrimary)) {
+            fail(KnownFailure.RESET_AT_MIRROR_SKIPS, message);
+          }
+        });
+  }
+
+  private void checkCopies(ClusterView primary) {
+    if (!end.operator.followedRunbook()
+        || end.operator.any(it ->
+            it.has("group", group.name())
+                || (it.isFailover() && !it.promisedWholeTransactions(group)))) {
+      return;
+    }
+    Set<String> kept = new HashSet<>();
+    Set<String> copied = new HashSet<>();
+    for (Write.Item copy : end.clients.items.values()) {
+      if (copy.write().producer.equals(group)
+          && copy.input() instanceof String value
+          && !end.isMissing(copy, primary)) {
+        copied.add(value);
+        Write.Item original = end.clients.item(value);
+        if (primary.keeps(copy)
+            && !kept.add(value)
+            && original.write().producer.kind() != ClientKind.PLAIN) {
+          fail(null, "copied twice: " + original + ", again as " + copy);
+        }
+        if (primary.keeps(copy)
+            && end.isMissing(original, primary)
+            && end.operator
+                .all("links/failover")
+                .allMatch(it -> it.promisedWholeTransactions(original.write().producer))) {
+          fail(null, "keeps a copy of the undone " + original);
+        }
+      }
+    }
+    end.items(primary, input)
+        .filter(item -> !copied.contains(item.value()))
+        .forEach(item -> fail(null, "did not copy " + item));
+  }
+
+  private void fail(@Nullable KnownFailure known, String message) {
+    if (known == null) {
+      throw new InvariantBroken(GroupsSkipNothing.class, group.name() + " " + message).at(input);
+    }
+    end.report(known, group.name() + " " + message);
+  }
+}

@@ -1,0 +1,138 @@
+package io.millrace.simulation.model;
+
+import io.millrace.admin.link.LinkReport;
+import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.program.ClientKind;
+import java.util.HashSet;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
+
+/// The cluster that acknowledged a record has it once, unless it was superseded, expired or
+/// deleted. A failover may move it to a side topic instead, if the RPO did not cover it. A complete
+/// report then names that side topic.
+
+final class KeptOrReported {
+  private KeptOrReported() {}
+
+  static void check(FinalState end) {
+    for (ClusterView view : end.views()) {
+      view.logs()
+          .forEach((partition, log) -> {
+            if (end.program.topicNames().contains(partition.topic())) {
+              checkOrder(end, log);
+            }
+          });
+    }
+    for (Write.Item item : end.clients.items.values()) {
+      if (item.write().isAcknowledged()) {
+        check(end, item, end.view(item.write().cluster));
+      }
+    }
+  }
+
+  private static void checkOrder(FinalState end, ClusterView.Contents log) {
+    Set<String> seen = new HashSet<>();
+    long latestBeginNanos = 0;
+    for (Record record : log.records()) {
+      Write.Item item = end.clients.item(Utils.utf8(record.value()));
+      if (item.write().producer.kind() != ClientKind.PLAIN) {
+        require(seen.add(item.value()), item, "is stored twice");
+        require(
+            item.write().offset < 0 || item.write().offset == record.offset(),
+            item,
+            "has changed its offset");
+        require(
+            item.write().storedNanos >= latestBeginNanos,
+            item,
+            "follows a record that was sent after its acknowledgement");
+        latestBeginNanos = Math.max(latestBeginNanos, item.write().beganNanos);
+      }
+    }
+  }
+
+  private static void check(FinalState end, Write.Item item, ClusterView home) {
+    boolean saved = end.views().stream().anyMatch(view -> view.saved(item));
+    if (home.keeps(item)) {
+      require(!saved || mayBeInBoth(end, item, home), item, "is both kept and reported");
+      return;
+    }
+    if (end.isCleanedUp(item, home)) {
+      return;
+    }
+    boolean failedOver = !end.operator.failoversAffecting(item.write()).isEmpty();
+    if (end.isRemovedByOperator(item, home) || (failedOver && isSideTopicChanged(end, item))) {
+      if (!saved && end.views().stream().noneMatch(view -> view.keeps(item))) {
+        end.report(KnownFailure.NO_WAY_BACK, "no cluster has " + item);
+      }
+    } else if (end.isAfterBackup(item)) {
+      boolean complete =
+          end.views().stream()
+              .flatMap(view -> view.reports().values().stream())
+              .anyMatch(LinkReport::complete);
+      if (failedOver
+          && complete
+          && !saved
+          && end.views().stream().noneMatch(view -> view.keeps(item))) {
+        end.report(KnownFailure.REPORT_IGNORES_LOST_CLUSTER, "no cluster has " + item);
+      }
+    } else if (saved) {
+      require(failedOver, item, "was moved to a side topic, which no plan or RPO had announced");
+      checkReports(end, item, home);
+      Attempt last = end.operator.all("links/failover").toList().getLast();
+      if (last.isAt(home.name()) && last.acceptedNanos < item.write().beganNanos) {
+        end.report(KnownFailure.LAST_FAILOVER_LOSES, item + " left its topic after " + last);
+      }
+    } else {
+      // A mirror that has stopped can be incomplete.
+      require(
+          !end.operator.isPrimary(home.name())
+              && (home.warnsOfLinks() || home.links().isEmpty())
+              && (!home.log(item.partition()).stable()
+                  || end.views().stream().anyMatch(view -> !end.isMissing(item, view))),
+          item,
+          "is lost");
+    }
+  }
+
+  private static boolean isSideTopicChanged(FinalState end, Write.Item item) {
+    return end.operator.any(
+        it -> it.has("topic", item.write().topic() + LinkReport.SIDE_TOPIC_SUFFIX));
+  }
+
+  /// A retry can store a saved record again, and healing saves the records that it cannot compare.
+  private static boolean mayBeInBoth(FinalState end, Write.Item item, ClusterView home) {
+    Write write = item.write();
+    return !end.operator.followedRunbook()
+        || end.operator.replaced(write.topic())
+        || end.mayBeCompacted(write.topic())
+        || home.log(item.partition()).startOffset() > 0
+        || end.operator.any(it ->
+            it.isFailover()
+                && write.beganNanos < it.healedNanos
+                && it.healedNanos < write.acknowledgedNanos);
+  }
+
+  private static void checkReports(FinalState end, Write.Item item, ClusterView home) {
+    if (!home.reports().isEmpty()
+        && home.reports().values().stream().allMatch(LinkReport::complete)
+        && !end.operator.any(it -> it.is("links/delete"))) {
+      require(
+          home.reports().values().stream()
+              .flatMap(report -> report.tails().stream())
+              .anyMatch(tail ->
+                  tail.records() > 0
+                      && new TopicPartition(tail.topic(), tail.partition())
+                          .equals(item.partition())),
+          item,
+          "is in a side topic that the complete report omits");
+    }
+  }
+
+  private static void require(boolean condition, Write.Item item, String otherwise) {
+    if (!condition) {
+      throw new InvariantBroken(KeptOrReported.class, item + " " + otherwise).at(item.partition());
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.millrace.simulation.model;
+
+import io.millrace.simulation.scenario.FaultKind;
+import java.util.Optional;
+
+/// Faults of the product that the model finds and that are not fixed yet. A run reports them and
+/// continues. Each has a program in the tests; its fix removes the constant, and keeps that program
+/// as a regression test.
+public enum KnownFailure {
+  /// A topic deletion, a trim, a changed setting or an unclean election destroys the last copy of a
+  /// record.
+  NO_WAY_BACK,
+  /// A failover is accepted, and the records written after it lose against an earlier failover.
+  LAST_FAILOVER_LOSES,
+  /// A report is complete, although the former primary returned without some of its records.
+  REPORT_IGNORES_LOST_CLUSTER,
+  /// A link overwrites the offsets of a group that consumes independently in both clusters.
+  REGIONAL_GROUP_SKIPS,
+  /// An offset reset at a mirror makes the group skip records after a switch.
+  RESET_AT_MIRROR_SKIPS,
+  /// A paused link reports a lag of 0 while its source grows.
+  PAUSED_LINK_HIDES_LAG,
+  /// Records are deleted before they are mirrored, and the link reports no gap.
+  GAP_NOT_REPORTED,
+  /// An ACL that was revoked at the primary returns after a switch.
+  REVOKED_ACL_RETURNS,
+  /// A subscription pattern that matches a topic's prefix also matches its side topic.
+  PATTERN_MATCHES_SIDE_TOPIC,
+  /// A share group loses its settings in a switch, so it gets aborted records.
+  SHARE_SETTINGS_NOT_COPIED,
+  /// Partitions stay with a leader whose disk is full. This and the next two end the run.
+  FULL_DISK_STOPS_WRITES,
+  SLOW_DISK_STOPS_WRITES,
+  HANGING_DISK_STOPS_WRITES;
+
+  /// The known reason for a healthy majority to make no progress during this fault.
+  public static Optional<KnownFailure> ofOutage(FaultKind fault) {
+    return switch (fault) {
+      case PERMANENT_FULL_DISK -> Optional.of(FULL_DISK_STOPS_WRITES);
+      case PERMANENT_SLOW_DISK -> Optional.of(SLOW_DISK_STOPS_WRITES);
+      case PERMANENT_HANGING_DISK -> Optional.of(HANGING_DISK_STOPS_WRITES);
+      default -> Optional.empty();
+    };
+  }
+}

@@ -1,0 +1,59 @@
+package io.millrace.simulation.model;
+
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Words;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/// Collects the responses of a run, and applies the rules to them.
+public final class Model {
+  public final ClientHistory clients;
+  public final OperatorHistory operator;
+  final Program program;
+  final LongSupplier nanos;
+
+  private final StatusIsTrue status = new StatusIsTrue(this);
+  private final Map<KnownFailure, String> known = new EnumMap<>(KnownFailure.class);
+
+  public Model(Program program, LongSupplier nanos) {
+    this.program = program;
+    this.nanos = nanos;
+    this.clients = new ClientHistory(nanos);
+    this.operator = new OperatorHistory(program.topology(), nanos);
+  }
+
+  public void onStatus(String cluster, long askedNanos, List<LinkStatus> links) {
+    operator.onStatus(cluster, askedNanos, links);
+    links.forEach(link -> status.check(cluster, askedNanos, link));
+  }
+
+  /// Checks the state after the faults and the producers have stopped. A failed check has no
+  /// effect, so it can be repeated while the clusters converge.
+  ///
+  /// @param clockErrorNanos the largest difference between two wall clocks during the run
+  public void check(Map<String, ClusterView> views, long clockErrorNanos) {
+    var end = new FinalState(this, views, clockErrorNanos);
+    KeptOrReported.check(end);
+    TransactionsStayWhole.check(end);
+    OneClusterWrites.check(end);
+    ClustersConverge.check(end);
+    status.check(end);
+    GroupsSkipNothing.check(end);
+    AccessStaysRevoked.check(end);
+    end.known.forEach(this::report);
+  }
+
+  public void report(KnownFailure failure, String evidence) {
+    known.putIfAbsent(failure, evidence);
+  }
+
+  /// Each as `name: evidence`.
+  public List<String> knownFailures() {
+    return known.entrySet().stream()
+        .map(entry -> Words.of(entry.getKey()) + ": " + entry.getValue())
+        .toList();
+  }
+}

@@ -1,0 +1,151 @@
+package io.millrace.simulation.model;
+
+import static io.millrace.simulation.program.Step.SECOND;
+// equals its source, and only one cluster is the primary.
+
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.audit.InvariantBroken;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.record.internal.Record;
+
+/// A mirror has the records that its RPO covers. If `health` has no warning at the end, a mirror
+final class StatusIsTrue {
+  /// Time for a response in flight to arrive.
+  private static final long GRACE_NANOS = 2 * SECOND;
+
+  private final Model model;
+
+  /// By mirror, a trim that overtook it.
+  private final Map<String, Attempt> gaps = new TreeMap<>();
+
+  StatusIsTrue(Model model) {
+    this.model = model;
+  }
+
+  void check(String cluster, long askedNanos, LinkStatus link) {
+    long safeNanos = OperatorHistory.safeBefore(askedNanos, link);
+    if (safeNanos == 0 || !model.operator.followedRunbook()) {
+      return;
+    }
+    Map<TopicPartition, Long> ends = new LinkedHashMap<>();
+    link.topics().stream()
+        .filter(topic -> !model.operator.replaced(topic.topic()))
+        .flatMap(topic -> topic.partitions().stream())
+        .forEach(log -> ends.put(new TopicPartition(log.topic(), log.partition()), sourceEnd(log)));
+    for (Write write : model.clients.writes) {
+      if (write.offset >= 0
+          && write.cluster.equals(link.link().remote())
+          && write.offset >= ends.getOrDefault(write.items.getFirst().partition(), Long.MAX_VALUE)
+          && model.operator.failoversAffecting(write).isEmpty()) {
+        if (write.acknowledgedNanos < safeNanos) {
+          throw broken(
+              cluster
+                  + " lacks "
+                  + write.items
+                  + " at offset "
+                  + write.offset
+                  + ", but reports "
+                  + link);
+        }
+        if (link.state() == LinkState.PAUSED
+            && Objects.equals(link.lag(), 0L)
+            && write.acknowledgedNanos < askedNanos - GRACE_NANOS) {
+          model.report(KnownFailure.PAUSED_LINK_HIDES_LAG, cluster + " lacks " + write.items);
+        }
+      }
+    }
+    model
+        .operator
+        .all("delete-records")
+        .filter(trim ->
+            trim.isAt(link.link().remote())
+                && trim.acceptedNanos < askedNanos - GRACE_NANOS
+                && overtakes(trim, ends))
+        .forEach(trim -> gaps.putIfAbsent(cluster, trim));
+  }
+
+  /// At the last contact. The RPO also covers records above the mirror's high watermark.
+  private static long sourceEnd(LinkStatus.LinkedPartitionStatus log) {
+    return log.lag() instanceof Long lag ? log.endOffset() + lag : Long.MAX_VALUE;
+  }
+
+  private static boolean overtakes(Attempt trim, Map<TopicPartition, Long> ends) {
+    return trim.response instanceof DeleteRecordsResponseData response
+        && response.topics().stream()
+            .anyMatch(topic ->
+                topic.partitions().stream()
+                    .anyMatch(it ->
+                        it.lowWatermark()
+                            > ends.getOrDefault(
+                                new TopicPartition(topic.name(), it.partitionIndex()),
+                                Long.MAX_VALUE)));
+  }
+
+  void check(FinalState end) {
+    for (ClusterView view : end.views()) {
+      for (LinkStatus link : view.links()) {
+        if (link.state() == LinkState.MIRRORING && !view.warnsOfLinks()) {
+          ClusterView source = end.view(link.link().remote());
+          link.topics()
+              .forEach(topic -> {
+                requireSubset(end, topic.topic(), source, view);
+                requireSubset(end, topic.topic(), view, source);
+              });
+          if (gaps.get(view.name()) instanceof Attempt trim && end.operator.switches().isEmpty()) {
+            end.report(KnownFailure.GAP_NOT_REPORTED, trim + " overtook " + view.name());
+          }
+        }
+      }
+    }
+    if (end.primaries().size() > 1
+        && end.views().stream().noneMatch(ClusterView::warnsOfLinks)
+        && !end.operator.any(it -> it.is("links/delete"))) {
+      throw broken(
+          "no warning, although these are primaries: "
+              + end.primaries().stream().map(ClusterView::name).toList());
+    }
+  }
+
+  /// The two clusters compact independently, and were not read at the same time.
+  private static void requireSubset(
+      FinalState end, String topic, ClusterView one, ClusterView other) {
+    one.logs()
+        .forEach((partition, log) -> {
+          if (partition.topic().equals(topic) && end.program.topicNames().contains(topic)) {
+            Map<Object, Record> expected = new LinkedHashMap<>();
+            boolean compacted = end.mayBeCompacted(topic);
+            log.records()
+                .forEach(
+                    record -> expected.put(compacted ? record.key() : record.offset(), record));
+            ClusterView.Contents copy = other.log(partition);
+            Set<Record> actual = new HashSet<>(copy.records());
+            for (Record record : expected.values()) {
+              if (record.offset() >= copy.startOffset() && !actual.contains(record)) {
+                throw broken(
+                        "no warning, although "
+                            + other.name()
+                            + " lacks offset "
+                            + record.offset()
+                            + " of "
+                            + partition
+                            + " in "
+                            + one.name())
+                    .at(partition);
+              }
+            }
+          }
+        });
+  }
+
+  private static InvariantBroken broken(String message) {
+    return new InvariantBroken(StatusIsTrue.class, message);
+  }
+}

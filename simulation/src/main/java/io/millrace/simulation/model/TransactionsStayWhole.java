@@ -1,0 +1,73 @@
+package io.millrace.simulation.model;
+
+import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Program;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// No aborted record is visible. Unless a failover's plan said otherwise, no transaction is partly
+/// visible or outlives an earlier one of its producer, and nothing is undone that was read from the
+/// mirror.
+
+final class TransactionsStayWhole {
+  private TransactionsStayWhole() {}
+
+  static void check(FinalState end) {
+    for (Write.Item item : end.clients.items.values()) {
+      if (item.write().aborted && end.views().stream().anyMatch(view -> view.keeps(item))) {
+        throw broken(item + " was aborted");
+      }
+    }
+    for (ClusterView primary : end.primaries()) {
+      Map<String, Write> undone = new TreeMap<>();
+      for (Write write : end.clients.writes) {
+        List<Attempt> failovers = end.operator.failoversAffecting(write);
+        if (write.producer.kind().isTransactional()
+            && failovers.stream().allMatch(it -> it.promisedWholeTransactions(write.producer))) {
+          check(end, primary, write, failovers, undone);
+        }
+      }
+    }
+  }
+
+  private static void check(
+      FinalState end,
+      ClusterView primary,
+      Write write,
+      List<Attempt> failovers,
+      Map<String, Write> undone) {
+    List<Write.Item> visible = write.items.stream().filter(primary::keeps).toList();
+    List<Write.Item> missing =
+        write.items.stream().filter(item -> end.isMissing(item, primary)).toList();
+    if (!visible.isEmpty() && !missing.isEmpty()) {
+      throw broken(primary.name() + " has " + visible + " without " + missing);
+    }
+    if (failovers.isEmpty() || !end.operator.followedRunbook()) {
+      return;
+    }
+    Attempt failover = failovers.getFirst();
+    String session = write.producer.name() + " before " + failover;
+    if (!visible.isEmpty()
+        && write.storedNanos < failover.sentNanos
+        && undone.get(session) instanceof Write earlier) {
+      throw broken(visible + " outlives " + earlier.items);
+    }
+    if (!missing.isEmpty() && write.isAcknowledged()) {
+      undone.putIfAbsent(session, write);
+    }
+    Set<String> read =
+        end.clients.deliveredTo(
+            new Program.Client(ClientKind.REGIONAL_CONSUMER, write.topic()),
+            failover.step.cluster());
+    if (missing.stream().anyMatch(item -> read.contains(item.value()))) {
+      throw broken(missing + " was read from the mirror, and then undone");
+    }
+  }
+
+  private static InvariantBroken broken(String message) {
+    return new InvariantBroken(TransactionsStayWhole.class, message);
+  }
+}

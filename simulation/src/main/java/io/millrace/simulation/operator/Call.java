@@ -1,0 +1,206 @@
+package io.millrace.simulation.operator;
+
+import static io.millrace.simulation.program.Step.MS;
+
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.KafkaTransport;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LinkPlan;
+import io.millrace.runtime.World;
+import io.millrace.simulation.audit.Timeline;
+import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.CoordinatorLink;
+import io.millrace.simulation.client.WireClient;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.model.Attempt;
+import io.millrace.simulation.model.OperatorHistory;
+import io.millrace.simulation.program.Options;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.jspecify.annotations.Nullable;
+
+/// One execution of a command, with its own connections. The change is sent at most once.
+public final class Call {
+  private static final int TIMEOUT_MS = 10_000;
+  private static final int LOOKUP_ATTEMPTS = 20;
+
+  /// Retriable errors that nevertheless prove that nothing was changed.
+  private static final Set<Errors> DEFINITE =
+      EnumSet.of(
+          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+          Errors.UNKNOWN_TOPIC_ID,
+          Errors.ELECTION_NOT_NEEDED,
+          Errors.PREFERRED_LEADER_NOT_AVAILABLE,
+          Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+
+  final Program program;
+  final Step step;
+  final Options options;
+  final ClusterClient client;
+  private final OperatorHistory history;
+  private final Timeline timeline;
+  private int lookups;
+  private boolean done;
+
+  Call(Program program, Step step, LinkedClusters clusters, OperatorHistory history) {
+    this.program = program;
+    this.step = step;
+    this.options = step.options();
+    this.history = history;
+    this.timeline = clusters.timeline;
+    World machine = clusters.world.node(SimulatedCluster.CLIENTS);
+    this.client =
+        new ClusterClient(
+            machine,
+            machine.loops().getFirst(),
+            "step-" + step.id(),
+            clusters.site(step.cluster()).cluster.bootstrap(),
+            TIMEOUT_MS);
+  }
+
+  void start() {
+    client.loop().execute(() -> Command.named(step.action()).execution().accept(this));
+  }
+
+  boolean isDone() {
+    return done;
+  }
+
+  String topic() {
+    return options.text("topic");
+  }
+
+  String group() {
+    return options.text("group");
+  }
+
+  /// The partition in the arguments, or the one that the group consumes.
+  TopicPartition partition() {
+    return options.has("group")
+        ? program.clients().stream()
+            .filter(it -> it.name().equals(group()))
+            .map(it -> new TopicPartition(it.topic(), it.kind().input()))
+            .findFirst()
+            .orElse(new TopicPartition(program.topicNames().getFirst(), 0))
+        : new TopicPartition(topic(), options.integer("partition"));
+  }
+
+  /// Sends one of Kafka's requests to the broker that is responsible for it.
+  void send(Function<Call, ApiMessage> builder) {
+    client.refresh(
+        program.topicNames(),
+        _ -> {
+          ApiMessage request = builder.apply(this);
+          ApiKeys api = ApiKeys.forId(request.apiKey());
+          if (options.has("group")) {
+            sendToCoordinator(api, request);
+          } else if (api == ApiKeys.DELETE_RECORDS && client.leader(partition()) >= 0) {
+            client.broker(client.leader(partition())).send(api, request, track(null));
+          } else {
+            client.toAny(api, request, track(null));
+          }
+        });
+  }
+
+  /// The first lookup in a cluster only creates the offsets topic.
+  private void sendToCoordinator(ApiKeys api, ApiMessage request) {
+    client.toAny(
+        ApiKeys.FIND_COORDINATOR,
+        new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group())),
+        response -> {
+          if (response != null && error(response) == Errors.NONE) {
+            new CoordinatorLink(client, group()).send(api, request, TIMEOUT_MS * MS, track(null));
+          } else if (++lookups < LOOKUP_ATTEMPTS) {
+            client.later(() -> sendToCoordinator(api, request));
+          } else {
+            finish("no coordinator");
+          }
+        });
+  }
+
+  /// Reads the plan, and then applies the change, as `--execute` does.
+  <Q> void apply(Operation<Q, ?> operation, Q request) {
+    WireClient broker = client.any();
+    broker.send(
+        ApiKeys.DESCRIBE_CONFIGS,
+        KafkaTransport.read(operation, request),
+        response -> {
+          Object plan;
+          try {
+            plan = Operator.decode(operation, response);
+          } catch (ApiException e) {
+            if (response == null && ++lookups < LOOKUP_ATTEMPTS) {
+              client.later(() -> apply(operation, request));
+            } else {
+              finish("no plan: " + e.getMessage());
+            }
+            return;
+          }
+          LinkPlan linkPlan = plan instanceof LinkPlan it ? it : null;
+          if (linkPlan != null) {
+            timeline.tell(
+                "operator",
+                step
+                    + " plans "
+                    + linkPlan.from()
+                    + " to "
+                    + linkPlan.to()
+                    + " "
+                    + linkPlan.steps());
+          }
+          broker.send(
+              ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+              KafkaTransport.change(operation, client.name(), ApiJson.write(request)),
+              track(linkPlan));
+        });
+  }
+
+  private Consumer<@Nullable ApiMessage> track(@Nullable LinkPlan plan) {
+    Attempt attempt = history.sent(step, plan);
+    return response -> {
+      Errors error = response == null ? Errors.NETWORK_EXCEPTION : error(response);
+      if (response != null && error == Errors.NONE) {
+        history.accepted(attempt, response);
+      } else if (DEFINITE.contains(error)
+          || !(error.exception() instanceof RetriableException
+              || error == Errors.UNKNOWN_SERVER_ERROR)) {
+        history.refused(attempt);
+      }
+      finish(error == Errors.NONE ? "accepted" : error.name());
+    };
+  }
+
+  static Errors error(ApiMessage response) {
+    ApiKeys api = ApiKeys.forId(response.apiKey());
+    short version = api.latestVersion(false);
+    return AbstractResponse.parseResponse(
+            api, MessageUtil.toByteBufferAccessor(response, version), version)
+        .errorCounts()
+        .keySet()
+        .stream()
+        .filter(error -> error != Errors.NONE)
+        .sorted()
+        .findFirst()
+        .orElse(Errors.NONE);
+  }
+
+  private void finish(String outcome) {
+    done = true;
+    timeline.tell("operator", step + ": " + outcome);
+  }
+}

@@ -1,0 +1,146 @@
+package io.millrace.simulation.operator;
+
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.scenario.Topology;
+import java.util.List;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.common.Uuid;
+// fault `voter` makes valid ones.
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
+import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
+import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
+import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterControllerRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/// Kafka's requests that change nodes, features and users. The quorum requests are mistakes; the
+final class ClusterCommands {
+  private static final String NODE = "node=1|2|-1|" + Integer.MAX_VALUE;
+  private static final String PERIOD = "ms=-1|0|" + Long.MAX_VALUE;
+  private static final Uuid WRONG_DIRECTORY = new Uuid(7, 7);
+  private static final String USER = "contractor";
+
+  private ClusterCommands() {}
+
+  static List<Command> all() {
+    return List.of(
+        Command.of(
+            ApiKeys.UNREGISTER_BROKER,
+            1,
+            NODE,
+            call -> new UnregisterBrokerRequestData().setBrokerId(call.options.integer("node"))),
+        Command.of(
+            ApiKeys.UNREGISTER_CONTROLLER,
+            1,
+            NODE,
+            call ->
+                new UnregisterControllerRequestData()
+                    .setControllerId(call.options.integer("node"))),
+        Command.of(ApiKeys.ADD_RAFT_VOTER, 1, NODE, ClusterCommands::addVoter),
+        Command.of(
+            ApiKeys.REMOVE_RAFT_VOTER,
+            1,
+            NODE,
+            call ->
+                new RemoveRaftVoterRequestData()
+                    .setClusterId(null)
+                    .setVoterId(call.options.integer("node"))
+                    .setVoterDirectoryId(WRONG_DIRECTORY)),
+        Command.of(
+            ApiKeys.UPDATE_FEATURES,
+            1,
+            "feature=transaction.version|share.version|metadata.version level=1|2|-1|32767",
+            ClusterCommands::updateFeature),
+        Command.of(
+            ApiKeys.ALTER_CLIENT_QUOTAS,
+            1,
+            "rate=1|1000000|0|" + Long.MAX_VALUE,
+            ClusterCommands::setQuota),
+        Command.of(
+            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+            1,
+            "iterations=4096|8192|0|" + Integer.MAX_VALUE,
+            ClusterCommands::setPassword),
+        Command.of(
+            ApiKeys.CREATE_DELEGATION_TOKEN,
+            1,
+            PERIOD,
+            call ->
+                new CreateDelegationTokenRequestData().setMaxLifetimeMs(call.options.number("ms"))),
+        Command.of(
+            ApiKeys.RENEW_DELEGATION_TOKEN,
+            1,
+            PERIOD,
+            call ->
+                new RenewDelegationTokenRequestData().setRenewPeriodMs(call.options.number("ms"))),
+        Command.of(
+            ApiKeys.EXPIRE_DELEGATION_TOKEN,
+            1,
+            PERIOD,
+            call ->
+                new ExpireDelegationTokenRequestData()
+                    .setExpiryTimePeriodMs(call.options.number("ms"))));
+  }
+
+  private static ApiMessage addVoter(Call call) {
+    var request =
+        new AddRaftVoterRequestData()
+            .setClusterId(null)
+            .setTimeoutMs(1_000)
+            .setVoterId(call.options.integer("node"))
+            .setVoterDirectoryId(WRONG_DIRECTORY);
+    request
+        .listeners()
+        .add(
+            new AddRaftVoterRequestData.Listener()
+                .setName("CONTROLLER")
+                .setHost(Topology.ORIGIN + 1)
+                .setPort(SimulatedCluster.CONTROLLER_PORT));
+    return request;
+  }
+
+  private static ApiMessage updateFeature(Call call) {
+    var request = new UpdateFeaturesRequestData();
+    request
+        .featureUpdates()
+        .add(
+            new UpdateFeaturesRequestData.FeatureUpdateKey()
+                .setFeature(call.options.text("feature"))
+                .setMaxVersionLevel((short) call.options.integer("level"))
+                .setUpgradeType(FeatureUpdate.UpgradeType.SAFE_DOWNGRADE.code()));
+    return request;
+  }
+
+  private static ApiMessage setQuota(Call call) {
+    var user =
+        new AlterClientQuotasRequestData.EntityData().setEntityType("user").setEntityName(USER);
+    var rate =
+        new AlterClientQuotasRequestData.OpData()
+            .setKey("producer_byte_rate")
+            .setValue((double) call.options.number("rate"));
+    return new AlterClientQuotasRequestData()
+        .setEntries(
+            List.of(
+                new AlterClientQuotasRequestData.EntryData()
+                    .setEntity(List.of(user))
+                    .setOps(List.of(rate))));
+  }
+
+  private static ApiMessage setPassword(Call call) {
+    return new AlterUserScramCredentialsRequestData()
+        .setUpsertions(
+            List.of(
+                new AlterUserScramCredentialsRequestData.ScramCredentialUpsertion()
+                    .setName(USER)
+                    .setMechanism((byte) 1)
+                    .setIterations(call.options.integer("iterations"))
+                    .setSalt(new byte[16])
+                    .setSaltedPassword(new byte[32])));
+  }
+}

@@ -1,0 +1,113 @@
+package io.millrace.simulation.operator;
+
+import static io.millrace.simulation.program.Step.MS;
+import static io.millrace.simulation.program.Step.SECOND;
+
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.health.HealthReport;
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkOperations.LinkQuery;
+import io.millrace.admin.link.LinkReport;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.transaction.Poll;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import io.millrace.simulation.model.ClusterView;
+import io.millrace.simulation.program.Program;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.MetadataRequest;
+
+/// Reads a [ClusterView] through the Kafka protocol.
+public record ClusterReader(Program program, LinkedClusters clusters, Site site) {
+
+  /// @throws ApiException if a request fails
+  public ClusterView read() {
+    HealthReport health = site.read(HealthReport.OPERATION, new NoParameters());
+    List<LinkStatus> links = site.read(LinkOperations.STATUS, new LinkQuery(null));
+    Map<String, LinkReport> reports = new TreeMap<>();
+    links.forEach(link ->
+        reports.put(
+            link.link().name(),
+            site.read(LinkOperations.REPORT, new LinkName(link.link().name()))));
+    Map<TopicPartition, ClusterView.Contents> logs = new TreeMap<>(Requests.BY_NAME);
+    Set<String> listed = new TreeSet<>();
+    for (var topic :
+        ((MetadataResponseData) site.send(MetadataRequest.Builder.allTopics().build().data()))
+            .topics()) {
+      if (program.topicNames().contains(topic.name().replace(LinkReport.SIDE_TOPIC_SUFFIX, ""))) {
+        if (!topic.isInternal()) {
+          listed.add(topic.name());
+        }
+        for (int index = 0; index < topic.partitions().size(); index++) {
+          var partition = new TopicPartition(topic.name(), index);
+          logs.put(partition, read(partition));
+        }
+      }
+    }
+    return new ClusterView(site.name, health, links, reports, logs, acls(), listed);
+  }
+
+  private ClusterView.Contents read(TopicPartition partition) {
+    var earliest =
+        (ListOffsetsResponseData)
+            site.send(
+                site.leader(partition),
+                Requests.offset(
+                    partition,
+                    -1,
+                    ListOffsetsRequest.EARLIEST_TIMESTAMP,
+                    IsolationLevel.READ_UNCOMMITTED));
+    Call.error(earliest).maybeThrow();
+    long start = earliest.topics().getFirst().partitions().getFirst().offset();
+    long deadline = clusters.world.nanos() + 20 * SECOND;
+    List<Record> records = new ArrayList<>();
+    long offset = start;
+    while (clusters.world.nanos() < deadline) {
+      Poll poll = site.fetch(partition, offset, IsolationLevel.READ_COMMITTED);
+      Errors.forCode(poll.data().errorCode()).maybeThrow();
+      records.addAll(poll.committedRecords());
+      if (poll.next() >= poll.data().lastStableOffset()) {
+        return ClusterView.Contents.of(start, poll.isAtEnd(), records);
+      }
+      if (poll.next() == offset) {
+        clusters.world.runFor(100 * MS);
+      }
+      offset = poll.next();
+    }
+    throw Errors.REQUEST_TIMED_OUT.exception(
+        site + " returns nothing at offset " + offset + " of " + partition);
+  }
+
+  private Set<String> acls() {
+    Set<String> topics = new TreeSet<>();
+    if (Operator.managesAcls(program)) {
+      var response =
+          (DescribeAclsResponseData)
+              site.send(
+                  new DescribeAclsRequest.Builder(AclBindingFilter.ANY)
+                      .build()
+                      .data()
+                      .setPrincipalFilter(ClusterView.PRINCIPAL));
+      Call.error(response).maybeThrow();
+      response.resources().forEach(resource -> topics.add(resource.resourceName()));
+    }
+    return topics;
+  }
+}

@@ -1,0 +1,57 @@
+package io.millrace.simulation.operator;
+
+import io.millrace.simulation.program.Options;
+import io.millrace.simulation.scenario.Words;
+// `GROUP`, `SHARE_GROUP` and `LINK` with names from the program
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/// A changing operation, with the arguments to draw for it.
+///
+/// @param parameters each with its choices, separated by `|`. The generator replaces `TOPIC`,
+/// @param weight its relative frequency
+public record Command(String name, int weight, Options parameters, Consumer<Call> execution) {
+
+  public static final List<Command> ALL =
+      Stream.of(
+              ManagementCommands.all(),
+              TopicCommands.all(),
+              GroupCommands.all(),
+              ClusterCommands.all())
+          .flatMap(List::stream)
+          .toList();
+
+  static Command of(
+      ApiKeys api, int weight, String parameters, Function<Call, ApiMessage> request) {
+    return new Command(
+        Words.of(api.name()), weight, Options.parse(parameters), call -> call.send(request));
+  }
+
+  public static Command named(String name) {
+    return ALL.stream()
+        .filter(command -> command.name.equals(name))
+        .findFirst()
+        .orElseThrow(
+            () -> new IllegalArgumentException("'" + name + "' is neither a fault nor a command"));
+  }
+
+  /// @throws IllegalArgumentException if an argument is missing, unknown or malformed
+  public void validate(Options arguments) {
+    if (!arguments.values().keySet().equals(parameters.values().keySet())) {
+      throw new IllegalArgumentException("expected arguments such as: " + parameters);
+    }
+    parameters
+        .values()
+        .forEach((key, choices) -> {
+          String syntax =
+              choices.matches("[-\\d|]+") ? "-?\\d+" : choices.contains("=") ? ".+=.*" : ".+";
+          if (!arguments.text(key).matches(syntax)) {
+            throw new IllegalArgumentException("expected a value such as " + key + "=" + choices);
+          }
+        });
+  }
+}

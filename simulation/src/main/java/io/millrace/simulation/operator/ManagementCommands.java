@@ -1,0 +1,76 @@
+package io.millrace.simulation.operator;
+
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.replica.ReplicaPlan;
+import io.millrace.simulation.program.Options;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Topology;
+import java.util.List;
+
+/// The changing operations of the management API.
+final class ManagementCommands {
+  private static final int LEASE_MS = 3_000;
+  private static final Options LINK = Options.parse("link=LINK");
+
+  private ManagementCommands() {}
+
+  static List<Command> all() {
+    return List.of(
+        link(LinkOperations.FAILOVER, 6),
+        link(LinkOperations.REVERSE, 5),
+        link(LinkOperations.PROMOTE, 2),
+        link(LinkOperations.PAUSE, 4),
+        link(LinkOperations.RESUME, 3),
+        link(LinkOperations.DELETE, 2),
+        link(LinkOperations.DROP_LEASE, 2),
+        new Command(
+            LinkOperations.CREATE.name(),
+            3,
+            LINK,
+            call ->
+                call.apply(
+                    LinkOperations.CREATE,
+                    spec(
+                        call.program,
+                        call.program.topology().link(call.options.text("link")),
+                        call.step.cluster()))),
+        new Command(
+            ReplicaPlan.OPERATION.name(),
+            2,
+            Options.parse("topic=TOPIC factor=3|3|1|0|32768"),
+            call ->
+                call.apply(
+                    ReplicaPlan.OPERATION,
+                    new ReplicaPlan.Request(call.topic(), call.options.integer("factor")))));
+  }
+
+  private static Command link(Operation<LinkName, ?> operation, int weight) {
+    return new Command(
+        operation.name(),
+        weight,
+        LINK,
+        call -> call.apply(operation, new LinkName(call.options.text("link"))));
+  }
+
+  static LinkSpec spec(Program program, Topology.Edge link, String mirror) {
+    var spec =
+        new LinkSpec(
+            link.name(),
+            link.peerOf(mirror),
+            program.topicNames(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            null,
+            Operator.managesAcls(program),
+            program.has("alter-client-quotas"),
+            null,
+            null,
+            null);
+    return program.topology() == Topology.LEASE ? spec.withLease(Topology.WITNESS, LEASE_MS) : spec;
+  }
+}

@@ -1,0 +1,188 @@
+package io.millrace.simulation.operator;
+
+import static io.millrace.simulation.program.Step.SECOND;
+
+import io.millrace.admin.api.KafkaTransport;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.health.HealthReport;
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkQuery;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.runtime.World;
+import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import io.millrace.simulation.model.Model;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Options;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
+import io.millrace.simulation.queue.ShareRequests;
+import io.millrace.simulation.scenario.Topology;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.NetworkException;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/// Sets up the topics and links, polls their status, and executes commands and remedies.
+public final class Operator {
+  /// The commands that `health` prints, and the same as steps.
+  private static final Map<String, String> REMEDIES =
+      new TreeMap<>(
+          Map.of(
+              "millrace link resume (\\S+)", "links/resume link=$1",
+              "millrace partition reassign ([a-z_]+) --replication-factor (\\d+) .*",
+                  "replication-factor topic=$1 factor=$2"));
+
+  private final Program program;
+  private final LinkedClusters clusters;
+  private final Model model;
+  private final List<Call> calls = new ArrayList<>();
+  private long startNanos;
+
+  public Operator(Program program, LinkedClusters clusters, Model model) {
+    this.program = program;
+    this.clusters = clusters;
+    this.model = model;
+  }
+
+  public static boolean managesAcls(Program program) {
+    return program.has("create-acls") || program.has("delete-acls");
+  }
+
+  /// Returns when every link mirrors every topic, in three of four seeds with whole transactions.
+  public void setUp() {
+    Site origin = clusters.site(Topology.ORIGIN);
+    for (Program.SharedTopic topic : program.topics()) {
+      origin.createTopic(topic.name(), topic.partitions(), topic.settings().values());
+      if (managesAcls(program)) {
+        Call.error(origin.send(TopicCommands.grant(topic.name()))).maybeThrow();
+      }
+    }
+    for (Program.Client client : program.clients()) {
+      if (client.kind() == ClientKind.SHARE_CONSUMER) {
+        configure(origin, client, "share.isolation.level=read_committed");
+        clusters
+            .sites()
+            .forEach(site -> configure(site, client, "share.auto.offset.reset=earliest"));
+      }
+    }
+    // The last changes have to reach every broker.
+    clusters.world.runFor(SECOND / 2);
+    for (Topology.Edge link : program.topology().links()) {
+      Site mirror = clusters.site(link.mirror());
+      mirror.apply(LinkOperations.CREATE, ManagementCommands.spec(program, link, link.mirror()));
+      boolean awaitsCut = link.source().equals(Topology.ORIGIN) && program.seed() % 4 != 0;
+      clusters.await(
+          link.name() + " mirrors",
+          () ->
+              mirror.read(LinkOperations.STATUS, new LinkQuery(null)).stream()
+                  .anyMatch(status ->
+                      status.topics().size() == program.topics().size()
+                          && status.rpoMs() != null
+                          && (!awaitsCut
+                              || status.atomicity().equals(LinkStatus.WHOLE_TRANSACTIONS))));
+    }
+    startNanos = clusters.world.nanos();
+  }
+
+  private static void configure(Site site, Program.Client group, String setting) {
+    Call.error(site.send(ShareRequests.configure(ConfigResource.Type.GROUP, group.name(), setting)))
+        .maybeThrow();
+  }
+
+  /// Polls `links/status` until the end of the run.
+  public void monitor(Site site, long intervalNanos, Runnable onStatus) {
+    World machine = clusters.world.node(SimulatedCluster.CLIENTS);
+    var client =
+        new ClusterClient(
+            machine, machine.loops().getFirst(), "monitor-" + site, site.cluster.bootstrap());
+    client
+        .loop()
+        .execute(
+            new Runnable() {
+              private String states = "";
+
+              @Override
+              public void run() {
+                long askedNanos = clusters.world.nanos();
+                client.toAny(
+                    ApiKeys.DESCRIBE_CONFIGS,
+                    KafkaTransport.read(LinkOperations.STATUS, new LinkQuery(null)),
+                    response -> {
+                      if (response instanceof DescribeConfigsResponseData data
+                          && data.results().getFirst().errorCode() == 0) {
+                        List<LinkStatus> links = decode(LinkOperations.STATUS, data);
+                        String now =
+                            links.stream()
+                                .map(it ->
+                                    it.link().name()
+                                        + " is "
+                                        + it.state()
+                                        + " in epoch "
+                                        + it.epoch()
+                                        + " "
+                                        + it.problems())
+                                .collect(Collectors.joining("; "));
+                        if (!now.equals(states)) {
+                          clusters.timeline.tell(site.name, now);
+                        }
+                        states = now;
+                        model.onStatus(site.name, askedNanos, links);
+                        onStatus.run();
+                      }
+                      client.loop().schedule(intervalNanos, this);
+                    });
+              }
+            });
+  }
+
+  /// @throws ApiException the broker's error, or that of the connection
+  static <R> R decode(Operation<?, R> operation, @Nullable ApiMessage response) {
+    if (response instanceof DescribeConfigsResponseData data) {
+      return KafkaTransport.response(operation, data);
+    }
+    throw new NetworkException("no response");
+  }
+
+  public void execute(Step step) {
+    calls.add(new Call(program, step, clusters, model.operator));
+    calls.getLast().start();
+  }
+
+  public boolean isIdle() {
+    return calls.stream().allMatch(Call::isDone);
+  }
+
+  /// Executes each remedy that is a complete command.
+  ///
+  /// @return the problems that it was for
+  public List<HealthReport.Entry> applyRemedies(String cluster, HealthReport health) {
+    List<HealthReport.Entry> treated = new ArrayList<>();
+    for (HealthReport.Entry problem : health.problems()) {
+      REMEDIES.forEach((printed, step) -> {
+        if (problem.remedy().matches(printed)) {
+          String[] words = problem.remedy().replaceFirst(printed, step).split(" ", 2);
+          // Negative ids cannot collide with the program's.
+          execute(
+              new Step(
+                  -1 - calls.size(),
+                  clusters.world.nanos() - startNanos,
+                  cluster,
+                  words[0],
+                  Options.parse(words[1])));
+          treated.add(problem);
+        }
+      });
+    }
+    return treated;
+  }
+}

@@ -1,0 +1,111 @@
+package io.millrace.simulation.program;
+
+import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Words;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Everything that determines a run. [ProgramParser] reads what [#toString] writes.
+///
+/// @param seed selects the schedule of events, the clients' choices and the hardware
+/// @param loops event loops per node
+/// @param roundTripMs between clusters
+/// @param scenario the clusters, and the workloads that have their own topics in the first one
+/// @param topics shared by the clients, the links and the operator
+public record Program(
+    long seed,
+    int loops,
+    int roundTripMs,
+    Scenario scenario,
+    List<SharedTopic> topics,
+    List<Client> clients,
+    List<Step> steps) {
+
+  public record SharedTopic(String name, int partitions, Options settings) {
+    /// The partition that only the copier writes to.
+    public static final int OUTPUT = 3;
+
+    public boolean isTiered() {
+      return settings.is("remote.storage.enable", "true");
+    }
+
+    public boolean isCompacted() {
+      return settings.values().getOrDefault("cleanup.policy", "").contains("compact");
+    }
+
+    @Override
+    public String toString() {
+      return ("topic " + name + " partitions=" + partitions + " " + settings).trim();
+    }
+  }
+
+  public record Client(ClientKind kind, String topic) {
+    /// Also its group id and transactional id.
+    public String name() {
+      return topic + "-" + Words.of(kind);
+    }
+
+    @Override
+    public String toString() {
+      return "client " + Words.of(kind) + " " + topic;
+    }
+  }
+
+  public Program {
+    topics = List.copyOf(topics);
+    clients = List.copyOf(clients);
+    steps = steps.stream().sorted(Comparator.comparingLong(Step::atNanos)).toList();
+  }
+
+  public Topology topology() {
+    return scenario.topology();
+  }
+
+  public List<String> topicNames() {
+    return topics.stream().map(SharedTopic::name).toList();
+  }
+
+  public boolean has(String action) {
+    return steps.stream().anyMatch(step -> step.action().equals(action));
+  }
+
+  public Program withSeed(long other) {
+    return new Program(other, loops, roundTripMs, scenario, topics, clients, steps);
+  }
+
+  public Program withScenario(Scenario other) {
+    return new Program(seed, loops, roundTripMs, other, topics, clients, steps);
+  }
+
+  /// Also removes the clients of topics that are gone.
+  public Program withTopics(List<SharedTopic> others) {
+    List<Client> remaining =
+        clients.stream()
+            .filter(client -> others.stream().anyMatch(topic -> topic.name.equals(client.topic)))
+            .toList();
+    return new Program(seed, loops, roundTripMs, scenario, others, remaining, steps);
+  }
+
+  public Program withClients(List<Client> others) {
+    return new Program(seed, loops, roundTripMs, scenario, topics, others, steps);
+  }
+
+  public Program withSteps(List<Step> others) {
+    return new Program(seed, loops, roundTripMs, scenario, topics, clients, others);
+  }
+
+  @Override
+  public String toString() {
+    List<String> head =
+        List.of(
+            "run seed=" + seed + " loops=" + loops + " round-trip-ms=" + roundTripMs,
+            "scenario " + scenario);
+    return Stream.of(head, topics, clients, steps)
+        .flatMap(List::stream)
+        .map(line -> line + "\n")
+        .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,157 @@
+package io.millrace.simulation.program;
+
+import static io.millrace.simulation.program.Step.SECOND;
+
+import io.millrace.simulation.scenario.Fault;
+import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Words;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a [Program]. Lines may refer only to earlier lines, and `#` begins a comment.
+public final class ProgramParser {
+  private static final Pattern RUN =
+      Pattern.compile("run seed=(-?\\d+) loops=([1-9]) round-trip-ms=(\\d{1,3})");
+  private static final Pattern TOPIC = Pattern.compile("topic ([a-z]+) partitions=(\\d+)( .*|)");
+  private static final Pattern CLIENT = Pattern.compile("client (\\S+) (\\S+)");
+  private static final Pattern STEP = Pattern.compile("step (\\d+) at (\\S+) (\\S+) (\\S+)(.*)");
+
+  private final Consumer<Step> validator;
+  private final List<Program.SharedTopic> topics = new ArrayList<>();
+  private final List<Program.Client> clients = new ArrayList<>();
+  private final Map<Integer, Step> steps = new LinkedHashMap<>();
+  private @Nullable Scenario scenario;
+  private long seed = 1;
+  private int loops = 2;
+  private int roundTripMs = 30;
+
+  private ProgramParser(Consumer<Step> validator) {
+    this.validator = validator;
+  }
+
+  /// @param validator checks the action and options of each step that is not a [FaultKind]
+  /// @throws IllegalArgumentException names the invalid line
+  public static Program parse(String text, Consumer<Step> validator) {
+    return new ProgramParser(validator).parse(text.lines().toList());
+  }
+
+  private Program parse(List<String> lines) {
+    for (int i = 0; i < lines.size(); i++) {
+      try {
+        read(lines.get(i).replaceFirst("#.*", "").trim().replaceAll("\\s+", " "));
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
+      }
+    }
+    require(!topics.isEmpty() || scenario().clusters() == 1, "linked clusters need a topic");
+    return new Program(
+        seed, loops, roundTripMs, scenario(), topics, clients, List.copyOf(steps.values()));
+  }
+
+  private void read(String line) {
+    switch (line.split(" ", 2)[0]) {
+      case "" -> {}
+      case "run" -> {
+        Matcher run = match(RUN, line, "run seed=N loops=1..9 round-trip-ms=0..999");
+        seed = Long.parseLong(run.group(1));
+        loops = Integer.parseInt(run.group(2));
+        roundTripMs = Integer.parseInt(run.group(3));
+      }
+      case "scenario" -> {
+        require(scenario == null, "a program has one scenario");
+        scenario =
+            Scenario.parse("faults=none workloads=none" + line.substring("scenario".length()));
+      }
+      case "topic" -> addTopic(match(TOPIC, line, "topic NAME partitions=N [SETTING=VALUE]..."));
+      case "client" -> addClient(match(CLIENT, line, "client KIND TOPIC"));
+      case "step" -> addStep(match(STEP, line, "step ID at SECONDS CLUSTER ACTION [KEY=VALUE]..."));
+      default ->
+          throw new IllegalArgumentException("expected run, scenario, topic, client or step");
+    }
+  }
+
+  private void addTopic(Matcher line) {
+    String name = line.group(1);
+    require(
+        !scenario().isTiered(),
+        "the workload 'tiered' cannot share its store; set remote.storage.enable instead");
+    require(
+        !hasTopic(name) && !name.matches("orders|transfers|copies|jobs"),
+        "the name '" + name + "' is taken");
+    int partitions =
+        Words.number("partitions", line.group(2), Program.SharedTopic.OUTPUT + 1, 1_000);
+    topics.add(new Program.SharedTopic(name, partitions, Options.parse(line.group(3))));
+  }
+
+  private void addClient(Matcher line) {
+    var client = new Program.Client(Words.one(ClientKind.class, line.group(1)), line.group(2));
+    require(hasTopic(client.topic()), "there is no topic '" + client.topic() + "'");
+    require(!clients.contains(client), "the client is repeated");
+    clients.add(client);
+  }
+
+  private void addStep(Matcher line) {
+    var step =
+        new Step(
+            Integer.parseInt(line.group(1)),
+            Step.parseSeconds(line.group(2)),
+            line.group(3),
+            line.group(4),
+            Options.parse(line.group(5)));
+    Topology topology = scenario().topology();
+    require(
+        topology.clusters().contains(step.cluster()), "the clusters are " + topology.clusters());
+    require(
+        step.atNanos() < scenario().seconds() * SECOND,
+        "the step is after the scenario's last second");
+    require(steps.put(step.id(), step) == null, "the id is repeated");
+    if (step.isFault()) {
+      Fault fault = step.toFault(0);
+      Words.number("node", step.options().text("node"), 1, scenario().nodes());
+      Words.number("other", step.options().text("other"), 1, scenario().nodes() + 1);
+      require(fault.detail() >= 0, "detail is negative");
+      require(
+          fault.kind() == FaultKind.LOST_CATALOG
+              ? scenario().isTiered() || topics.stream().anyMatch(Program.SharedTopic::isTiered)
+              : scenario().possibleFaults().contains(fault.kind()),
+          "the scenario does not list this fault, or cannot survive it");
+    } else {
+      validator.accept(step);
+      require(!topics.isEmpty(), "this step needs a topic");
+      if (step.options().has("link")) {
+        topology.link(step.options().text("link"));
+      }
+    }
+  }
+
+  private boolean hasTopic(String name) {
+    return topics.stream().anyMatch(topic -> topic.name().equals(name));
+  }
+
+  private Scenario scenario() {
+    if (scenario == null) {
+      throw new IllegalArgumentException("a scenario line must come first");
+    }
+    return scenario;
+  }
+
+  private static Matcher match(Pattern pattern, String line, String syntax) {
+    Matcher matcher = pattern.matcher(line);
+    require(matcher.matches(), "expected: " + syntax);
+    return matcher;
+  }
+
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.millrace.simulation;
+
+import static io.millrace.simulation.SharedLoader.RUNS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.api.Operation;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import io.millrace.simulation.operator.Command;
+import io.millrace.simulation.scenario.Words;
+import java.lang.reflect.Field;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Test;
+
+/// A new changing operation needs a [Command].
+public class OperatorCoverageTest {
+  @Test
+  void everyChangingOperationHasAGenerator() {
+    var registered =
+        (String[]) RUNS.call(OperatorCoverageTest.class, "changingOperations", new Class<?>[0]);
+
+    assertThat(registered).contains("links/failover", "delete-topics");
+    assertThat(Command.ALL).extracting(Command::name).contains(registered);
+  }
+
+  /// The changes in a running node's registry, and the Kafka requests that it audits as changes.
+  public static String[] changingOperations() throws ReflectiveOperationException {
+    Site site = new LinkedClusters(1, 1, Map.of(), "east").start().site("east");
+    Field audited = Class.forName("io.millrace.server.audit.Changes").getDeclaredField("APIS");
+    audited.setAccessible(true);
+    return Stream.concat(
+            site.cluster.nodes().getFirst().assembly().operations().registry().operations().stream()
+                .filter(it -> it.kind() == Operation.Kind.CHANGE)
+                .map(Operation::name),
+            ((Set<?>) audited.get(null)).stream().map(api -> Words.of(((ApiKeys) api).name())))
+        .toArray(String[]::new);
+  }
+}

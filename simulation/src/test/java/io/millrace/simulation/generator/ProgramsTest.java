@@ -1,0 +1,77 @@
+package io.millrace.simulation.generator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.simulation.operator.Command;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
+import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.Words;
+import io.millrace.simulation.scenario.Workload;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ProgramsTest {
+  private static Stream<Program> programs(String scenario) {
+    return LongStream.range(0, 150).mapToObj(seed -> Programs.of(seed, scenario));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "faults=all workloads=all",
+        "topology=chain faults=all workloads=mixed,operator",
+        "nodes=1 seconds=1 clusters=3",
+        "workloads=background,mixed"
+      })
+  void aGeneratedProgramIsReadBackUnchanged(String scenario) {
+    programs(scenario)
+        .forEach(program -> assertThat(Programs.parse(program.toString())).isEqualTo(program));
+  }
+
+  @Test
+  void linkedClustersGetEveryFaultAndEveryCommand() {
+    assertThat(
+            programs("clusters=2 faults=all workloads=tiered,operator")
+                .flatMap(it -> it.steps().stream())
+                .map(Step::action)
+                .distinct())
+        .containsAll(FaultKind.general().stream().map(Words::of).toList())
+        .containsAll(Command.ALL.stream().map(Command::name).toList());
+  }
+
+  @Test
+  void namedWorkloadsMeetOnALinkedTopic() {
+    Program program = Programs.of(1, "clusters=2 workloads=tiered,queue,transactions,hostile");
+
+    assertThat(program.topics()).isNotEmpty().allMatch(Program.SharedTopic::isTiered);
+    assertThat(program.clients())
+        .extracting(Program.Client::kind)
+        .contains(ClientKind.SHARE_CONSUMER, ClientKind.COPIER)
+        .doesNotContain(ClientKind.CONSUMER);
+    assertThat(program.scenario().workloads()).contains(Workload.HOSTILE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "step 1 at 1 east quake, neither a fault nor a command",
+    "step 1 at 1 west wan-cut for=1, the clusters are",
+    "step 1 at 99 east delete-topics topic=a, last second",
+    "step 1 at 1 east delete-topics, expected arguments",
+    "step 1 at 1 east kill node=4 other=1 for=1 detail=0, from 1 to 3",
+    "client copier missing, no topic",
+    "hello, expected run"
+  })
+  void anInvalidLineIsNamed(String line, String message) {
+    assertThatThrownBy(
+            () -> Programs.parse("scenario faults=kill\ntopic events partitions=4\n" + line))
+        .hasMessageStartingWith("line 3: ")
+        .hasMessageContaining(message);
+  }
+}
