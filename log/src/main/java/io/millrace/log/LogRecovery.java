@@ -153,6 +153,11 @@ final class LogRecovery {
       }
     } else {
       log.logStartOffset = Math.max(stored.logStartOffset(), first);
+      if (stored.lastStop() == LastStop.UNKNOWN
+          && stored.recoveryPoint() >= 0
+          && first > Math.max(stored.logStartOffset(), stored.recoveryPoint())) {
+        log.unrecordedStart = first;
+      }
     }
   }
 

@@ -61,6 +61,9 @@ final class LogState {
   /// What the marker files in the folder say.
   Freshness markedFreshness = Freshness.CURRENT;
 
+  /// See [PartitionLog#mayLackHead]; -1 for none.
+  long unrecordedStart = -1;
+
   long logStartOffset;
   long nextOffset;
 

@@ -217,6 +217,12 @@ public final class PartitionLog {
     return log.integrity;
   }
 
+  /// Whether the first segment begins above all checkpoints after a power failure. The manifest
+  /// then cannot show whether retention has removed the earlier ones.
+  public boolean mayLackHead() {
+    return log.unrecordedStart == log.logStartOffset;
+  }
+
   public Freshness freshness() {
     return log.freshness;
   }

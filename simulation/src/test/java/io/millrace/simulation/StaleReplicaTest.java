@@ -59,6 +59,7 @@ class StaleReplicaTest {
       strings = {
         "anUnlinkedActiveSegmentIsWrittenBack",
         "theLostSegmentSpansTheLogStart",
+        "aFollowerWithoutItsUnflushedHeadCopiesTheLeader",
         "aCompactedSegmentIsRepairedFromAnUncompactedOne"
       })
   void aLostFileScenePasses(String scene) {

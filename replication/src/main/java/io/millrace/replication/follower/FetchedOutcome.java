@@ -8,7 +8,7 @@ public enum FetchedOutcome {
   /// This log is empty and begins within the first batch: it is to begin with that batch
   /// ([CutPoint.Within]).
   SPANS_START,
-  /// This replica of a mirror must restart at the leader's log start offset.
+  /// This replica must restart at the leader's log start offset.
   COPY_AGAIN,
   /// They are what the start has found corrupt here, and are to be written there
   /// ([CutPoint.Refill]).

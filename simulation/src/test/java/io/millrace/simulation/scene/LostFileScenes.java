@@ -61,6 +61,18 @@ public final class LostFileScenes {
     expectRepair(pair, pair.written);
   }
 
+  public static void aFollowerWithoutItsUnflushedHeadCopiesTheLeader() {
+    ReplicaPair pair = new ReplicaPair(1);
+    pair.set("segment.ms", "1000");
+    pair.write(10);
+    pair.run(2);
+    pair.write(10);
+    pair.end(pair.second, "power");
+    pair.second.beforeNextStart(lose(0, "all"));
+    expectRepair(pair, pair.written);
+    check(replica(pair.second).logStartOffset() == 0, "the follower lacks the first records");
+  }
+
   public static void theLostSegmentSpansTheLogStart() {
     ReplicaPair pair = fourSegments();
     pair.admin.deleteRecords(ID, 55).maybeThrow();
