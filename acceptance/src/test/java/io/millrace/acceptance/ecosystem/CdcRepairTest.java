@@ -99,8 +99,8 @@ class CdcRepairTest {
         postgres,
         """
         CREATE TABLE a (id int PRIMARY KEY, at timestamp(3) DEFAULT '2020-01-02 03:04:05.678');
-        CREATE TABLE b (LIKE a INCLUDING ALL);
-        INSERT INTO b VALUES (1);
+        CREATE TABLE b (twice int GENERATED ALWAYS AS (id * 2) STORED, LIKE a INCLUDING ALL);
+        INSERT INTO b (id) VALUES (1);
         """);
     String options =
         " --partitions 3 --keep-forever --set topic.creation.default.cleanup.policy=compact,delete";
@@ -124,7 +124,8 @@ class CdcRepairTest {
                 .sql("SELECT active FROM pg_replication_slots WHERE slot_name = 'millrace_cut'")
                 .equals("f"));
     SITE.add(postgres, "cut", "--tables a,b --resume" + options);
-    SITE.succeed("cdc verify cut");
+    assertThat(SITE.fail("cdc verify cut --tables b")).contains("cannot compare twice");
+    SITE.succeed("cdc verify cut --ignore-columns b.twice");
     assertThat(SITE.records("cut.public.b").getFirst().value()).contains("2020-01-02T03:04:05.678");
     SITE.succeed("cdc remove cut --drop-slot");
   }

@@ -45,6 +45,11 @@ final class PluginConfig {
     } else {
       // Incremental snapshots then take their watermarks from the log, and need no signal table.
       config.putIfAbsent("read.only", "true");
+      if (engine == Engine.POSTGRESQL && !config.containsKey("column.include.list")) {
+        // This matches no column. Without a filter, an incremental snapshot selects `*`, and fails
+        // on generated columns.
+        config.putIfAbsent("column.exclude.list", "-");
+      }
       if (!format.equals(CaptureKeys.FORMAT_DEBEZIUM)) {
         config.putIfAbsent("skipped.operations", "none");
       }
