@@ -20,6 +20,7 @@ import io.millrace.simulation.model.BackgroundKeepsUp;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.operator.ClusterReader;
+import io.millrace.simulation.operator.LinkMonitor;
 import io.millrace.simulation.operator.Operator;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
@@ -133,7 +134,8 @@ final class SharedWork {
                           || model.operator.isPrimary(name)));
       follow.run();
       if (program.topology() != Topology.SINGLE) {
-        operator.monitor(site, 2 * pauseNanos, follow);
+        new LinkMonitor(clusters, site, model, 2 * pauseNanos)
+            .start(program.has("empty-cluster"), follow);
       }
     }
     if (isTiered(program) && !program.scenario().faults().isEmpty()) {

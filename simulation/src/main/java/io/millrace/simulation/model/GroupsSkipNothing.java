@@ -28,6 +28,9 @@ final class GroupsSkipNothing {
       if (!client.kind().isProducer() && end.operator.leftUsable(client.topic())) {
         var rule = new GroupsSkipNothing(end, client);
         rule.checkIsolation();
+        if (client.kind() == ClientKind.SHARE_CONSUMER && end.operator.switches().isEmpty()) {
+          rule.checkExpiredJobs(end.view(Topology.ORIGIN));
+        }
         end.primaries()
             .forEach(
                 client.kind() == ClientKind.COPIER ? rule::checkCopies : rule::checkDeliveries);
@@ -44,6 +47,22 @@ final class GroupsSkipNothing {
               "got the aborted " + end.clients.item(value));
         }
       }
+    }
+  }
+
+  private void checkExpiredJobs(ClusterView view) {
+    Set<String> delivered = end.clients.deliveredTo(group, view.name());
+    if (!end.mayBeCompacted(group.topic())
+        && view.health().problems().stream().noneMatch(it -> it.kind().startsWith("share_"))) {
+      end.clients.items.values().stream()
+          .filter(item ->
+              item.partition().equals(input)
+                  && item.write().isAcknowledged()
+                  && !delivered.contains(item.value())
+                  && !view.keeps(item)
+                  && end.isCleanedUp(item, view))
+          .findFirst()
+          .ifPresent(item -> fail(KnownFailure.EXPIRED_JOBS_NOT_REPORTED, "never got " + item));
     }
   }
 

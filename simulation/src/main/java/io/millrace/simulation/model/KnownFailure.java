@@ -24,6 +24,10 @@ public enum KnownFailure {
   GAP_NOT_REPORTED,
   /// An ACL that was revoked at the primary returns after a switch.
   REVOKED_ACL_RETURNS,
+  /// A source that returns empty makes its mirror delete the copied ACLs.
+  EMPTY_SOURCE_DELETES_ACLS,
+  /// Retention deletes records that a share group has not received, and `health` shows nothing.
+  EXPIRED_JOBS_NOT_REPORTED,
   /// A subscription pattern that matches a topic's prefix also matches its side topic.
   PATTERN_MATCHES_SIDE_TOPIC,
   /// A share group loses its settings in a switch, so it gets aborted records.

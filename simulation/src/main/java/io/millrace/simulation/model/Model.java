@@ -6,6 +6,8 @@ import io.millrace.simulation.scenario.Words;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /// Collects the responses of a run, and applies the rules to them.
@@ -15,6 +17,7 @@ public final class Model {
   final Program program;
   final LongSupplier nanos;
 
+  private final Set<String> hadAcls = new TreeSet<>();
   private final StatusIsTrue status = new StatusIsTrue(this);
   private final Map<KnownFailure, String> known = new EnumMap<>(KnownFailure.class);
 
@@ -28,6 +31,17 @@ public final class Model {
   public void onStatus(String cluster, long askedNanos, List<LinkStatus> links) {
     operator.onStatus(cluster, askedNanos, links);
     links.forEach(link -> status.check(cluster, askedNanos, link));
+  }
+
+  /// @param topics those for which a mirror has an ACL of [ClusterView#PRINCIPAL]
+  public void onMirroredAcls(String cluster, Set<String> topics) {
+    if (!topics.isEmpty()) {
+      hadAcls.add(cluster);
+    } else if (hadAcls.contains(cluster)
+        && !operator.any(it -> it.is("delete-acls", "delete-topics"))
+        && operator.any(it -> it.is("empty-cluster") && !it.isAt(cluster))) {
+      report(KnownFailure.EMPTY_SOURCE_DELETES_ACLS, cluster + " has no ACL left");
+    }
   }
 
   /// Checks the state after the faults and the producers have stopped. A failed check has no

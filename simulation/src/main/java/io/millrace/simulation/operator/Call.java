@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -125,10 +125,8 @@ public final class Call {
         response -> {
           if (response != null && error(response) == Errors.NONE) {
             new CoordinatorLink(client, group()).send(api, request, TIMEOUT_MS * MS, track(null));
-          } else if (++lookups < LOOKUP_ATTEMPTS) {
-            client.later(() -> sendToCoordinator(api, request));
           } else {
-            finish("no coordinator");
+            retryLookup(() -> sendToCoordinator(api, request), "no coordinator");
           }
         });
   }
@@ -140,17 +138,15 @@ public final class Call {
         ApiKeys.DESCRIBE_CONFIGS,
         KafkaTransport.read(operation, request),
         response -> {
-          Object plan;
-          try {
-            plan = Operator.decode(operation, response);
-          } catch (ApiException e) {
-            if (response == null && ++lookups < LOOKUP_ATTEMPTS) {
-              client.later(() -> apply(operation, request));
-            } else {
-              finish("no plan: " + e.getMessage());
-            }
+          if (!(response instanceof DescribeConfigsResponseData data)) {
+            retryLookup(() -> apply(operation, request), "no response");
             return;
           }
+          if (error(data) != Errors.NONE) {
+            finish("no plan: " + data.results().getFirst().errorMessage());
+            return;
+          }
+          Object plan = KafkaTransport.response(operation, data);
           LinkPlan linkPlan = plan instanceof LinkPlan it ? it : null;
           if (linkPlan != null) {
             timeline.tell(
@@ -197,6 +193,14 @@ public final class Call {
         .sorted()
         .findFirst()
         .orElse(Errors.NONE);
+  }
+
+  private void retryLookup(Runnable lookup, String failure) {
+    if (++lookups < LOOKUP_ATTEMPTS) {
+      client.later(lookup);
+    } else {
+      finish(failure);
+    }
   }
 
   private void finish(String outcome) {

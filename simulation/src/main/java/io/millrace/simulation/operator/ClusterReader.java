@@ -22,9 +22,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -96,18 +98,22 @@ public record ClusterReader(Program program, LinkedClusters clusters, Site site)
   }
 
   private Set<String> acls() {
-    Set<String> topics = new TreeSet<>();
-    if (Operator.managesAcls(program)) {
-      var response =
-          (DescribeAclsResponseData)
-              site.send(
-                  new DescribeAclsRequest.Builder(AclBindingFilter.ANY)
-                      .build()
-                      .data()
-                      .setPrincipalFilter(ClusterView.PRINCIPAL));
-      Call.error(response).maybeThrow();
-      response.resources().forEach(resource -> topics.add(resource.resourceName()));
+    if (!Operator.managesAcls(program)) {
+      return Set.of();
     }
-    return topics;
+    var response = (DescribeAclsResponseData) site.send(describeAcls());
+    Call.error(response).maybeThrow();
+    return topics(response);
+  }
+
+  static DescribeAclsRequestData describeAcls() {
+    return new DescribeAclsRequest.Builder(AclBindingFilter.ANY)
+        .build()
+        .data()
+        .setPrincipalFilter(ClusterView.PRINCIPAL);
+  }
+
+  static Set<String> topics(DescribeAclsResponseData response) {
+    return response.resources().stream().map(it -> it.resourceName()).collect(Collectors.toSet());
   }
 }

@@ -2,15 +2,10 @@ package io.millrace.simulation.operator;
 
 import static io.millrace.simulation.program.Step.SECOND;
 
-import io.millrace.admin.api.KafkaTransport;
-import io.millrace.admin.api.Operation;
 import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
 import io.millrace.admin.link.LinkStatus;
-import io.millrace.runtime.World;
-import io.millrace.simulation.client.ClusterClient;
-import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.model.Model;
@@ -24,15 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.NetworkException;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.jspecify.annotations.Nullable;
 
-/// Sets up the topics and links, polls their status, and executes commands and remedies.
+/// Sets up the topics and links, and executes commands and remedies.
 public final class Operator {
   /// The commands that `health` prints, and the same as steps.
   private static final Map<String, String> REMEDIES =
@@ -55,7 +44,7 @@ public final class Operator {
   }
 
   public static boolean managesAcls(Program program) {
-    return program.has("create-acls") || program.has("delete-acls");
+    return program.has("create-acls") || program.has("delete-acls") || program.has("empty-cluster");
   }
 
   /// Returns when every link mirrors every topic, in three of four seeds with whole transactions.
@@ -97,60 +86,6 @@ public final class Operator {
   private static void configure(Site site, Program.Client group, String setting) {
     Call.error(site.send(ShareRequests.configure(ConfigResource.Type.GROUP, group.name(), setting)))
         .maybeThrow();
-  }
-
-  /// Polls `links/status` until the end of the run.
-  public void monitor(Site site, long intervalNanos, Runnable onStatus) {
-    World machine = clusters.world.node(SimulatedCluster.CLIENTS);
-    var client =
-        new ClusterClient(
-            machine, machine.loops().getFirst(), "monitor-" + site, site.cluster.bootstrap());
-    client
-        .loop()
-        .execute(
-            new Runnable() {
-              private String states = "";
-
-              @Override
-              public void run() {
-                long askedNanos = clusters.world.nanos();
-                client.toAny(
-                    ApiKeys.DESCRIBE_CONFIGS,
-                    KafkaTransport.read(LinkOperations.STATUS, new LinkQuery(null)),
-                    response -> {
-                      if (response instanceof DescribeConfigsResponseData data
-                          && data.results().getFirst().errorCode() == 0) {
-                        List<LinkStatus> links = decode(LinkOperations.STATUS, data);
-                        String now =
-                            links.stream()
-                                .map(it ->
-                                    it.link().name()
-                                        + " is "
-                                        + it.state()
-                                        + " in epoch "
-                                        + it.epoch()
-                                        + " "
-                                        + it.problems())
-                                .collect(Collectors.joining("; "));
-                        if (!now.equals(states)) {
-                          clusters.timeline.tell(site.name, now);
-                        }
-                        states = now;
-                        model.onStatus(site.name, askedNanos, links);
-                        onStatus.run();
-                      }
-                      client.loop().schedule(intervalNanos, this);
-                    });
-              }
-            });
-  }
-
-  /// @throws ApiException the broker's error, or that of the connection
-  static <R> R decode(Operation<?, R> operation, @Nullable ApiMessage response) {
-    if (response instanceof DescribeConfigsResponseData data) {
-      return KafkaTransport.response(operation, data);
-    }
-    throw new NetworkException("no response");
   }
 
   public void execute(Step step) {

@@ -19,6 +19,18 @@ final class LinkMutants {
   private static final String RULES = "linking.cut.CutRules";
   private static final String LIMITS = "replication.partition.LinkLimits";
 
+  /// About one generated program in ten has such a failover.
+  private static final String COPYING =
+      """
+      scenario nodes=1 clusters=2 seconds=6
+      topic events partitions=4
+      client idempotent events
+      client transactional events
+      client copier events
+      step 0 at 3 east wan-cut for=2
+      step 1 at 4 west links/failover link=east-west
+      """;
+
   private LinkMutants() {}
 
   static List<Mutant> all() {
@@ -57,6 +69,10 @@ final class LinkMutants {
             "healing keeps a log that was compacted in favor of an undone transaction",
             "LinkStorageScenes.healingRestoresAValueThatAnUndoneTransactionHadReplaced",
             in("linking.mirror.Truncation", "firstAffectedByCompaction").takes("compact", false)),
+        scene(
+            "a share group is copied into a diverged tail",
+            "MirrorGuardScenes.healingRewindsAShareGroupWhenItsMembersHaveLeft",
+            in("linking.sync.ShareGroupSync", "retainVerified").takes("verified", true)),
         scene(
             "a truncated tail returns from tiered storage",
             "LinkStorageScenes.remoteSegmentsAreMirroredAndATieredTailIsSaved",
@@ -138,14 +154,14 @@ final class LinkMutants {
             "a failover does not wait for the lease",
             "LeaseScenes.aFailoverEndsTheLeaseOfAPrimaryThatStillReachesTheWitness",
             in("linking.lease.LeaseCoordinator", "hasExpired").returns(true)),
-        seeded(
-                "a failover aborts per partition",
-                2,
+        Mutant.of(
+                PREFIX + "a failover aborts per partition",
+                COPYING,
                 in("linking.atomicity.CutFailover", "advance").takes("noneMatch", true))
             .caught(1, Set.of("TransactionsStayWhole", "GroupsSkipNothing")),
-        seeded(
-                "a failover keeps outdated group offsets",
-                2,
+        Mutant.of(
+                PREFIX + "a failover keeps outdated group offsets",
+                COPYING,
                 in("linking.cut.ClosedCut", "applyGroupOffsets").isEmpty())
             .caught(1, Set.of("GroupsSkipNothing")),
         seeded(

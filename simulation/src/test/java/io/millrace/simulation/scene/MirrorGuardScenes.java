@@ -121,7 +121,7 @@ public final class MirrorGuardScenes {
     pair.clusters.heal();
     pair.await(() -> String.valueOf(pair.status(pair.east)).contains("jobs. Stop its consumers"));
     pair.runSeconds(2);
-    assertThat(east.shareStart("moved")).as("not copied into the diverged tail").isLessThan(2);
+    assertThat(east.shareStart("moved")).as("not copied into the diverged tail").isEqualTo(-1);
     east.shareHeartbeats("jobs", "orders", -1);
 
     pair.awaitEqual(ORDERS);
