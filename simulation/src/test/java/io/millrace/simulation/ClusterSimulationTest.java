@@ -7,6 +7,7 @@ import io.millrace.simulation.explore.Explorer;
 import io.millrace.simulation.explore.FailureFile;
 import io.millrace.simulation.explore.Limits;
 import io.millrace.simulation.explore.ScenarioMatrix;
+import io.millrace.simulation.scenario.Scenario;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -177,7 +178,9 @@ class ClusterSimulationTest {
             ? Limits.NONE.withSeeds(SEEDS_OF_MATRIX)
             : Limits.NONE.withVirtualDays(Double.parseDouble(days));
     Explorer explorer =
-        new Explorer(ScenarioMatrix.WHOLE, () -> days == null ? RUNS::run : new RunLoader()::run);
+        new Explorer(
+            new ScenarioMatrix(Scenario.DEFAULT, true, true, true, true, days != null),
+            () -> days == null ? RUNS::run : new RunLoader()::run);
     List<String> failures = new CopyOnWriteArrayList<>();
     long first = days == null ? 1 : System.currentTimeMillis() * 1_000;
     System.out.println("simulation seeds from " + first);

@@ -24,7 +24,8 @@ import java.util.SplittableRandom;
 ///   is missing, and so is tiered storage; in the two others half of them are, but there are
 ///   producers and readers always: what one kind does hides the bugs of another (*swarm testing*),
 ///   and takes time
-/// @param topologyVaries whether the seed selects the links of a run with shared topics
+/// @param topologyVaries whether the seed selects the links of a run with shared topics. If nodes
+///   and workloads vary too, half of the seeds are such runs
 public record ScenarioMatrix(
     Scenario base,
     boolean nodesVary,
@@ -32,6 +33,8 @@ public record ScenarioMatrix(
     boolean faultsVary,
     boolean workloadsVary,
     boolean topologyVaries) {
+
+  private static final int SEEDS_PER_BACKGROUND_RUN = 50;
 
   public ScenarioMatrix(
       Scenario base,
@@ -42,7 +45,7 @@ public record ScenarioMatrix(
     this(base, nodesVary, durabilityVaries, faultsVary, workloadsVary, false);
   }
 
-  /// The whole of it: nothing was chosen.
+  /// Every scenario without shared topics.
   public static final ScenarioMatrix WHOLE =
       new ScenarioMatrix(Scenario.DEFAULT, true, true, true, true);
 
@@ -65,6 +68,13 @@ public record ScenarioMatrix(
       return withSharedTopics(
           durabilityVaries && random.nextBoolean() ? base.withDurability(durability) : base,
           random);
+    }
+    if (topologyVaries && workloadsVary && nodesVary && random.nextBoolean()) {
+      Scenario mixed =
+          base.equals(Scenario.DEFAULT) && random.nextInt(SEEDS_PER_BACKGROUND_RUN) == 0
+              ? Scenario.parse("workloads=background,mixed")
+              : base.withWorkloads(EnumSet.of(Workload.MIXED, Workload.OPERATOR));
+      return withSharedTopics(durabilityVaries ? mixed.withDurability(durability) : mixed, random);
     }
     Scenario scenario = nodesVary ? base.withNodes(nodes) : base;
     scenario = nodesVary && spansRegions ? scenario.withRegions(3) : scenario;
@@ -98,7 +108,9 @@ public record ScenarioMatrix(
             == 0;
     int regions = random.nextInt(4) == 0 && replicated ? 3 : 1;
     scenario = nodesVary ? scenario.withNodes(replicated ? 3 : 1).withRegions(regions) : scenario;
-    return faultsVary && random.nextBoolean() ? scenario.withFaults(FaultKind.general()) : scenario;
+    return faultsVary && random.nextBoolean() && !scenario.hasDefaultTimers()
+        ? scenario.withFaults(FaultKind.general())
+        : scenario;
   }
 
   private static EnumSet<Workload> workloads(SplittableRandom random) {

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Workload;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ScenarioMatrixTest {
@@ -70,6 +73,17 @@ class ScenarioMatrixTest {
     assertThat(all).isBetween(SEEDS * 2 / 10, SEEDS * 3 / 10);
     // Half of the seeds leave out any of the seven others.
     assertThat(companies).hasSizeGreaterThanOrEqualTo(1 << 7);
+  }
+
+  @Test
+  void anUnrestrictedExplorationHasEveryTopologyAndTheDefaultTimers() {
+    List<Scenario> drawn =
+        LongStream.range(0, SEEDS)
+            .mapToObj(new ScenarioMatrix(Scenario.DEFAULT, true, true, true, true, true)::of)
+            .toList();
+
+    assertThat(drawn).extracting(Scenario::topology).contains(Topology.values());
+    assertThat(drawn).anyMatch(Scenario::hasDefaultTimers).anyMatch(it -> !it.hasSharedTopics());
   }
 
   @Test

@@ -30,6 +30,11 @@ final class LogMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.of(
+                "compaction pauses for minutes although logs are due",
+                "nodes=1 seconds=900 faults=none workloads=background",
+                in("log.compact.Compactor", "compactNext").takes("backoffMs", 1_200_000L))
+            .caught(1, Set.of("BackgroundKeepsUp")),
+        Mutant.of(
                 "stores a repeated batch again",
                 THREE + "kill,cut,pause,reset",
                 in("log.producer.ProducerTable", "check").takes("sequenceFits", true),
