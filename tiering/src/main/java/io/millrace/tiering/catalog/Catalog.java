@@ -93,13 +93,14 @@ public final class Catalog {
     return shard == null ? null : shard.of(partition);
   }
 
-  /// Changes whenever the partition's shard is read again, and so may have lost records. Positive,
-  /// or 0 while the shard is not read.
+  /// Changes whenever the partition's shard may have lost records. Positive, or 0 while the shard
+  /// is not read.
   public int generation(TopicIdPartition partition) {
     return shardOf(partition) instanceof Shard shard ? shard.generation : 0;
   }
 
-  /// Whether the partition's shard was never replaced by an empty log, nor trimmed.
+  /// Whether the partition's shard was never replaced by an empty log, nor trimmed, and has no
+  /// undecodable record.
   public boolean isOriginal(TopicIdPartition partition) {
     return shardOf(partition) instanceof Shard shard && shard.isOriginal();
   }

@@ -130,8 +130,13 @@ final class CatalogReader {
       onShortened(shard, answer.logStartOffset());
     } else if (error == Errors.NONE) {
       boolean loaded = shard.isLoaded();
+      long skipped = shard.skippedRecords();
       Set<TopicIdPartition> changed =
           shard.replay((MemoryRecords) FetchResponse.recordsOrFail(answer), answer.highWatermark());
+      if (shard.skippedRecords() > skipped) {
+        // Leaders restore missing segments from the manifests before they delete anything.
+        shard.generation = ++generations;
+      }
       if (loaded) {
         changed.forEach(listener::onChange);
       } else if (shard.isLoaded()) {

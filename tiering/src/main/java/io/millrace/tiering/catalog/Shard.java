@@ -50,6 +50,7 @@ final class Shard {
   private int lastEpoch = -1;
 
   private boolean original;
+  private long skippedRecords;
 
   /// Somebody who has written at the offset.
   private record Wait(long offset, long untilNanos, Completion<Done> then) {}
@@ -68,9 +69,14 @@ final class Shard {
     return lastEpoch;
   }
 
-  /// Whether it still begins with the first batch of its first leader.
+  /// Whether it still begins with the first batch of its first leader, and all was decoded.
   boolean isOriginal() {
-    return original;
+    return original && skippedRecords == 0;
+  }
+
+  /// How many records could not be decoded. Each may have described a segment.
+  long skippedRecords() {
+    return skippedRecords;
   }
 
   /// Whether a broker that reads from this log start misses segments that were replayed here.
@@ -135,6 +141,7 @@ final class Shard {
       change = format.decode(record);
       writer = SegmentRecords.writerOf(record);
     } catch (RuntimeException e) {
+      skippedRecords++;
       LOG.warn(
           "{}-{} has a foreign record at offset {}, which is left out: {}",
           Catalog.TOPIC,

@@ -164,4 +164,17 @@ class ShardTest {
   private static MetadataImage emptyImageAt(long offset) {
     return new MetadataDelta.Builder().build().apply(new MetadataProvenance(offset, 1, 0, true));
   }
+
+  @Test
+  void aShardWithAnUndecodableRecordIsNotKnownToBeComplete() {
+    Shard read = new Shard(0, 0);
+    var valid = new SimpleRecord(new RemoteLogMetadataSerde().serialize(begun(1).record()));
+    read.replay(MemoryRecords.withRecords(0L, Compression.NONE, 0, valid), 1);
+    assertThat(read.isOriginal()).isTrue();
+
+    read.replay(
+        MemoryRecords.withRecords(1L, Compression.NONE, 0, new SimpleRecord(new byte[1])), 2);
+    assertThat(read.isOriginal()).isFalse();
+    assertThat(read.skippedRecords()).isOne();
+  }
 }
