@@ -120,6 +120,7 @@ final class HostedPartitionLog implements CoordinatorLog {
     if (found.error() != Errors.NONE
         && skips(offset)
         && partition.corruption().rangeAt(offset) instanceof CorruptRange range) {
+      partition.corruption().abandon(range);
       return new Found.Batches(range.nextOffset());
     }
     if (found.error() != Errors.NONE) {

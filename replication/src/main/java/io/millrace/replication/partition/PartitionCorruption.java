@@ -11,7 +11,12 @@ import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /// What is corrupt in a partition's log on this broker, for those who repair it
@@ -21,6 +26,13 @@ public final class PartitionCorruption {
   private final Partition partition;
   private final Replica replica;
 
+  /// How often a batch was found undecodable. A source may have the same batch, so each attempt
+  /// starts with another one.
+  private int replacements;
+
+  /// The ranges that the operator has given up.
+  private List<CorruptRange> abandoned = List.of();
+
   PartitionCorruption(Partition partition, Replica replica) {
     this.partition = partition;
     this.replica = replica;
@@ -29,7 +41,9 @@ public final class PartitionCorruption {
   /// The other replicas, in the order in which they are likely to have what this one lacks.
   public List<Integer> sources() {
     synchronized (replica) {
-      return replica.others();
+      List<Integer> sources = new ArrayList<>(replica.others());
+      Collections.rotate(sources, replacements);
+      return sources;
     }
   }
 
@@ -234,6 +248,38 @@ public final class PartitionCorruption {
     }
   }
 
+  /// Permits the repair to remove a range that no replica has.
+  public void abandon(CorruptRange range) {
+    synchronized (replica) {
+      abandoned =
+          Stream.concat(abandoned.stream(), Stream.of(range.asLost(true))).distinct().toList();
+    }
+  }
+
+  /// An empty batch with the offsets of a lost, abandoned range; null for any other range.
+  public @Nullable ByteBuffer placeholder(CorruptRange range) {
+    synchronized (replica) {
+      if (!replica.isUsable() || !abandoned.contains(range)) {
+        return null;
+      }
+      ByteBuffer batch = ByteBuffer.allocateDirect(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
+      DefaultRecordBatch.writeEmptyHeader(
+          batch,
+          RecordBatch.MAGIC_VALUE_V2,
+          RecordBatch.NO_PRODUCER_ID,
+          RecordBatch.NO_PRODUCER_EPOCH,
+          RecordBatch.NO_SEQUENCE,
+          range.firstOffset(),
+          range.nextOffset() - 1,
+          replica.log.epochs().epochForOffset(range.firstOffset()),
+          TimestampType.CREATE_TIME,
+          RecordBatch.NO_TIMESTAMP,
+          false,
+          false);
+      return batch.flip();
+    }
+  }
+
   /// Repairs a batch that has a valid checksum but cannot be decoded. Followers cannot fetch it
   /// meanwhile, so this does nothing unless one of them has it already. Blocks.
   public void replaceBatch(long baseOffset) {
@@ -243,6 +289,7 @@ public final class PartitionCorruption {
         if (baseOffset < replica.highWatermark()
             && replica.others().stream().anyMatch(replica.state::isInSync)) {
           noted[0] = log.repairs().noteBatch(baseOffset);
+          replacements++;
         }
       });
     } catch (IOException e) {

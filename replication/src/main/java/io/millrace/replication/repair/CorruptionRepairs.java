@@ -56,7 +56,8 @@ import org.slf4j.LoggerFactory;
 ///  ASKING  --none left--> WAITING again, later; *lost* where all have answered
 /// ```
 ///
-/// Remote storage is asked last, where the topic is tiered.
+/// Remote storage is asked last, where the topic is tiered. A lost range that the operator has
+/// given up is replaced by an empty batch.
 ///
 /// Lives on one connection loop.
 public final class CorruptionRepairs implements ScrubListener {
@@ -69,6 +70,9 @@ public final class CorruptionRepairs implements ScrubListener {
 
   /// Stands for remote storage among the ids of brokers.
   private static final int REMOTE = -1;
+
+  /// Stands for the empty batch that replaces an abandoned range.
+  private static final int PLACEHOLDER = -2;
 
   private static final long FIRST_PAUSE_MS = 1_000;
 
@@ -241,6 +245,7 @@ public final class CorruptionRepairs implements ScrubListener {
     if (next.partition.tier().remote() != null) {
       next.sources.add(REMOTE);
     }
+    next.sources.add(PLACEHOLDER);
     askNext(next);
   }
 
@@ -254,11 +259,23 @@ public final class CorruptionRepairs implements ScrubListener {
     Integer source = repair.sources.poll();
     if (source == null) {
       giveUp(repair);
+    } else if (source == PLACEHOLDER) {
+      maybeRemove(repair);
     } else {
       if (repair.partition.corruption().spansLogStart(repair.range)) {
         beginCopy(repair);
       }
       ask(repair, source);
+    }
+  }
+
+  private void maybeRemove(Repair repair) {
+    ByteBuffer empty =
+        repair.unheard ? null : repair.partition.corruption().placeholder(repair.range);
+    if (empty != null && beginCopy(repair, repair.range)) {
+      onBatches(repair, PLACEHOLDER, Errors.NONE, empty);
+    } else {
+      giveUp(repair);
     }
   }
 
@@ -342,7 +359,11 @@ public final class CorruptionRepairs implements ScrubListener {
   }
 
   private static String nameOf(int source) {
-    return source == REMOTE ? "remote storage" : "broker " + source;
+    return switch (source) {
+      case REMOTE -> "remote storage";
+      case PLACEHOLDER -> "an empty batch, as configured";
+      default -> "broker " + source;
+    };
   }
 
   private void onBatches(Repair repair, int source, Errors refused, @Nullable ByteBuffer batches) {
@@ -414,7 +435,10 @@ public final class CorruptionRepairs implements ScrubListener {
   }
 
   private boolean beginCopy(Repair repair) {
-    CorruptRange all = repair.partition.corruption().replaceable(repair.range);
+    return beginCopy(repair, repair.partition.corruption().replaceable(repair.range));
+  }
+
+  private boolean beginCopy(Repair repair, @Nullable CorruptRange all) {
     Path folder = repair.partition.hosted().log().dir();
     try {
       repair.copy =

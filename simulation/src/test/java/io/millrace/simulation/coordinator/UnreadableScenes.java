@@ -1,6 +1,7 @@
 package io.millrace.simulation.coordinator;
 
 import static io.millrace.simulation.coordinator.CoordinatorCluster.OFFSETS;
+import static io.millrace.simulation.coordinator.CoordinatorCluster.TRANSACTIONS;
 import static io.millrace.simulation.coordinator.CoordinatorCluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,11 +14,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.TopicPartition;
 
-/// A batch of `__consumer_offsets` that cannot be read, between two that can.
+/// A batch of a coordinator's log that cannot be read, between two that can.
 public final class UnreadableScenes {
+  private static final int MAGIC_AT = 16;
   private static final int CRC_AT = 17;
   private static final int ATTRIBUTES_AT = 21;
 
@@ -41,12 +45,13 @@ public final class UnreadableScenes {
     return cluster;
   }
 
-  private static Path segment(SimulatedNode node) {
-    return LogFiles.file(replica(node, OFFSETS).hosted().log().dir(), 0, LogFiles.LOG);
+  private static Path segment(SimulatedNode node, TopicPartition log) {
+    return LogFiles.file(replica(node, log).hosted().log().dir(), 0, LogFiles.LOG);
   }
 
-  private static void damageSecondBatch(SimulatedNode node, Defect defect) throws IOException {
-    byte[] before = node.machine().disk().peek(segment(node));
+  private static void damageSecondBatch(SimulatedNode node, TopicPartition log, Defect defect)
+      throws IOException {
+    byte[] before = node.machine().disk().peek(segment(node, log));
     ByteBuffer after = ByteBuffer.wrap(before.clone());
     int at = BatchHeader.sizeInBytes(after, 0);
     after.put(at + (defect == Defect.COMPRESSION ? ATTRIBUTES_AT + 1 : NAME_LENGTH_AT), (byte) 1);
@@ -59,7 +64,7 @@ public final class UnreadableScenes {
     BitSet changed = BitSet.valueOf(before);
     changed.xor(BitSet.valueOf(after));
     for (int bit : changed.stream().toArray()) {
-      node.machine().disk().flipBit(segment(node), bit);
+      node.machine().disk().flipBit(segment(node, log), bit);
     }
   }
 
@@ -67,16 +72,57 @@ public final class UnreadableScenes {
     for (Defect defect : Defect.values()) {
       var cluster = filled(3);
       SimulatedNode first = cluster.leader(OFFSETS);
-      byte[] intact = first.machine().disk().peek(segment(first));
+      byte[] intact = first.machine().disk().peek(segment(first, OFFSETS));
       cluster.restart(first);
-      damageSecondBatch(first, defect);
+      damageSecondBatch(first, OFFSETS, defect);
       cluster.restart(cluster.leader(OFFSETS));
 
       assertThat(cluster.leader(OFFSETS)).isSameAs(first);
       assertThat(cluster.committed("a")).as("%s", defect).isEqualTo("2");
       assertThat(cluster.committed("b")).isEqualTo("3");
-      assertThat(first.machine().disk().peek(segment(first))).isEqualTo(intact);
+      assertThat(first.machine().disk().peek(segment(first, OFFSETS))).isEqualTo(intact);
       assertThat(cluster.problems(ProblemKind.COORDINATOR_UNREADABLE)).isEmpty();
+    }
+  }
+
+  public static void aTransactionIsRepairedFromTheOnlyReadableCopy() throws IOException {
+    for (int damaged = 0; damaged < 2; damaged++) {
+      var cluster = filled(3);
+      SimulatedNode first = cluster.leader(TRANSACTIONS);
+      cluster.call(first, cluster.beginTransaction("id"));
+      byte[] intact = first.machine().disk().peek(segment(first, TRANSACTIONS));
+      cluster.restart(first);
+      damageSecondBatch(first, TRANSACTIONS, Defect.COMPRESSION);
+      damageSecondBatch(cluster.others(first).get(damaged), TRANSACTIONS, Defect.COMPRESSION);
+      cluster.restart(cluster.leader(TRANSACTIONS));
+      cluster.pass(15);
+
+      assertThat(cluster.leader(TRANSACTIONS)).isSameAs(first);
+      assertThat(cluster.transactionState("id")).isEqualTo("CompleteCommit");
+      assertThat(first.machine().disk().peek(segment(first, TRANSACTIONS))).startsWith(intact);
+    }
+  }
+
+  public static void theRemedyRemovesDamageThatRecoveryFound() throws IOException {
+    var cluster = filled(1);
+    SimulatedNode node = cluster.leader(OFFSETS);
+    // After a kill, recovery reads only headers.
+    Path file = segment(node, OFFSETS);
+    int second = BatchHeader.sizeInBytes(ByteBuffer.wrap(node.machine().disk().peek(file)), 0);
+    node.machine().disk().flipBit(file, 8L * (second + MAGIC_AT) + 4);
+    node.kill();
+    node.start();
+    cluster.pass(30);
+    assertThat(replica(cluster.leader(OFFSETS), OFFSETS).hosted().log().damage()).isNotEmpty();
+    assertThat(cluster.problems(ProblemKind.COORDINATOR_UNREADABLE)).hasSize(1);
+
+    for (String skipped : List.of(OFFSETS + "@1", "")) {
+      node.configure(Map.of(UnreadableShard.SKIP_SETTING, skipped));
+      cluster.restart(node);
+      cluster.pass(30);
+      assertThat(cluster.committed("a")).isEqualTo("1");
+      assertThat(cluster.committed("b")).isEqualTo("3");
+      cluster.commit("c", 4);
     }
   }
 
@@ -94,7 +140,7 @@ public final class UnreadableScenes {
 
   private static void applyRemedy(CoordinatorCluster cluster, Defect defect) throws IOException {
     for (SimulatedNode node : cluster.nodes()) {
-      damageSecondBatch(node, defect);
+      damageSecondBatch(node, OFFSETS, defect);
     }
     cluster.restart(cluster.leader(OFFSETS));
     cluster.pass(40);
