@@ -9,9 +9,8 @@ public interface Clock {
   /// Milliseconds since 1970-01-01 UTC; may jump in either direction.
   long wallMs();
 
-  /// Like [#wallMs], but follows a jump only once it is accepted. [#UNVERIFIED] until the clock has
-  /// been compared with those of other nodes.
-  default long acceptedMs() {
+  /// Like [#wallMs], but [#UNVERIFIED] until the first comparison with other nodes has a result.
+  default long comparedMs() {
     return wallMs();
   }
 

@@ -30,7 +30,6 @@ import io.millrace.server.audit.AuditLog;
 import io.millrace.server.changes.ChangeLines;
 import io.millrace.server.changes.Lags;
 import io.millrace.server.clock.ClockCheck;
-import io.millrace.server.clock.ClockTag;
 import io.millrace.server.clock.VerifiedClock;
 import io.millrace.server.clock.VerifiedWorld;
 import io.millrace.server.config.ConfigView;
@@ -328,7 +327,7 @@ public final class NodeAssembly {
     metrics.add(new DiskFigures(logs, world.disk()));
     ControllerFigures figures = null;
     if (config.roles().controller()) {
-      controllerApis = ClockTag.serve(nodeApis.controller(), world.clock());
+      controllerApis = clocks.serve(nodeApis.controller());
       metrics.add(BorrowedMetrics.of(quorumNode.controllerHost().metrics()));
       figures = new ControllerFigures();
       metrics.add(figures);
@@ -351,7 +350,7 @@ public final class NodeAssembly {
               () -> serveClients(rights, onReady));
       broker = assembled;
       assembled.isolation().disconnectClientsWith(path::disconnectClients);
-      brokerApis = ClockTag.serve(assembled.apis(nodeApis), world.clock());
+      brokerApis = clocks.serve(assembled.apis(nodeApis));
       metrics.addAll(
           BrokerMetrics.of(
               world,

@@ -41,7 +41,7 @@ final class ClockHealth {
       return SYNCHRONIZE;
     }
     return status.jumpMs() == 0
-        ? "Start the other nodes, and let this one reach the controller listener of every voter."
+        ? "Start the other nodes, and let this one reach the controller listener of every voter. If they are gone for good, check its clock and restart it."
         : "Correct the clock now. If the new time is right, wait or restart the node.";
   }
 

@@ -41,7 +41,7 @@ public record ClockStatus(boolean expiryPaused, long jumpMs, List<Skew> skews) {
           .describe();
     }
     return jumpMs == 0
-        ? "node %s cannot compare its clock with enough other nodes".formatted(node)
+        ? "too few other nodes confirm the clock of node %s".formatted(node)
         : "the clock of node %s has jumped %s by %s"
             .formatted(node, jumpMs > 0 ? "forward" : "back", Durations.rounded(Math.abs(jumpMs)));
   }

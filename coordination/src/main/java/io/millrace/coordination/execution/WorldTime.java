@@ -27,13 +27,13 @@ public final class WorldTime implements Time {
 
   @Override
   public long milliseconds() {
-    long acceptedMs = clock.acceptedMs();
-    if (acceptedMs == Clock.UNVERIFIED) {
+    long comparedMs = clock.comparedMs();
+    if (comparedMs == Clock.UNVERIFIED) {
       // A wrong time at startup must not become the lower bound.
       return clock.wallMs();
     }
     long steady = steadyMs();
-    long now = acceptedMs - steady;
+    long now = comparedMs - steady;
     long most = ahead.get();
     return steady + (now > most ? ahead.accumulateAndGet(now, Math::max) : most);
   }

@@ -274,7 +274,8 @@ public final class LeaderValidator {
     }
     boolean control = BatchHeader.isControl(given, at);
     boolean appendTime = config.timestampType() == TimestampType.LOG_APPEND_TIME;
-    boolean checkTime = !appendTime && !control;
+    // A coordinator's time never goes back, so it stays ahead after the clock is corrected.
+    boolean checkTime = !appendTime && !control && origin != AppendOrigin.COORDINATOR;
     long oldestMs = checkTime ? saturatedSubtract(nowMs, config.timestampBeforeMaxMs()) : MIN;
     long newestMs = checkTime ? saturatedAdd(nowMs, config.timestampAfterMaxMs()) : MAX;
     boolean keysRequired = config.compact() && !control;

@@ -4,6 +4,7 @@ import io.millrace.admin.report.ClockStatus;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.peer.ClusterPeers;
+import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.server.clock.ClockProbe.Reading;
@@ -26,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Compares this node's clock with the voters' in rounds, from the first image on. With fewer than
-/// three voters, a broker also asks two other brokers, so that a wrong controller is outvoted.
+/// three voters, or voters that report no time, a broker also asks two other brokers, so that a
+/// wrong controller is outvoted.
 ///
 /// The public methods are thread-safe. All state is confined to one connection loop.
 public final class ClockCheck implements ImageListener {
@@ -51,6 +53,7 @@ public final class ClockCheck implements ImageListener {
   private volatile ClusterImage cluster = ClusterImage.EMPTY;
   private volatile List<ClockStatus.Skew> skews = List.of();
   private boolean polling;
+  private boolean votersAbstain;
   private long nextRoundMs = Long.MIN_VALUE;
   private boolean warned;
   private boolean closed;
@@ -64,6 +67,23 @@ public final class ClockCheck implements ImageListener {
     this.loop = world.loops().getLast();
     this.controllers = new ClockProbe(peers.controllers(), loop, clock);
     this.brokers = new ClockProbe(peers.brokers(), loop, clock);
+    if (!isBroker) {
+      // Brokers need time to connect.
+      clock.veto();
+    }
+  }
+
+  /// Adds this machine's time to the responses of a listener.
+  public ApiTable serve(ApiTable table) {
+    return ClockTag.serve(table, clock, this::onPeerTime);
+  }
+
+  /// A dedicated controller cannot connect to brokers, so it uses the time in their requests. Those
+  /// may be unauthenticated, so they can pause expiry but never set the time.
+  private void onPeerTime(long timeMs) {
+    if (!isBroker && !ClockVote.agree(timeMs, clock.machineMs())) {
+      clock.veto();
+    }
   }
 
   @Override
@@ -83,7 +103,9 @@ public final class ClockCheck implements ImageListener {
   public ClockStatus status() {
     long jumpMs = clock.jumpMs();
     boolean starting =
-        clock.uptimeMs() < VerifiedClock.CONFIRMATION_MS && skews.isEmpty() && jumpMs == 0;
+        clock.uptimeMs() < VerifiedClock.CONFIRMATION_MS + INTERVAL_MS
+            && skews.isEmpty()
+            && jumpMs == 0;
     return new ClockStatus(clock.expiryMs() == Clock.UNVERIFIED && !starting, jumpMs, skews);
   }
 
@@ -118,8 +140,18 @@ public final class ClockCheck implements ImageListener {
     warned = status.expiryPaused();
   }
 
+  /// A broker with only bootstrap servers knows no voter of a static quorum but the leader. An
+  /// unknown leader counts as an unreachable voter.
+  private Set<Integer> knownVoters() {
+    Set<Integer> voters = quorum.raft().voterIds();
+    return voters.isEmpty()
+        ? Set.of(quorum.raft().client().leaderAndEpoch().leaderId().orElse(-1))
+        : new TreeSet<>(voters);
+  }
+
   private final class Round {
-    private final Set<Integer> voters = new TreeSet<>(quorum.raft().voterIds());
+    private final Set<Integer> voters = knownVoters();
+    private final Set<Integer> unsupported = new TreeSet<>();
 
     /// The nodes that count, whether or not they respond.
     private final Set<Integer> members = new TreeSet<>(voters);
@@ -157,7 +189,7 @@ public final class ClockCheck implements ImageListener {
           .sorted(
               Comparator.comparing(BrokerRegistration::fenced)
                   .thenComparing(BrokerRegistration::id))
-          .limit(isBroker && voters.size() < ENOUGH_VOTERS ? EXTRA_BROKERS : 0)
+          .limit(isBroker && (votersAbstain || voters.size() < ENOUGH_VOTERS) ? EXTRA_BROKERS : 0)
           .toList();
     }
 
@@ -173,23 +205,44 @@ public final class ClockCheck implements ImageListener {
       switch (reading) {
         case Reading.Origin(long ms) -> origins.put(node, ms);
         case Reading.Unsupported _ -> {
-          voters.remove(node);
+          unsupported.add(node);
           members.remove(node);
         }
         case Reading.Failed _ -> {}
       }
-      polling = --outstanding > 0;
-      var vote =
-          new ClockVote(nodeId, new TreeMap<>(origins), new TreeSet<>(voters), members.size() > 1);
+      if (--outstanding == 0) {
+        finish();
+        return;
+      }
       // An unresponsive node does not delay a result that it cannot change.
-      if (!polling || vote.quorum().stream().anyMatch(origin -> vote.isMajority(origin, members))) {
-        clock.onVote(vote);
-        firstRound.complete(null);
+      ClockVote vote = vote(voters);
+      if (vote.quorum().stream().anyMatch(origin -> vote.isMajority(origin, members))) {
+        publish(vote);
       }
-      if (!polling) {
-        skews = vote.skews();
-        logChange();
+    }
+
+    private void finish() {
+      boolean expected = votersAbstain;
+      votersAbstain = voters.stream().anyMatch(unsupported::contains);
+      if (votersAbstain && !expected) {
+        // This time with brokers.
+        new Round().begin();
+        return;
       }
+      polling = false;
+      ClockVote vote = vote(ClockVote.counted(voters, origins.keySet(), unsupported));
+      publish(vote);
+      skews = vote.skews();
+      logChange();
+    }
+
+    private ClockVote vote(Set<Integer> counted) {
+      return new ClockVote(nodeId, new TreeMap<>(origins), counted, members.size() > 1);
+    }
+
+    private void publish(ClockVote vote) {
+      clock.onVote(vote);
+      firstRound.complete(null);
     }
   }
 }

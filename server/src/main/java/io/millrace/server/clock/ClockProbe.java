@@ -63,7 +63,7 @@ final class ClockProbe {
                     PeerObserver.NONE));
     send(
         connection,
-        ClockTag.request(),
+        ClockTag.request(clock),
         ClockTag::timeMs,
         reading -> {
           if (leadsQuorum && reading instanceof Reading.Unsupported) {

@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// The readings of one round. Immutable.
 ///
 /// @param origins by node id, including this node's
-/// @param voters the quorum's voters, except those that responded without a time
+/// @param voters the quorum's voters, except those that abstain
 /// @param hasPeers whether another node should have reported a time
 record ClockVote(
     int self, SortedMap<Integer, Long> origins, Set<Integer> voters, boolean hasPeers) {
@@ -30,7 +31,29 @@ record ClockVote(
 
   /// Whether most voters, and most of all readings, agree with this node.
   boolean confirms() {
-    return isMajority(own(), voters) && isMajority(own(), origins.keySet());
+    return (voters.isEmpty() || isMajority(own(), voters)) && hasSupport();
+  }
+
+  /// Whether most readings agree with this node.
+  boolean hasSupport() {
+    return isMajority(own(), origins.keySet());
+  }
+
+  /// The later of the quorum's origin and this node's. A time that is too early would reject the
+  /// timestamps of clients, and make new data look old.
+  OptionalLong tieBreak() {
+    return quorum().stream().map(origin -> Math.max(origin, own())).findFirst();
+  }
+
+  /// The voters that count after a round. If some report no time, a majority may be out of reach
+  /// although the quorum works. An unreachable minority then abstains too.
+  static Set<Integer> counted(Set<Integer> voters, Set<Integer> read, Set<Integer> unsupported) {
+    Set<Integer> counted = new TreeSet<>(voters);
+    if (counted.removeAll(unsupported)
+        && 2 * counted.stream().filter(id -> !read.contains(id)).count() < voters.size()) {
+      counted.retainAll(read);
+    }
+    return counted;
   }
 
   /// The origin that most readings share, preferably this node's. A node that disagrees needs two

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///    decision can use it.
 /// 2. Expiry needs a recent confirmation.
 /// 3. A jump of the majority is accepted only after a waiting period.
+/// 4. A clock that another node has contradicted is not trusted when that node goes away.
 ///
 /// Readable from any thread; [#onVote] is confined to one loop.
 public final class VerifiedClock implements Clock {
@@ -21,10 +22,10 @@ public final class VerifiedClock implements Clock {
   /// The waiting period if there is no second clock.
   static final long UNWITNESSED_WAIT_MS = 3_600_000;
 
-  /// @param current the origin for timestamps
+  /// @param current the origin of the latest majority
   /// @param accepted differs from `current` during a waiting period
   /// @param confirmedUntilMs monotonic
-  /// @param alone whether the cluster has no other clock
+  /// @param alone whether no other clock could be read
   private record State(long current, long accepted, long confirmedUntilMs, boolean alone) {}
 
   private record Jump(long origin, long sinceMs) {}
@@ -37,6 +38,11 @@ public final class VerifiedClock implements Clock {
 
   /// Whether two clocks have ever agreed.
   private boolean witnessed;
+
+  /// This machine's origin when it was last contradicted, unless a majority has agreed since.
+  private @Nullable Long disputed;
+
+  private volatile long vetoedUntilMs = Long.MIN_VALUE;
 
   public VerifiedClock(Clock machine, long majorityWaitMs) {
     this.machine = machine;
@@ -60,9 +66,8 @@ public final class VerifiedClock implements Clock {
   }
 
   @Override
-  public long acceptedMs() {
-    State now = state;
-    return now == null ? UNVERIFIED : timeAt(now.accepted);
+  public long comparedMs() {
+    return state == null ? UNVERIFIED : wallMs();
   }
 
   @Override
@@ -72,6 +77,7 @@ public final class VerifiedClock implements Clock {
     long monotonicMs = monotonicMs();
     return now != null
             && monotonicMs < now.confirmedUntilMs
+            && !(now.alone && monotonicMs < vetoedUntilMs)
             && agree(wallMs, monotonicMs + now.accepted)
         ? wallMs
         : UNVERIFIED;
@@ -105,14 +111,23 @@ public final class VerifiedClock implements Clock {
     return now == null || agree(machineOrigin(), now.accepted) ? 0 : machineOrigin() - now.accepted;
   }
 
+  /// Pauses expiry for a minute, unless this node can read other clocks itself. Any thread.
+  void veto() {
+    vetoedUntilMs = monotonicMs() + CONFIRMATION_MS;
+  }
+
   void onVote(ClockVote vote) {
     State before = state;
     if (vote.isAlone() && !mayDecideAlone(vote)) {
       return;
     }
-    // A node that has no time yet follows the quorum in a tie. A running node keeps its own.
+    if (!vote.isAlone()) {
+      boolean unchanged = witnessed && jumpMs() == 0 && vote.majority().isEmpty();
+      disputed = vote.hasSupport() || unchanged ? null : vote.own();
+    }
+    // In a tie, a running node keeps its time.
     OptionalLong majority =
-        vote.majority().isEmpty() && before == null ? vote.quorum() : vote.majority();
+        vote.majority().isEmpty() && before == null ? vote.tieBreak() : vote.majority();
     if (majority.isEmpty()) {
       pending = null;
       state =
@@ -125,18 +140,19 @@ public final class VerifiedClock implements Clock {
     long accepted =
         before == null || accepts(origin, before.accepted, vote) ? origin : before.accepted;
     witnessed |= !vote.isAlone() && vote.majority().isPresent();
-    long current = vote.isAlone() ? accepted : origin;
     state =
         new State(
-            current,
+            origin,
             accepted,
             vote.confirms() ? monotonicMs() + CONFIRMATION_MS : Long.MIN_VALUE,
-            !vote.hasPeers());
+            vote.isAlone());
   }
 
   /// The only voter starts before its brokers, and waits for their clocks.
   private boolean mayDecideAlone(ClockVote vote) {
-    return vote.confirms() && (witnessed || !vote.hasPeers() || uptimeMs() >= UNWITNESSED_WAIT_MS);
+    return vote.confirms()
+        && (disputed == null || !agree(disputed, vote.own()))
+        && (witnessed || !vote.hasPeers() || uptimeMs() >= UNWITNESSED_WAIT_MS);
   }
 
   private boolean accepts(long origin, long accepted, ClockVote vote) {

@@ -112,4 +112,67 @@ class VerifiedClockTest {
     round.run();
     assertExpires();
   }
+
+  @Test
+  void aContradictedClockIsNotTrustedWhenItsPeerStops() {
+    node.jumpClock(YEAR_MS);
+    vote(Set.of(1), true, 0);
+    pass(VerifiedClock.UNWITNESSED_WAIT_MS);
+    vote(Set.of(1), true);
+    assertThat(clock.expiryMs()).isEqualTo(Clock.UNVERIFIED);
+    node.jumpClock(-YEAR_MS);
+    vote(Set.of(1), true, 0);
+    assertExpires();
+  }
+
+  @Test
+  void aContradictedVoterIsNotTrustedWhenItLeadsOlderPeers() {
+    node.jumpClock(YEAR_MS);
+    vote(Set.of(1, 2), true, 0);
+    vote(Set.of(1), false);
+    assertThat(clock.expiryMs()).isEqualTo(Clock.UNVERIFIED);
+  }
+
+  @Test
+  void expiryResumesWhenAPeerThatJumpedStops() {
+    vote(Set.of(1), true, 0);
+    vote(Set.of(1), true, YEAR_MS);
+    vote(Set.of(1), true);
+    assertExpires();
+  }
+
+  @Test
+  void aStartingBrokerDoesNotFollowTheOnlyControllerIntoThePast() {
+    vote(Set.of(2), true, -YEAR_MS);
+    assertPausedAtTheRightTime();
+  }
+
+  @Test
+  void expiryContinuesWhileOneOfThreeOlderControllersIsDown() {
+    Set<Integer> voters = Set.of(2, 3, 4);
+    vote(ClockVote.counted(voters, Set.of(1), Set.of(3)), true);
+    assertPausedAtTheRightTime();
+    vote(ClockVote.counted(voters, Set.of(1, 2), Set.of(3)), true, 0);
+    assertExpires();
+  }
+
+  @Test
+  void brokersDecideIfNoVoterReportsATime() {
+    vote(Set.of(), true, 0);
+    assertExpires();
+    vote(Set.of(), true, YEAR_MS);
+    assertPausedAtTheRightTime();
+  }
+
+  @Test
+  void aVetoPausesOnlyANodeThatReadsNoOtherClock() {
+    clock.veto();
+    vote(THREE, true, 0);
+    assertExpires();
+    vote(Set.of(1), false);
+    assertPausedAtTheRightTime();
+    pass(VerifiedClock.CONFIRMATION_MS);
+    vote(Set.of(1), false);
+    assertExpires();
+  }
 }

@@ -120,6 +120,17 @@ public final class ClockScenes {
     cluster.pass(3);
     assertNothingExpired(cluster);
     assertThat(cluster.problems(ProblemKind.CLOCK)).isEmpty();
+    write(cluster);
+  }
+
+  public static void aCommitAfterALongSuspendIsNotOld() {
+    var cluster = filled(1, FREQUENT_EXPIRY);
+    SimulatedNode node = cluster.nodes().getFirst();
+    node.machine().jumpClock(YEAR_MS);
+    cluster.commit("recent", 2);
+    cluster.restart(node);
+    assertThat(cluster.committed("idle")).isEqualTo("none");
+    assertThat(cluster.committed("recent")).isEqualTo("2");
   }
 
   public static void everythingExpiresWhenAllClocksAgree() {
