@@ -75,16 +75,20 @@ record ScannedWindow(
     }
   }
 
-  /// Where the first batch begins whose checksum is wrong.
+  /// Where the first batch begins whose checksum or header is wrong.
   ///
   /// @param offset of the first batch
   static long firstCorrupt(ByteBuffer bytes, long offset) {
     long next = offset;
-    for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
-      if (!batch.isValid()) {
-        break;
+    try {
+      for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
+        if (!batch.isValid()) {
+          break;
+        }
+        next = batch.nextOffset();
       }
-      next = batch.nextOffset();
+    } catch (CorruptRecordException _) {
+      // The iterator rejects an invalid magic byte, which the checksum does not cover.
     }
     return next;
   }

@@ -29,6 +29,7 @@ public final class UnreadableScenes {
   private static final int NAME_LENGTH_AT = 69;
 
   private enum Defect {
+    MAGIC,
     CHECKSUM,
     COMPRESSION,
     KEY
@@ -54,7 +55,11 @@ public final class UnreadableScenes {
     byte[] before = node.machine().disk().peek(segment(node, log));
     ByteBuffer after = ByteBuffer.wrap(before.clone());
     int at = BatchHeader.sizeInBytes(after, 0);
-    after.put(at + (defect == Defect.COMPRESSION ? ATTRIBUTES_AT + 1 : NAME_LENGTH_AT), (byte) 1);
+    switch (defect) {
+      case MAGIC -> after.put(at + MAGIC_AT, (byte) 18);
+      case COMPRESSION -> after.put(at + ATTRIBUTES_AT + 1, (byte) 1);
+      case CHECKSUM, KEY -> after.put(at + NAME_LENGTH_AT, (byte) 1);
+    }
     if (defect != Defect.CHECKSUM) {
       var crc = new CRC32C();
       crc.update(
@@ -107,9 +112,7 @@ public final class UnreadableScenes {
     var cluster = filled(1);
     SimulatedNode node = cluster.leader(OFFSETS);
     // After a kill, recovery reads only headers.
-    Path file = segment(node, OFFSETS);
-    int second = BatchHeader.sizeInBytes(ByteBuffer.wrap(node.machine().disk().peek(file)), 0);
-    node.machine().disk().flipBit(file, 8L * (second + MAGIC_AT) + 4);
+    damageSecondBatch(node, OFFSETS, Defect.MAGIC);
     node.kill();
     node.start();
     cluster.pass(30);
@@ -133,7 +136,7 @@ public final class UnreadableScenes {
   }
 
   public static void healthNamesARemedyIfNoCopyIsReadable() throws IOException {
-    for (Defect defect : Defect.values()) {
+    for (Defect defect : List.of(Defect.CHECKSUM, Defect.COMPRESSION, Defect.KEY)) {
       applyRemedy(filled(3), defect);
     }
   }
