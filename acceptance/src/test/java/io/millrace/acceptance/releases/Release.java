@@ -36,8 +36,8 @@ record Release(Path files) {
     return all().stream().filter(release -> Files.exists(release.file(file)));
   }
 
-  boolean hasTopicSetting(String name) throws IOException {
-    return Files.readAllLines(file("settings.txt")).contains("TOPIC " + name);
+  boolean supportsRegions() {
+    return Files.exists(file(RegionalQueue.NAME + ".zip"));
   }
 
   /// The contents that a saved cluster served.

@@ -35,7 +35,7 @@ class RollingUpgradeTest {
       assertThat(second.out()).contains("NOT safe", "2 of 3 voters", "partition");
       cluster.start(1, Software.CURRENT);
       load.roll(List.of(2), Software.CURRENT);
-      if (release.hasTopicSetting("min.insync.racks")) {
+      if (release.supportsRegions()) {
         Await.untilAsserted("region settings are accepted", cluster::validateMinInSyncRacks);
       } else {
         assertThatThrownBy(cluster::validateMinInSyncRacks)
