@@ -51,6 +51,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.controller.Controller;
@@ -190,7 +191,7 @@ public final class QuorumNode {
                   host.controller(),
                   incarnationIfMissing(),
                   world.entropy().stream("producer-id-gap"),
-                  raft::isColdStart));
+                  raft));
     }
     raft.client().register(images);
     raft.client().register(channel);
@@ -201,8 +202,7 @@ public final class QuorumNode {
             identity.directoryIds().keySet(),
             raft.history(),
             raft::commitPoint);
-    restoreCheck =
-        new RestoreCheck(metadataLoop, channel, images::image, raft.history().nextProducerId());
+    restoreCheck = new RestoreCheck(metadataLoop, channel, images::image, raft.history());
     images.add((_, image, _) -> raft.history().onImage(image));
     images.add((delta, image, _) -> markers.onImage(delta, image));
     snapshots = new SnapshotSchedule(world, metadataLoop, raft, config);
@@ -403,18 +403,25 @@ public final class QuorumNode {
     }
   }
 
-  /// Runs the [RestoreCheck] of a broker. On the loop `metadata`, before the logs are used.
+  /// Begins the [RestoreCheck] of a broker, before its logs are loaded.
+  ///
+  /// @param onResult receives, on the loop `metadata`, whether the metadata was restored
+  public void detectRestore(MetadataImage image, Consumer<Boolean> onResult) {
+    raft.checkForLostCommits(
+        lost -> metadataLoop.execute(() -> onResult.accept(restoreCheck.detect(image, lost))));
+  }
+
+  /// Completes the [RestoreCheck]. On the loop `metadata`, before the logs are used.
   ///
   /// @param onDone runs on that loop once the broker may be unfenced
-  public void verifyLogs(MetadataImage image, List<HostedLog> logs, Runnable onDone) {
-    restoreCheck.inspect(image, logs);
-    Runnable verified =
-        () -> {
-          markers.start();
-          onDone.run();
-        };
-    raft.checkForLostCommits(
-        lost -> metadataLoop.execute(() -> restoreCheck.complete(lost, verified)));
+  /// @return whether the metadata was restored
+  public boolean verifyLogs(MetadataImage image, List<HostedLog> logs, Runnable onDone) {
+    boolean restored = restoreCheck.inspect(image, logs);
+    restoreCheck.complete(() -> {
+      markers.start();
+      onDone.run();
+    });
+    return restored;
   }
 
   private ControllerRole controllerRole() {

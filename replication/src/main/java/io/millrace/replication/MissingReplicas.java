@@ -61,11 +61,14 @@ public final class MissingReplicas {
   }
 
   /// Compares the loaded logs with the first image, before any log is created.
-  synchronized void onLoaded(TopicsImage topics) {
+  ///
+  /// @param restored whether the metadata was restored. It may then assign replicas that had moved
+  ///   away, and that no inventory lists
+  synchronized void onLoaded(TopicsImage topics, boolean restored) {
     for (TopicImage topic : new TreeMap<>(topics.topicsByName()).values()) {
       new TreeMap<>(topic.partitions())
           .forEach((index, partition) ->
-              check(new TopicIdPartition(topic.id(), index, topic.name()), partition));
+              check(new TopicIdPartition(topic.id(), index, topic.name()), partition, restored));
     }
     directories.inventory().start();
     byDirectory()
@@ -78,7 +81,7 @@ public final class MissingReplicas {
                 replicas.getFirst().topicPartition()));
   }
 
-  private void check(TopicIdPartition id, PartitionRegistration partition) {
+  private void check(TopicIdPartition id, PartitionRegistration partition, boolean restored) {
     ReplicaPlacement placement = ReplicaPlacement.of(partition, brokerId);
     if (!placement.here()) {
       return;
@@ -89,7 +92,7 @@ public final class MissingReplicas {
       }
       return;
     }
-    String former = formerDirectory(id, placement);
+    String former = formerDirectory(id, placement, restored);
     if (former == null) {
       return;
     }
@@ -112,7 +115,8 @@ public final class MissingReplicas {
 
   /// Null if the log was never created. An assignment to a directory without an inventory counts as
   /// proof that it was: a new disk may have been formatted with the id of the old one.
-  private @Nullable String formerDirectory(TopicIdPartition id, ReplicaPlacement placement) {
+  private @Nullable String formerDirectory(
+      TopicIdPartition id, ReplicaPlacement placement, boolean restored) {
     ReplicaInventory inventory = directories.inventory();
     String listed = inventory.formerDirectory(id);
     if (listed != null || (placement.brokerChooses() && !placement.isLost())) {
@@ -120,7 +124,7 @@ public final class MissingReplicas {
     }
     LogDirectory assigned = directories.directory(placement.directory());
     if (assigned != null) {
-      return inventory.wasFoundIn(assigned) ? null : assigned.name();
+      return inventory.wasFoundIn(assigned) && !restored ? null : assigned.name();
     }
     List<LogDirectory> fresh =
         directories.directories().stream().filter(each -> !inventory.wasFoundIn(each)).toList();

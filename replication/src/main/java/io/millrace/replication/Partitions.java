@@ -4,6 +4,7 @@ import io.millrace.log.LogEnvironment;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkedTopic;
@@ -32,12 +33,14 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.ConfigurationsDelta;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -98,7 +101,14 @@ public final class Partitions implements ImageListener {
     /// @param failure null when all went well
     void onLoaded(@Nullable IOException failure);
 
-    /// Called before that, while nothing else uses the logs.
+    /// Starts the load, on the metadata loop.
+    ///
+    /// @param load takes whether the metadata was restored since this broker last ran
+    default void beforeLoad(MetadataImage image, Consumer<Boolean> load) {
+      load.accept(false);
+    }
+
+    /// Called before [#onLoaded], while nothing else uses the logs.
     default void onOpened(MetadataImage image, List<HostedLog> logs) {}
   }
 
@@ -127,7 +137,9 @@ public final class Partitions implements ImageListener {
         (image, topic) ->
             settings
                 .of(image, topic)
-                .withLink(LinkedTopic.of(image, topic), LinkConstraints.of(image, topic));
+                .withLink(LinkedTopic.of(image, topic), LinkConstraints.of(image, topic))
+                .withCleanupPaused(
+                    MetadataRestores.isUnconfirmed(image) && !Topic.isInternal(topic));
     this.services =
         new BrokerServices(
             brokerId,
@@ -225,21 +237,25 @@ public final class Partitions implements ImageListener {
     waitingForLoad.add(() -> follow(delta, image, manifest));
     if (!loadStarted) {
       loadStarted = true;
-      directories.load(
-          environment,
-          topic -> settings.of(image, topic).log(),
-          logs.verdict(image),
-          metadataLoop,
-          (found, failure) -> onLoad(image, found, failure));
+      loadListener.beforeLoad(
+          image,
+          restored ->
+              directories.load(
+                  environment,
+                  topic -> settings.of(image, topic).log(),
+                  logs.verdict(image, restored),
+                  metadataLoop,
+                  (found, failure) -> onLoad(image, restored, found, failure)));
     }
   }
 
-  private void onLoad(MetadataImage first, List<HostedLog> found, @Nullable IOException failure) {
+  private void onLoad(
+      MetadataImage first, boolean restored, List<HostedLog> found, @Nullable IOException failure) {
     if (failure == null) {
       LOG.info("loaded {} logs", found.size());
       loaded = true;
       loadListener.onOpened(first, found);
-      missing.onLoaded(first.topics());
+      missing.onLoaded(first.topics(), restored);
       scheduleTick();
       for (Runnable step = waitingForLoad.poll(); step != null; step = waitingForLoad.poll()) {
         step.run();
@@ -428,7 +444,7 @@ public final class Partitions implements ImageListener {
   }
 
   private void reconfigure(ConfigurationsDelta configs, MetadataImage before, MetadataImage image) {
-    boolean all = false;
+    boolean all = MetadataRestores.isUnconfirmed(before) != MetadataRestores.isUnconfirmed(image);
     for (ConfigResource resource : configs.changes().keySet()) {
       all |= resource.type() == ConfigResource.Type.BROKER;
     }

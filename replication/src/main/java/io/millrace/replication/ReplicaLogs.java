@@ -54,8 +54,13 @@ final class ReplicaLogs {
   }
 
   /// Which of the logs that a start finds are replicas of this broker.
-  LogDirectories.Verdict verdict(MetadataImage image) {
+  LogDirectories.Verdict verdict(MetadataImage image, boolean restored) {
     return new LogDirectories.Verdict() {
+      @Override
+      public boolean isRestored() {
+        return restored;
+      }
+
       @Override
       public boolean belongsHere(TopicPartition partition, Uuid topicId, LogDirectory directory) {
         return isReplica(image, partition, topicId, directory);

@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -66,6 +67,11 @@ final class BrokerAssembly {
   // On the duty loop.
   private boolean loaded;
   private boolean verified;
+
+  /// After a restore, retention starts only with the image that unfences this broker. Earlier
+  /// images may lack the pause ([io.millrace.metadata.identity.MetadataRestores]).
+  private volatile boolean restored;
+
   private boolean caughtUp;
   private boolean stopping;
 
@@ -281,6 +287,9 @@ final class BrokerAssembly {
     public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
       if (!open && partitions.isRegistered() && !image.cluster().broker(nodeId).fenced()) {
         open = true;
+        if (restored) {
+          dutyLoop.execute(() -> directories.start(dutyLoop));
+        }
         onServing.run();
       }
     }
@@ -288,8 +297,14 @@ final class BrokerAssembly {
 
   private final class LogLoad implements Partitions.LoadListener {
     @Override
+    public void beforeLoad(MetadataImage image, Consumer<Boolean> load) {
+      quorum.detectRestore(image, load);
+    }
+
+    @Override
     public void onOpened(MetadataImage image, List<HostedLog> logs) {
-      quorum.verifyLogs(image, logs, () -> dutyLoop.execute(BrokerAssembly.this::onVerified));
+      restored =
+          quorum.verifyLogs(image, logs, () -> dutyLoop.execute(BrokerAssembly.this::onVerified));
     }
 
     @Override
@@ -314,7 +329,9 @@ final class BrokerAssembly {
             .anyMatch(hosted -> hosted.log().integrity() != Integrity.WHOLE)) {
       quorum.retractCleanStop();
     }
-    directories.start(dutyLoop);
+    if (!restored) {
+      directories.start(dutyLoop);
+    }
     maybeReady();
   }
 

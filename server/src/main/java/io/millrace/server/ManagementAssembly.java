@@ -6,6 +6,7 @@ import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.ClockStatus;
 import io.millrace.admin.report.ConnectReport;
+import io.millrace.admin.report.MetadataStatus;
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.report.UnreadableShard;
@@ -140,6 +141,7 @@ final class ManagementAssembly {
     registry.remote(BrokerReports.CORRUPT);
     registry.remote(BrokerReports.MISSING_LOGS);
     registry.remote(BrokerReports.CONFLICTS);
+    registry.remote(MetadataStatus.OPERATION);
     registry.remote(ConnectReport.OPERATION);
     registry.remote(BrokerReports.AUDIT_CHANGES);
     var hot = new HotPartitions(world, nodeId, peers, () -> TopicTable.EMPTY, image, loop);

@@ -4,6 +4,7 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 
 import io.millrace.simulation.identity.CopyScenes;
 import io.millrace.simulation.identity.RestoreScenes;
+import io.millrace.simulation.scene.MetadataBackupScenes;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class IdentityTest {
   static Stream<Method> scenes() {
-    return Stream.of(RestoreScenes.class, CopyScenes.class)
+    return Stream.of(RestoreScenes.class, CopyScenes.class, MetadataBackupScenes.class)
         .flatMap(scenes -> Stream.of(scenes.getMethods()))
         .filter(method -> Modifier.isStatic(method.getModifiers()))
         .sorted(Comparator.comparing(Method::getName));

@@ -53,6 +53,34 @@ class NodeIdentityTest {
   }
 
   @Test
+  void aTopicThatTheBackupLacksIsRecoveredAsTheManualSays() throws IOException {
+    NodeInPlace node = node(1).start(MILLRACE);
+    Path backup = metadata(node).resolveSibling("backup");
+    copy(metadata(node), backup);
+    var topics = List.of(new NewTopic("later", 1, (short) 1));
+    Clients.get(node.clients().admin().createTopics(topics).all());
+    produce(node, "later");
+    node.stop();
+    Suite.delete(metadata(node));
+    copy(backup, metadata(node));
+    node.start(MILLRACE);
+
+    Clients.get(node.clients().admin().createTopics(topics).all());
+    assertThat(node.clients().readAll("later")).isEmpty();
+    node.stop();
+    Path data = node.logDirs().getFirst();
+    Path folder = data.resolve("later-0");
+    list(folder, "[!p]*").forEach(Suite::delete);
+    for (Path file : list(list(data, "later-0.*-stray").getFirst(), "0*")) {
+      Files.copy(file, folder.resolve(file.getFileName()));
+    }
+    node.start(MILLRACE);
+    produce(node, "later");
+
+    assertThat(node.clients().readAll("later")).hasSize(400);
+  }
+
+  @Test
   void staticVotersSurviveACopyANewDiskAndANewFormation() throws IOException {
     List<NodeInPlace> all = List.of(node(1), node(2), node(3));
     String voters = "1@%s,2@%s,3@%s".formatted(all.stream().map(NodeInPlace::controller).toArray());
@@ -111,6 +139,14 @@ class NodeIdentityTest {
     NodeInPlace node = new NodeInPlace(1).startedWith("--cluster-id", "reused");
     nodes.add(node);
     return node.with("node.id", "" + id).with("metadata.log.dir", metadata(node).toString());
+  }
+
+  private static List<Path> list(Path directory, String glob) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (var entries = Files.newDirectoryStream(directory, glob)) {
+      entries.forEach(found::add);
+    }
+    return found;
   }
 
   private static Path metadata(NodeInPlace node) {

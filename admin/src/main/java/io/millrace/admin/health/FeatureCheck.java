@@ -20,6 +20,7 @@ public record FeatureCheck<Q, R>(
   public static final List<FeatureCheck<?, ?>> ALL =
       List.of(
           ConflictHealth.check(),
+          RestoreHealth.check(),
           LinkHealth.check(),
           QueueHealth.check(),
           QueueHealth.limitCheck(),

@@ -27,6 +27,8 @@ public enum ProblemKind {
   LOG_MISSING(Impact.OUTAGE, Visibility.CLUSTER),
   LEADER_UNCONFIRMED(Impact.OUTAGE, Visibility.CLUSTER),
   COMMITTED_TRUNCATED(Impact.ADVISORY, Visibility.CLUSTER),
+  METADATA_RESTORED(Impact.ADVISORY, Visibility.CLUSTER),
+  LOG_UNLISTED(Impact.ADVISORY, Visibility.CLUSTER),
   DISK_FULL(Impact.OUTAGE, Visibility.CLUSTER),
   DISK_SCARCE(Impact.ADVISORY, Visibility.CLUSTER),
   CORRUPT_RECORDS(Impact.ADVISORY, Visibility.PUBLIC),

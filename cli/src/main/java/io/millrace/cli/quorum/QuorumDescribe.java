@@ -1,6 +1,10 @@
 package io.millrace.cli.quorum;
 
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.client.Futures;
 import io.millrace.admin.health.QuorumView;
+import io.millrace.admin.report.MetadataStatus;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.Console;
@@ -14,6 +18,7 @@ import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.common.errors.ApiException;
 import picocli.CommandLine.Command;
 
 /// `millrace quorum describe`.
@@ -21,6 +26,9 @@ import picocli.CommandLine.Command;
     name = "describe",
     description = "Show the metadata quorum's leader, voters and observers, with their lag.")
 public final class QuorumDescribe extends AdminCommand {
+  /// Short, because this command is needed while brokers are unreachable.
+  private static final int INCARNATION_TIMEOUT_MS = 2_000;
+
   public QuorumDescribe(Console console) {
     super(console);
   }
@@ -34,14 +42,22 @@ public final class QuorumDescribe extends AdminCommand {
             .mapToLong(ReplicaState::logEndOffset)
             .findFirst()
             .orElse(quorum.highWatermark());
+    String incarnation = incarnation(admin);
     if (json.wanted()) {
       console.json(
           Json.object(
-              "leader", quorum.leaderId(),
-              "epoch", quorum.leaderEpoch(),
-              "high_watermark", quorum.highWatermark(),
-              "voters", describe(quorum, quorum.voters(), end),
-              "observers", describe(quorum, quorum.observers(), end)));
+              "leader",
+              quorum.leaderId(),
+              "epoch",
+              quorum.leaderEpoch(),
+              "incarnation_id",
+              incarnation,
+              "high_watermark",
+              quorum.highWatermark(),
+              "voters",
+              describe(quorum, quorum.voters(), end),
+              "observers",
+              describe(quorum, quorum.observers(), end)));
       return ExitCode.OK;
     }
     console.line(
@@ -50,10 +66,27 @@ public final class QuorumDescribe extends AdminCommand {
             + "  epoch "
             + quorum.leaderEpoch()
             + "  high watermark "
-            + quorum.highWatermark());
+            + quorum.highWatermark()
+            + (incarnation.isEmpty() ? "" : "  incarnation " + incarnation));
     quorum.voters().forEach(voter -> print(quorum, "voter", voter, end));
     quorum.observers().forEach(observer -> print(quorum, "observer", observer, end));
     return ExitCode.OK;
+  }
+
+  /// Empty if unknown, as with Kafka and earlier releases.
+  private String incarnation(Admin admin) {
+    try {
+      var report =
+          Futures.get(
+              new ManagementClient(admin, INCARNATION_TIMEOUT_MS)
+                  .read(MetadataStatus.OPERATION, new Operation.NoParameters()));
+      return report.brokers().values().stream()
+          .map(MetadataStatus::incarnationId)
+          .findFirst()
+          .orElse("");
+    } catch (ApiException _) {
+      return "";
+    }
   }
 
   private void print(QuorumInfo quorum, String kind, ReplicaState replica, long end) {

@@ -168,6 +168,7 @@ final class DirectoryLoad {
       owner.futures().found(new FutureLogs.Found(copied, topicId(path), directory, path));
     } else if (name.endsWith(FolderRemoval.STRAY_SUFFIX)) {
       owner.savedTails().load(path);
+      owner.unlisted().load(path);
     } else if (partitionOf(name) == null) {
       LOG.warn("{} is not the folder of a partition: left alone", path);
     }
@@ -311,8 +312,12 @@ final class DirectoryLoad {
       Uuid topicId = identify(directory, folder, stored);
       if (topicId == null
           || !verdict.belongsHere(partition, topicId, directory)
-          || hasLostAllSegments(directory, folder, topicId)) {
-        removal.markStray(directory, folder.path(), partition);
+          || hasLostAllSegments(directory, folder, topicId)
+          || hasLostTiering(directory, folder)) {
+        if (verdict.isRestored()) {
+          owner.unlisted().mark(folder.path(), partition);
+        }
+        owner.unlisted().load(removal.markStray(directory, folder.path(), partition));
         return;
       }
       if (!topicId.equals(stored)) {
@@ -341,6 +346,18 @@ final class DirectoryLoad {
         && !config(partition.topic()).tier().enabled()
         && world.disk().list(folder.path()).stream()
             .noneMatch(name -> LogFiles.suffixOf(name).startsWith(LogFiles.LOG));
+  }
+
+  /// Restored metadata may predate the tiering of a topic. Opening the log would then move its
+  /// start past the remote records, and have them deleted. Only a tiered log has a spare snapshot.
+  private boolean hasLostTiering(LogDirectory directory, Folder folder) throws IOException {
+    if (!verdict.isRestored() || config(folder.partition().topic()).tier().enabled()) {
+      return false;
+    }
+    long start = owner.checkpoints().logStartAtLoad(directory, folder.partition());
+    return world.disk().list(folder.path()).stream()
+        .anyMatch(
+            name -> LogFiles.is(name, LogFiles.SPARE_SNAPSHOT) && LogFiles.offsetOf(name) > start);
   }
 
   /// Whose log a folder holds. The name alone does not tell: the topic may have been deleted and
@@ -404,6 +421,7 @@ final class DirectoryLoad {
     PartitionLog log =
         PartitionLog.open(environment, folder.path(), config(partition.topic()), state);
     if (log.integrity() == Integrity.LACKING
+        || verdict.isRestored()
         || folder.start().copy()
         || (isListed(directory, folder, topicId)
             && folder.start().isReplaced(world.disk(), folder.path()))) {

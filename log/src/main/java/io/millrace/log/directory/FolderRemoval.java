@@ -63,10 +63,11 @@ final class FolderRemoval {
     later(delayMs, () -> removeNow(directory, marked));
   }
 
-  /// Sets a folder aside that the metadata does not place here.
-  void markStray(LogDirectory directory, Path folder, TopicPartition partition) throws IOException {
+  /// Sets a folder aside that the metadata does not place here, and returns its new path.
+  Path markStray(LogDirectory directory, Path folder, TopicPartition partition) throws IOException {
     Path marked = rename(directory, folder, partition, STRAY_SUFFIX);
     LOG.warn("{} does not belong to this broker by the metadata: set aside as {}", folder, marked);
+    return marked;
   }
 
   private Path rename(LogDirectory directory, Path folder, TopicPartition partition, String suffix)

@@ -66,6 +66,7 @@ public final class LogDirectories {
   private final LogTable table;
   private final ReplicaInventory inventory;
   private final SavedTails savedTails;
+  private final UnlistedLogs unlisted;
   private final boolean copied;
 
   private LogDirectories(
@@ -83,6 +84,7 @@ public final class LogDirectories {
     this.table = new LogTable(this.directories);
     this.locks = locks;
     this.savedTails = new SavedTails(world);
+    this.unlisted = new UnlistedLogs(world.disk());
     this.copied = BootNotes.hasCopy(world.disk(), directories);
     this.inventory = new ReplicaInventory(world, this);
     this.unbrokenBrokerEpoch = unbrokenBrokerEpoch;
@@ -254,6 +256,12 @@ public final class LogDirectories {
   public interface Verdict {
     boolean belongsHere(TopicPartition partition, Uuid topicId, LogDirectory directory);
 
+    /// Whether the metadata may be older than the logs. Its in-sync replicas then prove nothing,
+    /// and a folder that it does not list may be the only copy.
+    default boolean isRestored() {
+      return false;
+    }
+
     /// The id that the topic of this name has now; [Uuid#ZERO_UUID] where there is none.
     default Uuid idOf(String topic) {
       return Uuid.ZERO_UUID;
@@ -290,6 +298,10 @@ public final class LogDirectories {
 
   public SavedTails savedTails() {
     return savedTails;
+  }
+
+  public UnlistedLogs unlisted() {
+    return unlisted;
   }
 
   public ReplicaInventory inventory() {

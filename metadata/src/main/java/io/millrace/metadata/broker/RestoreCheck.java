@@ -4,6 +4,8 @@ import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.producer.ActiveProducer;
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
+import io.millrace.metadata.identity.MetadataRestores;
+import io.millrace.metadata.identity.NodeHistory;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.runtime.EventLoop;
@@ -37,6 +39,7 @@ public final class RestoreCheck {
   private final EventLoop loop;
   private final ControllerChannel controller;
   private final Supplier<MetadataImage> latestImage;
+  private final NodeHistory history;
 
   /// The highest leader epoch in the local logs, for each topic that is still to be raised.
   private final TreeMap<Uuid, Integer> epochs = new TreeMap<>();
@@ -44,25 +47,41 @@ public final class RestoreCheck {
   private long nextProducerId;
   private boolean producersAhead;
   private boolean restored;
+  private int knownRestores;
 
-  /// @param nextProducerId according to the directories' markers
   public RestoreCheck(
       EventLoop loop,
       ControllerChannel controller,
       Supplier<MetadataImage> latestImage,
-      long nextProducerId) {
+      NodeHistory history) {
     this.loop = loop;
     this.controller = controller;
     this.latestImage = latestImage;
-    this.nextProducerId = nextProducerId;
+    this.history = history;
+    this.nextProducerId = history.nextProducerId();
+  }
+
+  /// Whether the directories' markers show a restore since this broker last ran.
+  ///
+  /// @param commitLost whether the metadata log lacks a commit that a marker names
+  public boolean detect(MetadataImage image, boolean commitLost) {
+    int recorded = MetadataRestores.count(image);
+    knownRestores = history.restores().orElse(recorded);
+    restored = commitLost || recorded > knownRestores || nextProducerId > firstUnissuedId(image);
+    return restored;
+  }
+
+  private static long firstUnissuedId(MetadataImage image) {
+    // The image has -1 until the first block is issued.
+    return Math.max(0, image.producerIds().nextProducerId());
   }
 
   /// Compares the logs, before they are used, with an image that has this process's registration.
   /// This also covers directories without a marker.
-  public void inspect(MetadataImage image, List<HostedLog> logs) {
-    // The image has -1 until the first block is issued.
-    long unissued = Math.max(0, image.producerIds().nextProducerId());
-    restored = nextProducerId > unissued;
+  ///
+  /// @return whether the markers or the logs show a restore
+  public boolean inspect(MetadataImage image, List<HostedLog> logs) {
+    long unissued = firstUnissuedId(image);
     for (HostedLog hosted : logs) {
       PartitionRegistration partition =
           image.topics().getPartition(hosted.topicId(), hosted.partition().partition());
@@ -81,15 +100,15 @@ public final class RestoreCheck {
       }
     }
     producersAhead = nextProducerId > unissued;
+    return restored;
   }
 
-  /// @param commitLost whether the metadata log lacks a commit that a directory's marker names
   /// @param onDone runs once the broker may be unfenced
-  public void complete(boolean commitLost, Runnable onDone) {
-    if (restored || commitLost) {
+  public void complete(Runnable onDone) {
+    if (restored) {
       LOG.warn(
           "The metadata is older than this broker's logs, as after a restore. Producer ids and leader"
-              + " epochs are advanced. Logs that the metadata does not list are kept as *-stray");
+              + " epochs are advanced. Retention and compaction are paused. See `millrace health`");
       raise(onDone);
       return;
     }
@@ -104,8 +123,10 @@ public final class RestoreCheck {
 
   private void raise(Runnable onDone) {
     List<LinkUpdate.TopicChange> topics = nextTopics();
+    List<LinkUpdate.Put> count =
+        restored ? MetadataRestores.raise(latestImage.get(), knownRestores + 1) : List.of();
     controller.send(
-        new LinkUpdate(List.of(), topics, List.of(), List.of(), ProducerIds.nextEra(nextProducerId))
+        new LinkUpdate(count, topics, List.of(), List.of(), ProducerIds.nextEra(nextProducerId))
             .toRequest(),
         ApiKeys.INCREMENTAL_ALTER_CONFIGS.latestVersion(),
         loop,

@@ -1,6 +1,6 @@
 package io.millrace.metadata.controller;
 
-import java.util.function.BooleanSupplier;
+import io.millrace.metadata.raft.RaftHost;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.controller.IdentityRecords;
@@ -12,7 +12,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.snapshot.SnapshotReader;
 
 /// Writes the first records of a newly active controller: the cluster's incarnation id if it has
-/// none, and a gap in the producer ids after a cold start.
+/// none, a restore that this node has detected, and a gap in the producer ids after a cold start.
 ///
 /// A quorum that starts cold may have been restored, and the only broker that can tell may be down.
 /// The gap is random, so that two starts from the same backup use different ids.
@@ -26,29 +26,30 @@ public final class Activation implements RaftClient.Listener<ApiMessageAndVersio
   private final QuorumController controller;
   private final Uuid incarnation;
   private final long producerIdGap;
-  private final BooleanSupplier coldStart;
+  private final RaftHost raft;
   private boolean wasActive;
 
   /// @param incarnation for a cluster that has none
-  /// @param coldStart whether this process has never followed a leader
   public Activation(
       int nodeId,
       QuorumController controller,
       Uuid incarnation,
       RandomGenerator random,
-      BooleanSupplier coldStart) {
+      RaftHost raft) {
     this.nodeId = nodeId;
     this.controller = controller;
     this.incarnation = incarnation;
     this.producerIdGap = random.nextLong(MIN_GAP, 2 * MIN_GAP);
-    this.coldStart = coldStart;
+    this.raft = raft;
   }
 
   @Override
   public void handleLeaderChange(LeaderAndEpoch leader) {
     if (leader.isLeader(nodeId)) {
-      IdentityRecords.write(
-          controller, incarnation, !wasActive && coldStart.getAsBoolean() ? producerIdGap : 0);
+      boolean coldStart = !wasActive && raft.isColdStart();
+      int restores =
+          coldStart && raft.hasLostCommits() ? raft.history().restores().orElse(0) + 1 : 0;
+      IdentityRecords.write(controller, incarnation, coldStart ? producerIdGap : 0, restores);
       wasActive = true;
     }
   }

@@ -12,14 +12,15 @@ import org.apache.kafka.common.utils.Utils;
 /// metadata log's folder, so it reveals a restore of that folder. One line:
 ///
 /// ```
-/// INCARNATION COMMIT_OFFSET COMMIT_EPOCH COMMIT_CHECKSUM NEXT_PRODUCER_ID CRC32C
+/// INCARNATION COMMIT_OFFSET COMMIT_EPOCH COMMIT_CHECKSUM NEXT_PRODUCER_ID RESTORES CRC32C
 /// ```
-public record ClusterMarker(Uuid incarnation, CommitPoint commit, long nextProducerId) {
+public record ClusterMarker(
+    Uuid incarnation, CommitPoint commit, long nextProducerId, int restores) {
   public static final String NAME = ".millrace_cluster";
 
   /// For a new disk of a static voter, which must join the existing cluster and never form one.
   public static final ClusterMarker JOINING =
-      new ClusterMarker(Uuid.ZERO_UUID, CommitPoint.NONE, 0);
+      new ClusterMarker(Uuid.ZERO_UUID, CommitPoint.NONE, 0, 0);
 
   static ClusterMarker read(Disk disk, Path directory) throws IOException {
     Path file = directory.resolve(NAME);
@@ -33,7 +34,8 @@ public record ClusterMarker(Uuid incarnation, CommitPoint commit, long nextProdu
                   Long.parseLong(fields[1]),
                   Integer.parseInt(fields[2]),
                   Integer.parseInt(fields[3])),
-              Long.parseLong(fields[4]));
+              Long.parseLong(fields[4]),
+              Integer.parseInt(fields[5]));
       if (!Arrays.equals(marker.bytes(), content)) {
         throw new IOException(file + " has a wrong checksum");
       }
@@ -57,7 +59,9 @@ public record ClusterMarker(Uuid incarnation, CommitPoint commit, long nextProdu
             + " "
             + commit.checksum()
             + " "
-            + nextProducerId;
+            + nextProducerId
+            + " "
+            + restores;
     var checksum = new CRC32C();
     checksum.update(Utils.utf8(fields));
     return Utils.utf8(fields + " " + checksum.getValue() + "\n");

@@ -30,6 +30,7 @@ public final class ClusterMarkerWriter {
   private volatile boolean dirty;
   private volatile boolean closed;
   private volatile long nextProducerId;
+  private volatile int restores;
 
   /// Logged once each. Guarded by this object's monitor.
   private final Set<Path> failing = new LinkedHashSet<>();
@@ -57,6 +58,7 @@ public final class ClusterMarkerWriter {
   public void onImage(MetadataDelta delta, MetadataImage image) {
     if (hasChanges(delta)) {
       nextProducerId = image.producerIds().nextProducerId();
+      restores = MetadataRestores.count(image);
       dirty = true;
       maybeSchedule(DELAY_NANOS);
     }
@@ -95,7 +97,7 @@ public final class ClusterMarkerWriter {
       return;
     }
     dirty = false;
-    var marker = new ClusterMarker(history.incarnation(), commit.get(), nextProducerId);
+    var marker = new ClusterMarker(history.incarnation(), commit.get(), nextProducerId, restores);
     for (Path directory : directories) {
       try {
         marker.write(world.disk(), directory);

@@ -37,6 +37,19 @@ public final class IdentityException extends RuntimeException {
             + " See \"Restore the metadata\" in docs/operate.md.");
   }
 
+  /// For a process that has served, and may have records that the other one lacks.
+  public static IdentityException replaced(NodeProcess process, String otherAddress) {
+    return new IdentityException(
+        "Node "
+            + process.nodeId()
+            + " is already running at "
+            + otherAddress
+            + " with the same directory.id, and has replaced this process at "
+            + process.address()
+            + ". Both have served clients. Keep the directories of both: either may have the only"
+            + " copy of some records. To continue with this one, stop the other and start this one.");
+  }
+
   public static IdentityException duplicate(NodeProcess copy, String originalAddress) {
     return new IdentityException(
         "Node "

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
@@ -83,6 +84,14 @@ public final class NodeHistory {
   /// The cluster had issued the producer ids below this one.
   public long nextProducerId() {
     return markers.values().stream().mapToLong(ClusterMarker::nextProducerId).max().orElse(0);
+  }
+
+  /// The number of [MetadataRestores] that this node has handled; empty for a new node.
+  public OptionalInt restores() {
+    return markers.values().stream()
+        .filter(marker -> marker.commit().offset() > 0)
+        .mapToInt(ClusterMarker::restores)
+        .max();
   }
 
   /// @throws IdentityException if the image is of another incarnation

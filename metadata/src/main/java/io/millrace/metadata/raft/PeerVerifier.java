@@ -140,7 +140,9 @@ final class PeerVerifier implements RaftQueue.Gate {
 
   private boolean accepts(ApiMessage response, @Nullable PeerState peer) {
     if (peer != null && !peer.refusal().duplicateOf().isEmpty()) {
-      throw IdentityException.duplicate(process, peer.refusal().duplicateOf());
+      throw committed.hasSeenLeader()
+          ? IdentityException.replaced(process, peer.refusal().duplicateOf())
+          : IdentityException.duplicate(process, peer.refusal().duplicateOf());
     }
     if (peer != null && verify(peer) instanceof Refusal refusal) {
       if (refusal.diverged() && leadsThisQuorum(peer)) {

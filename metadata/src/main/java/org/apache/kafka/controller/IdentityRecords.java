@@ -1,6 +1,7 @@
 package org.apache.kafka.controller;
 
 import io.millrace.metadata.identity.ClusterIncarnation;
+import io.millrace.metadata.identity.MetadataRestores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -15,7 +16,10 @@ public final class IdentityRecords {
 
   /// Sets the incarnation id unless there is one, and skips producer ids unless there is only one
   /// broker, which detects a restore itself. Does nothing on an inactive controller. Any thread.
-  public static void write(QuorumController controller, Uuid incarnation, long producerIdGap) {
+  ///
+  /// @param restores the count of [MetadataRestores] is raised to it
+  public static void write(
+      QuorumController controller, Uuid incarnation, long producerIdGap, int restores) {
     var _ =
         controller.appendWriteEvent(
             "writeIdentity",
@@ -35,6 +39,15 @@ public final class IdentityRecords {
                             .setName(ClusterIncarnation.KEY)
                             .setValue(incarnation.toString()),
                         (short) 0));
+              }
+              ConfigRecord count = MetadataRestores.toRecord(restores);
+              String recorded =
+                  controller
+                      .configurationControl()
+                      .currentTopicConfig(count.resourceName())
+                      .getOrDefault(count.name(), "0");
+              if (Integer.parseInt(recorded) < restores) {
+                records.add(new ApiMessageAndVersion(count, (short) 0));
               }
               if (producerIdGap > 0
                   && controller.clusterControl().brokerRegistrations().size() > 1) {

@@ -4,6 +4,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.limits.ThrottledReplicas;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,21 @@ public record TopicSettings(
         uncleanElection,
         topic,
         limits);
+  }
+
+  /// While paused, neither retention nor compaction removes records.
+  public TopicSettings withCleanupPaused(boolean paused) {
+    return new TopicSettings(
+        paused
+            ? log.withoutRetention().with(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, Long.MAX_VALUE)
+            : log,
+        minInSyncReplicas,
+        throttledLeaders,
+        throttledFollowers,
+        minInSyncRacks,
+        uncleanElection,
+        linked,
+        constraints);
   }
 
   /// Where effective settings come from. Thread-safe.

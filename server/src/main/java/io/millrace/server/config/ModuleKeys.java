@@ -3,6 +3,7 @@ package io.millrace.server.config;
 import io.millrace.admin.report.UnreadableShard;
 import io.millrace.coordination.log.SkippedBatches;
 import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.server.feature.builtin.Features;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -45,6 +46,11 @@ public final class ModuleKeys {
 
   private ModuleKeys() {}
 
+  /// Whether the setting may change while the node runs. None of these holds a secret.
+  public static boolean isDynamic(String key) {
+    return RebootstrapSettings.KEYS.contains(key) || key.equals(MetadataRestores.CONFIRMED);
+  }
+
   private static ConfigDef definitions() {
     ConfigDef all = Features.settings();
     MetricsSecurity.define(all);
@@ -61,6 +67,7 @@ public final class ModuleKeys {
         (key, value) -> SkippedBatches.parse(key, (List<?>) value),
         Importance.LOW,
         "");
+    all.define(MetadataRestores.CONFIRMED, Type.INT, 0, Range.atLeast(0), Importance.LOW, "");
     all.define(PIPELINING, Type.BOOLEAN, true, Importance.LOW, "");
     all.define(LOG_FILES, Type.INT, 10, Range.between(1, 1_000), Importance.LOW, "");
     all.define(

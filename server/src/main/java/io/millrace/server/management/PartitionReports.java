@@ -3,9 +3,12 @@ package io.millrace.server.management;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.CorruptRange;
 import io.millrace.admin.report.LedPartition;
+import io.millrace.admin.report.MetadataStatus;
 import io.millrace.admin.report.MissingLog;
 import io.millrace.admin.report.ReaderPlace;
 import io.millrace.admin.report.ReplicaConflict;
+import io.millrace.metadata.identity.ClusterIncarnation;
+import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.HostedTopic;
@@ -21,12 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 
-/// Serves `partitions`, `fetch-positions`, `missing-logs`, `replica-conflicts` and
-/// `corrupt-records`.
+/// Serves `partitions`, `fetch-positions`, `missing-logs`, `replica-conflicts`, `metadata-status`
+/// and `corrupt-records`.
 public record PartitionReports(
     Partitions partitions, FetchSessions sessions, Supplier<MetadataImage> image) {
 
@@ -47,6 +51,10 @@ public record PartitionReports(
         BrokerReports.CONFLICTS,
         _ -> CompletableFuture.completedFuture(conflicts()),
         row -> row.partition().topic());
+    registry.perBroker(
+        MetadataStatus.OPERATION,
+        _ -> CompletableFuture.completedFuture(metadataStatus(image.get())),
+        (context, status) -> status.restrictedTo(context::seesTopic));
     registry.perBrokerRows(BrokerReports.CORRUPT, _ -> corrupt(), row -> row.partition().topic());
   }
 
@@ -101,6 +109,17 @@ public record PartitionReports(
         all.stream()
             .map(it ->
                 new CorruptRange(it.partition(), it.firstOffset(), it.lastOffset(), it.lost()))
+            .toList());
+  }
+
+  private MetadataStatus metadataStatus(MetadataImage current) {
+    Uuid incarnation = ClusterIncarnation.of(current);
+    return new MetadataStatus(
+        ClusterIncarnation.isKnown(incarnation) ? incarnation.toString() : "",
+        MetadataRestores.count(current),
+        MetadataRestores.isUnconfirmed(current),
+        partitions.directories().unlisted().list().entrySet().stream()
+            .map(log -> new MetadataStatus.UnlistedLog(log.getValue(), log.getKey().toString()))
             .toList());
   }
 

@@ -58,7 +58,8 @@ public interface DiskChange {
     };
   }
 
-  private static DiskChange move(Path from, Path to) {
+  /// Replaces whatever is at the destination.
+  static DiskChange move(Path from, Path to) {
     return disk -> {
       disk.deleteTree(to);
       disk.rename(from, to);

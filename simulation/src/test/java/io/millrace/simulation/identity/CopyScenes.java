@@ -57,6 +57,18 @@ public final class CopyScenes {
     assertThat(registered.fenced()).isFalse();
   }
 
+  public static void anOriginalThatWasReplacedCanReturn() {
+    var cluster = new Machines(1, 2, true);
+    Machine original = cluster.node(2);
+    Machine copy = copyOf(cluster, original);
+    cluster.world.node("n2").pause(40 * SECOND);
+    cluster.start(List.of(copy));
+    cluster.await(() -> original.failure != null);
+    assertThat(original.failure).contains("already running at copy2", "Keep the directories");
+    copy.kill();
+    cluster.start(List.of(original));
+  }
+
   public static void aKilledNodeRestartsAtANewAddress() {
     var cluster = new Machines(3, 4, false);
     for (int id : new int[] {4, 3}) {

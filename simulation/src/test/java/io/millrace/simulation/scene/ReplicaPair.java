@@ -30,16 +30,29 @@ final class ReplicaPair {
   static final TopicPartition ID = new TopicPartition("orders", 0);
   static final Path FOLDER = Path.of("/data/orders-0");
 
-  final LinkedClusters clusters =
-      new LinkedClusters(
-          2, 1, Map.of("log.flush.interval.messages", "1", "log.journal.bytes", "1048576"), "east");
-  final Site site = clusters.site("east");
-  final SiteAdmin admin = new SiteAdmin(clusters, site);
-  final SimulatedNode first = site.cluster.addBroker();
-  final SimulatedNode second = site.cluster.addBroker();
+  final LinkedClusters clusters;
+  final Site site;
+  final SiteAdmin admin;
+  final SimulatedNode first;
+  final SimulatedNode second;
   final List<String> written = new ArrayList<>();
 
   ReplicaPair(int minInSync) {
+    this(
+        minInSync,
+        new LinkedClusters(
+            2,
+            1,
+            Map.of("log.flush.interval.messages", "1", "log.journal.bytes", "1048576"),
+            "east"));
+  }
+
+  ReplicaPair(int minInSync, LinkedClusters clusters) {
+    this.clusters = clusters;
+    site = clusters.site("east");
+    admin = new SiteAdmin(clusters, site);
+    first = site.cluster.addBroker();
+    second = site.cluster.addBroker();
     clusters.start();
     var topic =
         new CreatableTopic()

@@ -229,10 +229,14 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
   }
 
   Errors set(String topic, String key, String value) {
+    return set(ConfigResource.Type.TOPIC, topic, key, value);
+  }
+
+  Errors set(ConfigResource.Type type, String name, String key, String value) {
     var resource =
         new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(ConfigResource.Type.TOPIC.id())
-            .setResourceName(topic);
+            .setResourceType(type.id())
+            .setResourceName(name);
     resource
         .configs()
         .add(new IncrementalAlterConfigsRequestData.AlterableConfig().setName(key).setValue(value));

@@ -1,5 +1,6 @@
 package io.millrace.tiering.catalog;
 
+import io.millrace.metadata.identity.MetadataRestores;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class PartitionSegments {
   private int imageEpoch;
   private long createdBy = Long.MAX_VALUE;
   private long writtenMs;
+  private boolean seenInImage;
 
   /// Discarded before they were live, and not handed on yet.
   private final List<RemoteSegment> abandoned = new ArrayList<>();
@@ -69,8 +71,15 @@ public final class PartitionSegments {
 
   /// Whether the topic is deleted. An image without the topic may also be older than the topic, and
   /// a restore writes segments before it creates their topic.
+  ///
+  /// Restored metadata lacks topics that were never deleted. From then on, this broker must have
+  /// seen the topic, or its segments must be discarded already.
   public boolean isDeletedIn(MetadataImage image) {
-    return image.offset() >= createdBy && image.topics().getTopic(partition.topicId()) == null;
+    return image.offset() >= createdBy
+        && image.topics().getTopic(partition.topicId()) == null
+        && (seenInImage
+            || MetadataRestores.count(image) == 0
+            || all().stream().allMatch(RemoteSegment::isDiscarded));
   }
 
   /// Notes that the topic exists, for segments whose records do not tell since when.
@@ -78,6 +87,7 @@ public final class PartitionSegments {
     if (image.topics().getPartition(partition.topicId(), partition.partition())
         instanceof PartitionRegistration state) {
       imageEpoch = state.leaderEpoch;
+      seenInImage = true;
     }
     if (image.offset() < createdBy && image.topics().getTopic(partition.topicId()) != null) {
       createdBy = image.offset();

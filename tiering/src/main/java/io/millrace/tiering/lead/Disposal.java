@@ -1,5 +1,6 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.Change;
@@ -34,6 +35,7 @@ final class Disposal {
   Duty.@Nullable Task decideDiscard(TierView view) {
     boolean tiered = view.config().tier().enabled();
     if (!view.isWhole()
+        || MetadataRestores.isUnconfirmed(reign.catalog().image())
         || (tiered && view.segments().all().size() == view.chain().links().size())) {
       return null;
     }

@@ -4,7 +4,6 @@ import io.millrace.metadata.config.QueueSettings;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleKeys;
-import io.millrace.server.config.RebootstrapSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -113,7 +112,7 @@ final class ConfigEntries {
         .setReadOnly(
             !DynamicBrokerConfig.ALL_DYNAMIC_CONFIGS.contains(name)
                 && !RegionSettings.KEYS.containsKey(name)
-                && !RebootstrapSettings.KEYS.contains(name))
+                && !ModuleKeys.isDynamic(name))
         .setDocumentation(doc(config.values().documentationOf(name)));
   }
 
@@ -210,7 +209,7 @@ final class ConfigEntries {
     }
     // Millrace's own settings stay hidden, except for those that cannot hold a secret.
     if (ModuleKeys.DEFINITIONS.configKeys().get(name) instanceof ConfigDef.ConfigKey own
-        && (own.type == ConfigDef.Type.BOOLEAN || RebootstrapSettings.KEYS.contains(name))) {
+        && (own.type == ConfigDef.Type.BOOLEAN || ModuleKeys.isDynamic(name))) {
       return own.type;
     }
     ConfigDef.@Nullable ConfigKey quota = DynamicConfig.Broker.configKeys().get(name);

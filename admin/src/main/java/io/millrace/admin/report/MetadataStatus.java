@@ -1,0 +1,35 @@
+package io.millrace.admin.report;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.Operation;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+
+/// The origin of a broker's metadata.
+///
+/// @param incarnationId of the cluster; empty until an active controller supports it
+/// @param restores how often the metadata was restored
+/// @param cleanupPaused whether retention and compaction wait for a confirmation of the last
+///   restore
+public record MetadataStatus(
+    String incarnationId, int restores, boolean cleanupPaused, List<UnlistedLog> unlistedLogs) {
+  public static final Operation<Operation.NoParameters, ClusterReport<MetadataStatus>> OPERATION =
+      Operation.status(
+          "metadata-status",
+          "The cluster's incarnation id, restores of its metadata, and logs that the restored metadata does not list.",
+          Operation.NoParameters.class,
+          new TypeReference<>() {});
+
+  /// A `-stray` folder with records that restored metadata does not assign to the broker.
+  public record UnlistedLog(TopicPartition partition, String folder) {}
+
+  public MetadataStatus restrictedTo(Predicate<String> topics) {
+    return new MetadataStatus(
+        incarnationId,
+        restores,
+        cleanupPaused,
+        unlistedLogs.stream().filter(log -> topics.test(log.partition().topic())).toList());
+  }
+}
