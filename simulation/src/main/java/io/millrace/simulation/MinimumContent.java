@@ -1,5 +1,7 @@
 package io.millrace.simulation;
 
+import io.millrace.simulation.scenario.FaultKind;
+
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.scenario.Scenario;
 
@@ -41,6 +43,10 @@ final class MinimumContent {
   /// @param faults those of them that were done
   void check(long produceRequests, long fetchRequests, int drawn, int faults) {
     if (!scenario.isBusy() || !scenario.without().isEmpty()) {
+      return;
+    }
+    if (scenario.possibleFaults().stream().anyMatch(FaultKind::isIncident)) {
+      // One incident can exclude all clients and other faults for most of a run.
       return;
     }
     int seconds = scenario.seconds();
