@@ -45,7 +45,13 @@ public final class BootstrapFile {
       }
       return BootstrapMetadata.fromRecords(records, file.toString());
     } catch (RuntimeException e) {
-      throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
+      throw new IOException(
+          "cannot read "
+              + file
+              + ": "
+              + e.getMessage()
+              + ". Copy it from another node, or delete it if the cluster has run before.",
+          e);
     }
   }
 }
