@@ -1,8 +1,7 @@
 package io.millrace.simulation;
 
-import io.millrace.simulation.scenario.FaultKind;
-
 import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 
 /// What a run must hold to count: chaos that keeps everybody from working proves nothing, and

@@ -9,7 +9,9 @@ import io.millrace.simulation.rewrite.Deterministic;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Workload;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -251,7 +253,13 @@ public final class SimulatedCluster {
     if (scenario.possibleFaults().contains(FaultKind.WRONG_CLOCK)) {
       properties.put("log.initial.task.delay.ms", "0");
       properties.put("log.retention.check.interval.ms", "500");
-      properties.put("offsets.retention.check.interval.ms", "500");
+      // A group that expires before its first commit repeats generations, which these clients
+      // reject.
+      if (Collections.disjoint(
+          scenario.workloads(),
+          List.of(Workload.CLASSIC_GROUP, Workload.CONSUMER_GROUP, Workload.TRANSACTIONS))) {
+        properties.put("offsets.retention.check.interval.ms", "500");
+      }
       properties.put("producer.id.expiration.check.interval.ms", "500");
       properties.put("transaction.remove.expired.transaction.cleanup.interval.ms", "500");
       // By default, a broker whose clock is behind rejects all records, as Kafka does.

@@ -16,7 +16,8 @@ import java.util.Map;
 /// that, so that a slip is seen without any power failing at the worst moment.
 ///
 /// Looks at the segments that are appended to, and past the log at what the device has. Not for
-/// runs in which bits flip: those differ from the device, too.
+/// runs in which bits flip: those differ from the device, too. A node with lost files is skipped
+/// until its repair.
 public final class SyncedSurvives {
 
   private static final int HEADER = 12;
@@ -30,7 +31,7 @@ public final class SyncedSurvives {
   public void look(List<SimulatedNode> nodes) {
     for (SimulatedNode node : nodes) {
       NodeAssembly assembly = node.assembly();
-      if (assembly != null) {
+      if (assembly != null && !node.isDamaged()) {
         for (Partition partition : assembly.hosted().partitions()) {
           look(node, partition.hosted().log());
         }

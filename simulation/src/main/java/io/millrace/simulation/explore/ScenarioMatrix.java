@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 ///   cluster in four spans three regions
 /// @param durabilityVaries whether half of the seeds have the one durability
 /// @param faultsVary whether one seed in four has one kind of fault only, and another the long
-///   ones, too
+///   ones, too. If the workloads vary, a third has incidents
 /// @param workloadsVary whether all kinds of clients work in one seed of four only. In another one
 ///   is missing, and so is tiered storage; in the two others half of them are, but there are
 ///   producers and readers always: what one kind does hides the bugs of another (*swarm testing*),
@@ -85,6 +85,8 @@ public record ScenarioMatrix(
       scenario = narrow.possibleFaults().isEmpty() ? scenario : narrow;
     } else if (faultsVary && faults == 1) {
       scenario = scenario.withFaults(FaultKind.general());
+    } else if (faultsVary && workloadsVary && faults == 3 && scenario.nodes() > 1) {
+      scenario = scenario.withFaults(incidents(random));
     }
     return scenario.mayHaveFewFaults() ? withKills(scenario) : scenario;
   }
@@ -111,6 +113,14 @@ public record ScenarioMatrix(
     return faultsVary && random.nextBoolean() && !scenario.hasDefaultTimers()
         ? scenario.withFaults(FaultKind.general())
         : scenario;
+  }
+
+  /// An incident needs a whole cluster, which many other faults would seldom leave.
+  private static EnumSet<FaultKind> incidents(SplittableRandom random) {
+    EnumSet<FaultKind> kinds = EnumSet.of(FaultKind.KILL, FaultKind.CUT, FaultKind.RESET);
+    List<FaultKind> incidents = FaultKind.exploredIncidents();
+    random.ints(3, 0, incidents.size()).mapToObj(incidents::get).forEach(kinds::add);
+    return kinds;
   }
 
   private static EnumSet<Workload> workloads(SplittableRandom random) {

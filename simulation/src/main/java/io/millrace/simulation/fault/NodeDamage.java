@@ -1,6 +1,7 @@
 package io.millrace.simulation.fault;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.metadata.format.BootstrapFile;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.cluster.ReplicaStates;
@@ -63,7 +64,10 @@ abstract class NodeDamage extends Incident {
     target.beforeNextStart(disk -> {
       Path path = damage(disk);
       target.setDamaged(true);
-      mayRefuse = path.startsWith(METADATA_LOG) || path.endsWith("meta.properties");
+      mayRefuse =
+          path.startsWith(METADATA_LOG)
+              || path.endsWith("meta.properties")
+              || path.endsWith(BootstrapFile.NAME);
       after(SECOND, () -> await("the repair of " + path, this::pollRepair, this::onRepaired));
     });
     target.release();

@@ -1,6 +1,7 @@
 package io.millrace.simulation.scenario;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /// What can go wrong in a run.
@@ -118,9 +119,20 @@ public enum FaultKind {
     return EnumSet.range(KILL, LOST_CATALOG);
   }
 
-  /// The kinds without a known failure.
-  public static EnumSet<FaultKind> reliable() {
-    return general();
+  /// The incidents that explorations draw: those without a known failure that clients survive.
+  public static List<FaultKind> exploredIncidents() {
+    return List.of(
+        RESTORE_DIRECTORY,
+        RESTORE_NODE,
+        SHORT_FILE,
+        CLONE,
+        EMPTY_VOTERS,
+        EMPTY_CLUSTER,
+        WRONG_CLOCK,
+        STALL,
+        HANGING_DISK,
+        PERMANENT_CRASH,
+        PERMANENT_CUT);
   }
 
   /// Whether it has several phases. A cluster has one incident at a time. Drawn from a separate

@@ -31,6 +31,7 @@ final class Mutants {
             JournalMutants.all(),
             ControlMutants.all(),
             GroupMutants.all(),
+            IncidentMutants.all(),
             LateMutants.all(),
             QueueMutants.all(),
             RightsMutants.all(),

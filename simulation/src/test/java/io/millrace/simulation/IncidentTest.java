@@ -1,0 +1,41 @@
+package io.millrace.simulation;
+
+import static io.millrace.simulation.SharedLoader.RUNS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.Words;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class IncidentTest {
+  static List<FaultKind> explored() {
+    return FaultKind.exploredIncidents();
+  }
+
+  @ParameterizedTest
+  @MethodSource("explored")
+  void noRecordIsLost(FaultKind kind) {
+    check(4, kind, "workloads=idempotent,reader");
+  }
+
+  @Test
+  void aMissingFileIsCopiedFromAReplica() {
+    check(7, FaultKind.MISSING_FILE, "workloads=idempotent,reader");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RESTORE_METADATA, 1", "RESTORE_METADATA, 3", "RESTORE_CLUSTER, 3"})
+  void aRestoredClusterKeepsEveryRecordThatStillHasACopy(FaultKind kind, int nodes) {
+    check(1, kind, "workloads=none nodes=" + nodes);
+  }
+
+  private static void check(long seed, FaultKind kind, String options) {
+    RunResult result = RUNS.run(seed, "seconds=10 faults=" + Words.of(kind) + " " + options);
+    assertThat(result.failure()).as(() -> String.join("\n", result.story())).isEmpty();
+    assertThat(result.faults()).containsKey(kind.name());
+  }
+}

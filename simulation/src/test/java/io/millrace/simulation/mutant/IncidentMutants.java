@@ -1,0 +1,55 @@
+package io.millrace.simulation.mutant;
+
+import static io.millrace.simulation.mutant.Edit.in;
+
+import java.util.List;
+import java.util.Set;
+
+/// Bugs of a node that trusts its own files, clock or earlier role. Random faults find each.
+final class IncidentMutants {
+  private static final String WITH = "seconds=10 workloads=idempotent,reader faults=";
+
+  private IncidentMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        Mutant.of(
+                "trusts a restored replica",
+                WITH + "restore-node",
+                in("replication.partition.LogComparison", "isExempt").returns(true))
+            .caught(4, Mutant.LOST),
+        Mutant.of(
+                "trusts restored metadata",
+                "nodes=1 seconds=10 workloads=none faults=restore-metadata",
+                in("metadata.broker.RestoreCheck", "raise").takes("nextEra", 0L))
+            .caught(1, Mutant.LOST),
+        Mutant.of(
+                "trusts a quorum of empty voters",
+                WITH + "empty-voters",
+                in("metadata.identity.ClusterIncarnation", "differ").returns(false),
+                in("metadata.raft.CommittedHistory", "contradicts").returns(false),
+                in("metadata.raft.CommittedHistory", "checkLogEnd").isEmpty())
+            .caught(1, Set.of("EmptyVoters", "ImagesAgree")),
+        Mutant.of(
+                "trusts a clone",
+                WITH + "clone",
+                in("metadata.identity.RunningProcesses", "onMessage").isEmpty(),
+                in("metadata.controller.BrokerRestarts", "replaces").returns(true))
+            .caught(1, Set.of("NodeClone")),
+        Mutant.of(
+                "trusts a log with a missing segment",
+                WITH + "missing-file",
+                in("log.SegmentInventory", "load").returns(0L))
+            .caught(3, Set.of("NoPollSkip", "AcknowledgedStays", "Progress")),
+        Mutant.of(
+                "trusts a wrong clock",
+                WITH + "wrong-clock",
+                in("server.clock.VerifiedClock", "expiryMs").takes("agree", true))
+            .caught(3, Mutant.LOST),
+        Mutant.of(
+                "trusts the high watermark of a later epoch",
+                WITH + "stall",
+                in("replication.partition.Appends", "await").takes("hasLedSince", true))
+            .caught(2, Mutant.LOST));
+  }
+}
