@@ -65,6 +65,9 @@ class RestoredReplicaTest {
     Await.untilAsserted(
         "the wait is reported",
         () -> assertThat(CLUSTER.run("health", "--json").out()).contains("leader_unconfirmed"));
+    assertThat(CLUSTER.run("health").out()).contains("1 cannot be read");
+    assertThat(CLUSTER.run("partition", "elect", "--unclean", "orders:0").out())
+        .contains("unclean.leader.election.enable=true");
     CLUSTER.restart(2);
 
     Await.untilTrue("the ISR is whole", () -> CLUSTER.partition("orders").path("isr").size() == 2);

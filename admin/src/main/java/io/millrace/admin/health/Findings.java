@@ -24,6 +24,11 @@ final class Findings {
 
   void add(Problem problem) {
     problems.add(problem);
+    if (problem.kind() == ProblemKind.LEADER_UNCONFIRMED) {
+      // The metadata names a leader, so no other check sees the outage.
+      unwritable(problem.partitions());
+      unreadable(problem.partitions());
+    }
   }
 
   void unwritable(Collection<TopicPartition> partitions) {

@@ -1,5 +1,10 @@
 package io.millrace.cli.partition;
 
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.client.Futures;
+import io.millrace.admin.report.BrokerReports;
+import io.millrace.admin.report.ReplicaConflict;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
@@ -13,9 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,6 +31,8 @@ import picocli.CommandLine.Parameters;
 /// `millrace partition elect`.
 @Command(name = "elect", description = "Elect preferred leaders that are in sync.")
 public final class PartitionElect extends AdminCommand {
+  private static final int REPORT_TIMEOUT_MS = 5_000;
+
   @Parameters(
       arity = "0..*",
       paramLabel = "TOPIC[:N]",
@@ -56,12 +65,16 @@ public final class PartitionElect extends AdminCommand {
     ElectionType type = unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED;
     Map<TopicPartition, Optional<Throwable>> results =
         Failures.await("leaders", admin.electLeaders(type, chosen).partitions());
+    Set<TopicPartition> waiting = unclean ? waitingLeaders(admin) : Set.of();
     int elected = 0;
     int failed = 0;
     for (var result : sorted(results).entrySet()) {
       String outcome =
           switch (result.getValue().orElse(null)) {
             case null -> "elected";
+            case ElectionNotNeededException _ when waiting.contains(result.getKey()) ->
+                "failed: its leader waits to compare logs with stopped brokers. To give up their records, set"
+                    + " unclean.leader.election.enable=true on the topic until it is served";
             case ElectionNotNeededException _ -> "";
             case Throwable thrown -> "failed: " + thrown.getMessage();
           };
@@ -80,6 +93,24 @@ public final class PartitionElect extends AdminCommand {
           failed + " partitions got no other leader", "see: millrace broker list");
     }
     return ExitCode.OK;
+  }
+
+  /// The controller considers these partitions online. Empty if the brokers cannot report them.
+  private static Set<TopicPartition> waitingLeaders(Admin admin) {
+    try {
+      return Futures.get(
+              new ManagementClient(admin, REPORT_TIMEOUT_MS)
+                  .read(BrokerReports.CONFLICTS, new Operation.NoParameters()))
+          .brokers()
+          .values()
+          .stream()
+          .flatMap(List::stream)
+          .filter(conflict -> !conflict.awaitedBrokers().isEmpty())
+          .map(ReplicaConflict::partition)
+          .collect(Collectors.toSet());
+    } catch (ApiException _) {
+      return Set.of();
+    }
   }
 
   private static TreeMap<TopicPartition, Optional<Throwable>> sorted(
