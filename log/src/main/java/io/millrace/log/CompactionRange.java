@@ -52,7 +52,7 @@ public record CompactionRange(
           || (log.logStartOffset < from && log.snapshots.latestSpare() == from)
           || !segment.corruption().isEmpty()
           || !log.inventory.isComplete()
-          || (isDirty && isTooYoung(segment, config.minLagMs(), nowMs))) {
+          || (isDirty && isTooYoung(log, segment, config.minLagMs(), nowMs))) {
         break;
       }
       if (isDirty) {
@@ -66,8 +66,9 @@ public record CompactionRange(
     return new CompactionRange(from, Math.min(dirtyFrom, end), end, clean, dirty, overdue);
   }
 
-  private static boolean isTooYoung(Segment segment, long minLagMs, long nowMs) throws IOException {
-    return minLagMs > 0 && segment.size() > 0 && nowMs - segment.retentionTimestamp() < minLagMs;
+  private static boolean isTooYoung(LogState log, Segment segment, long minLagMs, long nowMs)
+      throws IOException {
+    return minLagMs > 0 && segment.size() > 0 && nowMs - log.retentionTimestamp(segment) < minLagMs;
   }
 
   private static long lastWithBatches(LogState log) {

@@ -109,7 +109,10 @@ final class LogRecovery {
     if (!log.damage.isEmpty()) {
       log.integrity = Integrity.DAMAGED;
     }
-    if (lacksPromised || lacksJournal || (log.nextOffset < listedEnd && log.damagedEnd() == null)) {
+    if (lacksPromised
+        || lacksJournal
+        || log.inventory.hasLostLastSegment()
+        || (log.nextOffset < listedEnd && log.damagedEnd() == null)) {
       log.integrity = Integrity.LACKING;
       reports.lacking(log.dir, log.nextOffset);
     }

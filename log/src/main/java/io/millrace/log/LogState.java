@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -275,6 +276,17 @@ final class LogState {
   void dropDamageBelow(long offset) {
     if (!damage.isEmpty()) {
       damage.removeIf(range -> range.nextOffset() <= offset);
+    }
+  }
+
+  /// As [Segment#retentionTimestamp], but rebuilds a lost time index. A lost segment counts as new.
+  long retentionTimestamp(Segment segment) throws IOException {
+    try {
+      return segment.retentionTimestamp();
+    } catch (CorruptIndexException _) {
+      return inventory.verify(segment)
+          ? Objects.requireNonNull(withSoundIndexes(segment::retentionTimestamp))
+          : nowMs();
     }
   }
 

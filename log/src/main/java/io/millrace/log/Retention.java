@@ -125,7 +125,7 @@ final class Retention {
   private long retentionTimestamp(int index) throws IOException {
     return log.inventory.isIncomplete(baseOf(index)) && index + 1 < log.segments.count()
         ? retentionTimestamp(index + 1)
-        : log.segments.get(index).retentionTimestamp();
+        : log.retentionTimestamp(log.segments.get(index));
   }
 
   private boolean mayGo(int index) {

@@ -4,6 +4,7 @@ import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.SegmentManifest;
 import io.millrace.log.format.SegmentManifest.Entry;
 import io.millrace.log.segment.IncompleteSegmentException;
+import io.millrace.log.segment.OffsetGap;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.shutdown.LastStop;
@@ -30,6 +31,10 @@ public final class SegmentInventory {
 
   private static final int SEGMENTS_PER_AUDIT = 16;
 
+  /// The size of the placeholder for a lost segment that the manifest does not list. No batch fits
+  /// into it.
+  private static final int UNKNOWN_SIZE = 1;
+
   private final LogState log;
 
   /// By base offset.
@@ -37,6 +42,9 @@ public final class SegmentInventory {
 
   /// The content of the manifest.
   private List<Entry> listed = List.of();
+
+  /// The least end offset of a last segment that the start did not find; -1 if it was found.
+  private long lostEnd = -1;
 
   private boolean unsynced;
   private int nextAudited;
@@ -49,10 +57,12 @@ public final class SegmentInventory {
   ///
   /// @return the offset that the log must reach
   long load(Set<String> names, LogOpenState stored) throws IOException {
-    if (!names.contains(SegmentManifest.NAME)) {
-      return 0;
+    if (names.contains(SegmentManifest.NAME)) {
+      listed = SegmentManifest.read(log.disk, log.dir);
     }
-    listed = SegmentManifest.read(log.disk, log.dir);
+    if (listed.isEmpty() && isReplica() && !log.config.compact() && stored.compactedBelow() == 0) {
+      findGaps(stored);
+    }
     long end = 0;
     for (Entry entry : listed) {
       if (log.segments.isEmpty()
@@ -64,6 +74,11 @@ public final class SegmentInventory {
       Segment found = log.segments.at(entry.baseOffset());
       // A lost tail is fetched again, and needs no repair in place.
       int size = entry.baseOffset() < log.segments.active().baseOffset() ? entry.size() : 0;
+      // A power failure can undo the creation of a segment without flushed records.
+      if (size < entry.size()
+          && (stored.lastStop() == LastStop.KILLED || end < stored.recoveryPoint())) {
+        lostEnd = Math.max(end, stored.recoveryPoint());
+      }
       if (found == null
           ? size > 0
           : entry.incomplete() || found.size() < size || found.abortedCount() < entry.aborted()) {
@@ -71,6 +86,46 @@ public final class SegmentInventory {
       }
     }
     return end;
+  }
+
+  /// Recovery handles gaps above the recovery point. Below a spare snapshot, segments were being
+  /// deleted.
+  private void findGaps(LogOpenState stored) throws IOException {
+    long start = Math.max(stored.logStartOffset(), log.snapshots.latestSpare());
+    List<Segment> segments = List.copyOf(log.segments.all());
+    for (int i = 1; i < segments.size(); i++) {
+      long end = segments.get(i).baseOffset();
+      if (end > start && end <= stored.recoveryPoint()) {
+        OffsetGap gap = OffsetGap.between(segments.get(i - 1), segments.get(i));
+        segments.get(i - 1).closeFiles();
+        if (gap != null) {
+          int aborted = gap.transactional() ? Integer.MAX_VALUE : 0;
+          markIncomplete(new Entry(gap.firstOffset(), end, UNKNOWN_SIZE, aborted, true));
+        }
+      }
+    }
+  }
+
+  boolean hasLostLastSegment() {
+    return lostEnd >= 0;
+  }
+
+  /// Turns the offsets of a lost last segment into a corrupt range, so that they are not assigned
+  /// again. For a log without other replicas, before its first append. Blocks.
+  public void reserveLostOffsets(long checkpointedHighWatermark) throws IOException {
+    long base = log.nextOffset;
+    long end = Math.max(lostEnd, checkpointedHighWatermark);
+    if (!hasLostLastSegment() || end <= base || !log.damage.isEmpty()) {
+      return;
+    }
+    LogAppender appender = new LogAppender(log);
+    appender.roll(base);
+    appender.roll(end);
+    log.nextOffset = end;
+    log.unflushedMessages += end - base;
+    log.producers.endOffset(end);
+    markIncomplete(new Entry(base, end, UNKNOWN_SIZE, 0, true));
+    appender.takeSnapshot();
   }
 
   private void markIncomplete(Entry entry) throws IOException {

@@ -103,7 +103,7 @@ public final class Tierable {
       if (end <= to && segment.size() > 0) {
         found.add(
             new SealedSegment(
-                segment.baseOffset(), end, segment.size(), segment.retentionTimestamp()));
+                segment.baseOffset(), end, segment.size(), log.retentionTimestamp(segment)));
       }
     }
     return found;

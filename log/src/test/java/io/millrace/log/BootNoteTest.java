@@ -4,17 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.format.OffsetCheckpoint;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.shutdown.BootNote;
 import io.millrace.log.shutdown.Integrity;
+import io.millrace.log.shutdown.PageCache;
+import io.millrace.runtime.Disk;
 import io.millrace.runtime.virtual.DiskFaults;
 import io.millrace.runtime.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// What a node knows, at its start, of how it was stopped.
 class BootNoteTest {
@@ -364,5 +372,26 @@ class BootNoteTest {
     hosted.disk().faults().failNext(DiskFaults.Operation.SYNC, 1);
     assertThatThrownBy(() -> hosted.run(() -> hosted.log(ORDERS).close()))
         .hasRootCauseInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aRestoreInPlaceIsRecognizedUntilTheNextNote(@TempDir Path directory) throws IOException {
+    try (StagedWorld world = new StagedWorld()) {
+      Disk disk = world.disk();
+      var note = new BootNote.Content(new PageCache("boot", Set.of()), 7, true);
+      Files.createFile(directory.resolve("meta.properties"));
+      BootNote.write(disk, directory, note);
+      Path checkpoint = Files.createFile(directory.resolve(OffsetCheckpoint.HIGH_WATERMARKS));
+      FileTime snapshot = FileTime.fromMillis(1_000);
+      Files.setLastModifiedTime(directory.resolve(BootNote.NAME), snapshot);
+      assertThat(BootNote.unbrokenEpoch(disk, directory)).isEqualTo(7);
+
+      Files.setLastModifiedTime(checkpoint, snapshot);
+      boolean keepsCreationTimes = disk.createdMs(checkpoint) > snapshot.toMillis();
+      assertThat(BootNote.isCopy(disk, directory)).isEqualTo(keepsCreationTimes);
+
+      BootNote.write(disk, directory, note);
+      assertThat(BootNote.isCopy(disk, directory)).isFalse();
+    }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.format.SegmentManifest;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.shutdown.LastStop;
@@ -129,6 +130,58 @@ class SegmentInventoryTest {
     on.log().applyRetention(StagedWorld.START_MS + 10, 12);
 
     assertThat(on.log().logStartOffset()).isEqualTo(12);
+  }
+
+  @Test
+  void aRemovedTimeIndexIsRebuilt() throws IOException {
+    PartitionLog log = on.restart();
+    delete(0, LogFiles.TIME_INDEX);
+    delete(4, LogFiles.TIME_INDEX, LogFiles.OFFSET_INDEX);
+
+    log.applyRetention(StagedWorld.START_MS, 12);
+
+    assertThat(log.searchTimestamp(StagedWorld.START_MS + 1).offset()).isEqualTo(5);
+    assertThat(on.reports.rebuilt).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"delete", "compact"})
+  void withoutAManifestOnlyCompactionExplainsAGap(String policy) throws IOException {
+    on.with("cleanup.policy", policy).log().close();
+    Files.delete(on.dir.resolve(SegmentManifest.NAME));
+    delete(4, LogFiles.LOG);
+
+    PartitionLog log = on.open(new LogOpenState(0, 12, LastStop.CLEAN, Uuid.ZERO_UUID));
+
+    assertThat(log.inventory().isIncomplete(4)).isEqualTo(policy.equals("delete"));
+  }
+
+  @Test
+  void aLastSegmentIsMissedAlthoughItWasNotFlushed() throws IOException {
+    on.log().abandon();
+    delete(8, LogFiles.LOG);
+    Files.write(
+        on.dir.resolve(SegmentManifest.NAME),
+        SegmentManifest.encode(SegmentManifest.read(on.world.disk(), on.dir).subList(0, 2)));
+
+    on.open(new LogOpenState(0, 8, LastStop.KILLED, Uuid.ZERO_UUID));
+
+    assertThat(on.reports.lacking).containsExactly(8L);
+  }
+
+  @Test
+  void theOffsetsOfALostLastSegmentStayFreeForItsBackup() throws IOException {
+    Path file = LogFiles.file(on.dir, 8, LogFiles.LOG);
+    byte[] backup = Files.readAllBytes(file);
+    Files.delete(file);
+    on.restart().inventory().reserveLostOffsets(0);
+
+    assertThat(on.restart().read(8, 1024, 12, true)).isInstanceOf(LogRead.Refused.class);
+    assertThat(on.appended(batch().of(1)).firstOffset()).isEqualTo(12);
+
+    Files.write(file, backup);
+    assertThat(on.restart().abortedTransactions(0, 12)).isEqualTo(aborted);
+    assertThat(on.readAll(0)).hasSize(13);
   }
 
   private void reindex() throws IOException {

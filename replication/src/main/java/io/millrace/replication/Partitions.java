@@ -396,13 +396,14 @@ public final class Partitions implements ImageListener {
       TopicSettings topicSettings) {
     Partition partition = draft.partition(id.topicId(), id.partition());
     if (partition == null) {
-      partition = logs.host(id, placement, topicSettings);
+      boolean onlyReplica = registration.replicas.length == 1;
+      partition = logs.host(id, placement, topicSettings, onlyReplica);
       if (partition == null) {
         return;
       }
       traffic.onHosted(id.topic(), partition);
       draft.add(partition);
-      placements.onHosted(partition, placement.directory(), registration.replicas.length == 1);
+      placements.onHosted(partition, placement.directory(), onlyReplica);
     } else if (placement.isLost()) {
       // The report of the loss was still in flight when the replica was created.
       placements.report(partition);

@@ -101,7 +101,10 @@ final class ReplicaLogs {
 
   /// The replica with its log; null where it cannot be served.
   @Nullable Partition host(
-      TopicIdPartition id, ReplicaPlacement placement, TopicSettings topicSettings) {
+      TopicIdPartition id,
+      ReplicaPlacement placement,
+      TopicSettings topicSettings,
+      boolean onlyReplica) {
     if (missing.contains(id)) {
       return null;
     }
@@ -134,6 +137,9 @@ final class ReplicaLogs {
         synchronizedConfig(hosted, topicSettings);
       }
       long highWatermark = directories.checkpointedHighWatermark(id.topicPartition());
+      if (onlyReplica && topicSettings.linked() == null) {
+        hosted.log().inventory().reserveLostOffsets(highWatermark);
+      }
       Partition partition = new Partition(id, brokerId, hosted, highWatermark, services);
       // A snapshot of the assigned directory may be older than the replica.
       if (!created || directories.directory(placement.directory()) != null) {

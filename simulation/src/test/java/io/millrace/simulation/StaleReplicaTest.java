@@ -46,6 +46,8 @@ class StaleReplicaTest {
     "300, all, stop",
     "300, half, kill",
     "100, checkpoints, stop",
+    "100, manifest, stop",
+    "200, manifest, kill",
     "100, all, running",
     "0, half, running",
     "300, log, running"

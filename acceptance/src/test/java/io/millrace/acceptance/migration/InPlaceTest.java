@@ -1,10 +1,13 @@
 package io.millrace.acceptance.migration;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.DumpLog;
 import io.millrace.acceptance.harness.NodeInPlace;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -17,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// producer that was there all the time goes on with its sequence.
 @OnlyMillrace
 class InPlaceTest {
+
+  private static final String MANIFEST = "segments-0/09223372036854775807.segments.cleaned";
 
   /// How each of them ends.
   enum Ending {
@@ -52,6 +57,9 @@ class InPlaceTest {
           ending.how.accept(node);
           node.start(next);
           Contents.same(next.name(), Contents.of(clients), before);
+          assertThat(node.logDirs().stream().anyMatch(it -> Files.exists(it.resolve(MANIFEST))))
+              .as("Kafka deletes the manifest, which it would not keep current")
+              .isEqualTo(next != kafka);
 
           filling.one("made-" + sent);
           filling.group("classic-members", "classic", "codec-zstd");

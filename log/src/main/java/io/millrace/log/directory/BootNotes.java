@@ -10,6 +10,7 @@ import io.millrace.log.shutdown.PageCache;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -105,15 +106,17 @@ final class BootNotes {
     return agreed;
   }
 
-  static boolean hasCopy(Disk disk, List<LogDirectory> directories) throws IOException {
+  static List<LogDirectory> findCopies(Disk disk, List<LogDirectory> directories)
+      throws IOException {
+    List<LogDirectory> copies = new ArrayList<>();
     for (LogDirectory directory : directories) {
       if (directory.isOnline() && BootNote.isCopy(disk, directory.path())) {
         LOG.warn(
             "{} is a copy of a directory that was in use, and may lack records", directory.path());
-        return true;
+        copies.add(directory);
       }
     }
-    return false;
+    return copies;
   }
 
   private List<LogDirectory> online() {

@@ -340,9 +340,12 @@ final class DirectoryLoad {
   private boolean hasLostAllSegments(LogDirectory directory, Folder folder, Uuid topicId)
       throws IOException {
     TopicPartition partition = folder.partition();
+    long written = owner.checkpoints().recoveryPointAtLoad(directory, partition);
+    if (folder.start().lastStop() == LastStop.KILLED) {
+      written = Math.max(written, owner.checkpoints().highWatermarkAtLoad(directory, partition));
+    }
     return isListed(directory, folder, topicId)
-        && owner.checkpoints().recoveryPointAtLoad(directory, partition)
-            > owner.checkpoints().logStartAtLoad(directory, partition)
+        && written > owner.checkpoints().logStartAtLoad(directory, partition)
         && !config(partition.topic()).tier().enabled()
         && world.disk().list(folder.path()).stream()
             .noneMatch(name -> LogFiles.suffixOf(name).startsWith(LogFiles.LOG));
@@ -422,7 +425,7 @@ final class DirectoryLoad {
         PartitionLog.open(environment, folder.path(), config(partition.topic()), state);
     if (log.integrity() == Integrity.LACKING
         || verdict.isRestored()
-        || folder.start().copy()
+        || owner.isCopy(directory)
         || (isListed(directory, folder, topicId)
             && folder.start().isReplaced(world.disk(), folder.path()))) {
       log.markFreshness(Freshness.STALE);

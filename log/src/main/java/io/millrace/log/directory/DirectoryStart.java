@@ -16,21 +16,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param mayHaveFailed whether a sync may have failed in this run of the machine. The page cache
 ///   then shows bytes that the device lacks.
-/// @param copy see [BootNote#isCopy]
 /// @param listedMs all folders that the inventory lists existed at this time
 record DirectoryStart(
-    LastStop lastStop,
-    JournalReplay.State journal,
-    boolean mayHaveFailed,
-    boolean copy,
-    long listedMs) {
+    LastStop lastStop, JournalReplay.State journal, boolean mayHaveFailed, long listedMs) {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryStart.class);
 
   /// Takes the marker of a clean stop away, and replays the journal. Blocks.
   static DirectoryStart begin(Disk disk, Path directory) throws IOException {
     LastStop lastStop = LastStop.of(disk, directory);
-    boolean copy = BootNote.isCopy(disk, directory);
     long listedMs =
         Math.max(
             modifiedMs(disk, directory.resolve(InventoryFile.NAME)),
@@ -50,7 +44,7 @@ record DirectoryStart(
           directory.resolve(Journal.FILE));
       BootNote.remove(disk, directory);
     }
-    return new DirectoryStart(lastStop, replayed.state(), mayHaveFailed, copy, listedMs);
+    return new DirectoryStart(lastStop, replayed.state(), mayHaveFailed, listedMs);
   }
 
   /// Whether a folder that the inventory lists was replaced by a copy. After a clean shutdown, the

@@ -67,7 +67,7 @@ public final class LogDirectories {
   private final ReplicaInventory inventory;
   private final SavedTails savedTails;
   private final UnlistedLogs unlisted;
-  private final boolean copied;
+  private final List<LogDirectory> copies;
 
   private LogDirectories(
       World world,
@@ -85,7 +85,7 @@ public final class LogDirectories {
     this.locks = locks;
     this.savedTails = new SavedTails(world);
     this.unlisted = new UnlistedLogs(world.disk());
-    this.copied = BootNotes.hasCopy(world.disk(), directories);
+    this.copies = BootNotes.findCopies(world.disk(), directories);
     this.inventory = new ReplicaInventory(world, this);
     this.unbrokenBrokerEpoch = unbrokenBrokerEpoch;
     this.notes = new BootNotes(world.disk(), this.directories);
@@ -293,7 +293,11 @@ public final class LogDirectories {
 
   /// Whether the start found a directory that was copied while it was in use.
   public boolean hasCopy() {
-    return copied;
+    return !copies.isEmpty();
+  }
+
+  boolean isCopy(LogDirectory directory) {
+    return copies.contains(directory);
   }
 
   public SavedTails savedTails() {

@@ -68,7 +68,11 @@ final class IndexFile {
   /// Fills `entries`, empty so far, with what the file has from entry `index` on.
   void readFrom(int index, ByteBuffer entries) throws IOException {
     if (!fill(index, entries)) {
-      throw new IOException(path() + ": ends before " + entries.limit() + " bytes of " + index);
+      String message = path() + ": ends before " + entries.limit() + " bytes of " + index;
+      // Rebuilding a transaction index takes more than the segment's batches.
+      throw suffix.equals(LogFiles.TRANSACTION_INDEX)
+          ? new IOException(message)
+          : new CorruptIndexException(baseOffset, message);
     }
   }
 

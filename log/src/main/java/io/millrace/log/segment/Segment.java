@@ -369,6 +369,7 @@ public final class Segment {
   /// Makes the indexes anew from the batches' headers.
   public void rebuildIndexes(int indexIntervalBytes) throws IOException {
     indexes.ensureFiles();
+    timeIndex().truncate(0);
     beginRebuild(0, baseOffset, 0);
     index(scan(0, SCAN_BYTES, false), indexIntervalBytes);
   }

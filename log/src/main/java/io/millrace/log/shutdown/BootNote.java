@@ -1,11 +1,13 @@
 package io.millrace.log.shutdown;
 
+import io.millrace.log.format.OffsetCheckpoint;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -44,6 +46,11 @@ public final class BootNote {
   private static final Pattern CREATED =
       Pattern.compile("^created\\.ms=(\\d{1,18})$", Pattern.MULTILINE);
   private static final String SYNCED = "synced.before.ack=true\n";
+
+  private static final List<String> OFTEN_REPLACED =
+      List.of(
+          OffsetCheckpoint.HIGH_WATERMARKS, OffsetCheckpoint.RECOVERY_POINTS, ".millrace_cluster");
+  private static final long FILE_TIME_TOLERANCE_MS = 100;
 
   private BootNote() {}
 
@@ -89,7 +96,24 @@ public final class BootNote {
       return false;
     }
     Matcher noted = CREATED.matcher(new String(disk.read(file), StandardCharsets.UTF_8));
-    return noted.find() && Long.parseLong(noted.group(1)) != createdMs;
+    return noted.find()
+        && (Long.parseLong(noted.group(1)) != createdMs || isRestoredInPlace(disk, directory));
+  }
+
+  /// A restore over the existing files keeps `meta.properties`. It gives a file that was replaced
+  /// after the snapshot a modification time before its creation. The next note supersedes that
+  /// evidence.
+  private static boolean isRestoredInPlace(Disk disk, Path directory) throws IOException {
+    long notedMs = disk.lastModifiedMs(directory.resolve(NAME));
+    for (String name : OFTEN_REPLACED) {
+      Path file = directory.resolve(name);
+      if (disk.exists(file)
+          && disk.createdMs(file)
+              > Math.max(notedMs, disk.lastModifiedMs(file)) + FILE_TIME_TOLERANCE_MS) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static long createdMs(Disk disk, Path directory) throws IOException {

@@ -118,10 +118,13 @@ public final class PartitionCorruption {
   }
 
   /// Where no replica has the very same bytes, since each compacts its log by itself: all that is
-  /// corrupt in the segment, to be replaced as a whole; null where that cannot be the reason.
+  /// corrupt in the segment, to be replaced as a whole; null where that cannot be the reason. A
+  /// lost segment is replaceable in any log, because its size may be unknown.
   public @Nullable CorruptRange replaceable(CorruptRange range) {
     synchronized (replica) {
-      if (!replica.isUsable() || !(replica.log.config().compact() || spansLogStart(range))) {
+      if (!replica.isUsable()
+          || !(replica.log.config().compact()
+              || replica.log.inventory().isIncomplete(range.segmentOffset()))) {
         return null;
       }
       CorruptRange all = null;

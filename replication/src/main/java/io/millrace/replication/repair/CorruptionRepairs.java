@@ -2,6 +2,8 @@ package io.millrace.replication.repair;
 
 import io.millrace.log.RepairOutcome;
 import io.millrace.log.compact.Compactor;
+import io.millrace.log.format.BatchHeader;
+import io.millrace.log.format.LogFiles;
 import io.millrace.log.scrub.ScrubFigures;
 import io.millrace.log.scrub.ScrubListener;
 import io.millrace.log.segment.CorruptRange;
@@ -496,14 +498,15 @@ public final class CorruptionRepairs implements ScrubListener {
     if (!repair.unheard && !repair.range.lost()) {
       LOG.error(
           "{}: offsets {} to {} in {} are corrupt, and no other replica has them whole: they cannot"
-              + " be read. Restore {} bytes at {} of the file from a backup while the node is"
+              + " be read. Restore {} from a backup while the node is"
               + " stopped. Or delete the records up to there (kafka-delete-records), or the topic",
           repair.partition,
           repair.range.firstOffset(),
           repair.range.nextOffset() - 1,
           repair.partition.hosted().log().dir(),
-          repair.range.length(),
-          repair.range.position());
+          repair.range.position() == 0 && repair.range.length() < BatchHeader.SIZE
+              ? LogFiles.name(repair.range.segmentOffset(), LogFiles.LOG)
+              : repair.range.length() + " bytes at " + repair.range.position() + " of the file");
       repair.range = repair.partition.corruption().markLost(repair.range);
     }
     long longest = repair.unheard ? LONGEST_WAIT_MS : LONGEST_PAUSE_MS;

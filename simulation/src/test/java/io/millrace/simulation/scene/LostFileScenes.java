@@ -6,6 +6,7 @@ import static io.millrace.simulation.scene.ReplicaPair.replica;
 import static io.millrace.simulation.scene.Stage.check;
 
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.format.SegmentManifest;
 import io.millrace.simulation.cluster.DiskChange;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -20,7 +21,8 @@ public final class LostFileScenes {
 
   private LostFileScenes() {}
 
-  /// @param loss `log`, `all` files of the segment, `empty`, `half`, or all with the `checkpoints`
+  /// @param loss `log`, the log and the `manifest`, `all` files of the segment, `empty`, `half`, or
+  ///   all with the `checkpoints`
   /// @param how `running`, or see [ReplicaPair#end]
   public static void aGapIsRefusedAndRepaired(String segment, String loss, String how) {
     ReplicaPair pair = fourSegments();
@@ -133,6 +135,10 @@ public final class LostFileScenes {
       byte[] bytes = disk.read(log);
       switch (loss) {
         case "log" -> disk.delete(log);
+        case "manifest" -> {
+          disk.delete(log);
+          disk.delete(FOLDER.resolve(SegmentManifest.NAME));
+        }
         case "empty" -> disk.replace(log, new byte[0]);
         case "half" -> disk.replace(log, Arrays.copyOf(bytes, bytes.length / 2 + 70));
         default -> {
