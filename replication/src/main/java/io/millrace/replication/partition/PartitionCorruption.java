@@ -259,6 +259,12 @@ public final class PartitionCorruption {
     }
   }
 
+  public boolean isAbandoned(CorruptRange range) {
+    synchronized (replica) {
+      return abandoned.contains(range.asLost(true));
+    }
+  }
+
   /// An empty batch with the offsets of a lost, abandoned range; null for any other range.
   public @Nullable ByteBuffer placeholder(CorruptRange range) {
     synchronized (replica) {

@@ -154,6 +154,18 @@ public final class CorruptionRepairs implements ScrubListener {
           && range.nextOffset() > partition.logStartOffset();
     }
 
+    boolean isAbandoned() {
+      return partition.corruption().isAbandoned(range);
+    }
+
+    /// Whether a source's error means that it has no copy. A replica that waits for the same repair
+    /// responds like one whose disk is offline, so only the operator can end that wait.
+    boolean isFinal(Errors error) {
+      return error == Errors.CORRUPT_MESSAGE
+          || error == Errors.OFFSET_OUT_OF_RANGE
+          || (error == Errors.KAFKA_STORAGE_ERROR && isAbandoned());
+    }
+
     Unrepaired unrepaired() {
       return new Unrepaired(
           partition.topicPartition(), range.firstOffset(), range.nextOffset() - 1, range.lost());
@@ -321,10 +333,12 @@ public final class CorruptionRepairs implements ScrubListener {
   }
 
   private FetchRequestData fetchOf(Repair repair) {
-    // During a comparison, followers have no current high watermark either.
+    // During a comparison, followers have no current high watermark either, nor if they have the
+    // same damage.
     repair.asLeader =
         repair.partition.corruption().isLeadersEnd(repair.range)
-            || repair.partition.comparison().isWaiting();
+            || repair.partition.comparison().isWaiting()
+            || (repair.isAbandoned() && repair.partition.isLeader());
     return PeerFetch.of(
         host,
         repair.partition.id(),
@@ -371,8 +385,7 @@ public final class CorruptionRepairs implements ScrubListener {
   private void onBatches(Repair repair, int source, Errors refused, @Nullable ByteBuffer batches) {
     RangeCopy copy = repair.copy;
     if (refused != Errors.NONE) {
-      // Its own copy may be corrupt there, which is the one answer that time does not change.
-      repair.unheard |= refused != Errors.CORRUPT_MESSAGE && refused != Errors.OFFSET_OUT_OF_RANGE;
+      repair.unheard |= !repair.isFinal(refused);
       LOG.info(
           "{}: {} cannot repair {}: {}", repair.partition, nameOf(source), repair.range, refused);
       askNext(repair);

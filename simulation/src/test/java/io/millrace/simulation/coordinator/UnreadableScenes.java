@@ -141,11 +141,43 @@ public final class UnreadableScenes {
     }
   }
 
+  public static void theRemedyWorksIfEveryCopyHasAnInvalidHeader() throws IOException {
+    var cluster = filled(3);
+    applyRemedy(cluster, Defect.MAGIC);
+    checkAfterRestarts(cluster);
+  }
+
+  public static void theRemedyWorksIfRecoveryFindsEveryCopyDamaged() throws IOException {
+    var cluster = filled(3);
+    for (SimulatedNode node : cluster.nodes()) {
+      damageSecondBatch(node, OFFSETS, Defect.MAGIC);
+      node.kill();
+    }
+    cluster.nodes().forEach(SimulatedNode::start);
+    followAdvice(cluster, Defect.MAGIC);
+    checkAfterRestarts(cluster);
+  }
+
+  private static void checkAfterRestarts(CoordinatorCluster cluster) {
+    for (SimulatedNode node : cluster.nodes()) {
+      cluster.restart(node);
+      assertThat(replica(node, OFFSETS).hosted().log().damage()).isEmpty();
+      assertThat(cluster.committed("a")).isEqualTo("4");
+      assertThat(cluster.committed("b")).isEqualTo("3");
+      cluster.commit("c", node.id());
+    }
+    assertThat(cluster.problems(ProblemKind.COMMITTED_TRUNCATED)).isEmpty();
+  }
+
   private static void applyRemedy(CoordinatorCluster cluster, Defect defect) throws IOException {
     for (SimulatedNode node : cluster.nodes()) {
       damageSecondBatch(node, OFFSETS, defect);
     }
     cluster.restart(cluster.leader(OFFSETS));
+    followAdvice(cluster, defect);
+  }
+
+  private static void followAdvice(CoordinatorCluster cluster, Defect defect) {
     cluster.pass(40);
     assertThat(cluster.committed("a")).as("%s", defect).isEqualTo("COORDINATOR_LOAD_IN_PROGRESS");
     String entry = OFFSETS + "@1";
@@ -157,6 +189,7 @@ public final class UnreadableScenes {
       node.configure(Map.of(UnreadableShard.SKIP_SETTING, entry));
       cluster.restart(node);
     }
+    cluster.pass(15);
     assertThat(cluster.committed("a")).as("%s", defect).isEqualTo("1");
     assertThat(cluster.committed("b")).isEqualTo("3");
     cluster.commit("a", 4);
