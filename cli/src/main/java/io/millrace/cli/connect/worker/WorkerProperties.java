@@ -69,6 +69,11 @@ public final class WorkerProperties {
     // Connect reports a failure only after it has closed the task's producer. After aborting an
     // empty transaction, the producer sleeps until its next metadata refresh, or for 30 s.
     worker.putIfAbsent("producer.metadata.max.age.ms", "3000");
+    // If a producer has no incomplete batch, its commit can overtake the record that is sent just
+    // before it, which here is the source offset. This keeps a batch open; the commit flushes it.
+    if (overrides.getOrDefault("exactly.once.source.support", "enabled").equals("enabled")) {
+      worker.put("producer.linger.ms", "1000");
+    }
     worker.put("consumer.isolation.level", "read_committed");
     for (String part : List.of("key", "value")) {
       if (!overrides.containsKey(part + ".converter")) {
