@@ -128,9 +128,7 @@ class CommandTimeoutTest {
       assertAllFail(results);
       assertThat(results)
           .allSatisfy((command, ended) ->
-              assertThat(ended.err())
-                  .as(command)
-                  .containsPattern("(?i)timed out|cannot connect to (postgresql|mariadb)"));
+              assertThat(ended.err()).as(command).containsIgnoringCase("timed out"));
     } finally {
       server.stop(0);
     }

@@ -11,6 +11,10 @@ import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -143,6 +147,21 @@ final class CaptureSite implements AutoCloseable {
         () -> run("connect list").exitCode(),
         status -> status == 0);
     return process;
+  }
+
+  void setConnectorClass(String name, String type) throws IOException, InterruptedException {
+    String url = JSON.readTree(worker.resolve("worker.json").toFile()).path("url").asText();
+    var request =
+        HttpRequest.newBuilder(URI.create(url + "/connectors/" + name + "/config"))
+            .header("Content-Type", "application/json")
+            .method(
+                "PATCH",
+                HttpRequest.BodyPublishers.ofString(
+                    JSON.createObjectNode().put("connector.class", type).toString()));
+    try (var http = HttpClient.newHttpClient()) {
+      var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    }
   }
 
   void killWorker() throws IOException {

@@ -124,8 +124,8 @@ class CdcRepairTest {
                 .sql("SELECT active FROM pg_replication_slots WHERE slot_name = 'millrace_cut'")
                 .equals("f"));
     SITE.add(postgres, "cut", "--tables a,b --resume" + options);
-    assertThat(SITE.fail("cdc verify cut --tables b")).contains("cannot compare twice");
-    SITE.succeed("cdc verify cut --ignore-columns b.twice");
+    assertThat(SITE.succeed("cdc verify cut --tables b")).contains("cannot compare twice");
+    assertThat(SITE.succeed("cdc verify cut --ignore-columns b.twice")).doesNotContain("twice");
     assertThat(SITE.records("cut.public.b").getFirst().value()).contains("2020-01-02T03:04:05.678");
     SITE.succeed("cdc remove cut --drop-slot");
   }
@@ -169,6 +169,65 @@ class CdcRepairTest {
     sql(mariaDb, "INSERT INTO parent VALUES (44, 'x')");
     SITE.succeed("cdc verify my");
     SITE.succeed("cdc remove my --drop-offsets");
+  }
+
+  @Test
+  void doesNotDeleteARowThatTheTopicHasUnderAnotherKey() throws IOException {
+    sql(
+        mariaDb,
+        "SET sql_mode = ''; CREATE TABLE days (day date PRIMARY KEY); INSERT INTO days VALUES ('0000-00-00')");
+    SITE.add(mariaDb, "zero", "--tables days");
+    assertThat(SITE.fail("cdc snapshot --deletes-only --name zero"))
+        .contains("Nothing was deleted", "1 missing, 1 extra");
+    SITE.succeed("cdc remove zero --drop-offsets");
+  }
+
+  @Test
+  void namesTheTablesThatDebeziumCannotReadAndContinues() throws IOException {
+    sql(
+        postgres,
+        """
+        CREATE SCHEMA k;
+        CREATE TABLE k.first (id int PRIMARY KEY, place point);
+        CREATE TABLE k.lists (id int[] PRIMARY KEY);
+        CREATE TABLE k.timetz (id timetz PRIMARY KEY);
+        CREATE TABLE k.valid (id int PRIMARY KEY);
+        INSERT INTO k.timetz VALUES ('01:00:00.123451+02');
+        INSERT INTO k.valid VALUES (1);
+        """);
+    SITE.add(postgres, "keys", "--tables k.first");
+    assertThat(SITE.fail("cdc verify keys")).contains("cannot compare place");
+    assertThat(SITE.fail("cdc snapshot k.lists --add --name keys"))
+        .contains("no primary key of a tested type");
+    assertThat(SITE.fail("cdc snapshot k.timetz k.valid --add --name keys"))
+        .contains(
+            "has the name of a column type",
+            "Debezium could not read k.timetz",
+            "keys.k.valid  1 rows compared  matches");
+
+    sql(postgres, "ALTER PUBLICATION millrace_keys SET (publish = 'insert')");
+    assertThat(SITE.fail("cdc status keys")).contains("omits some types of changes");
+    SITE.succeed("cdc remove keys --drop-slot");
+  }
+
+  @Test
+  void reportsARestartThatACaptureWithoutThePluginCannotCheck() throws Exception {
+    sql(postgres, "CREATE TABLE plain (id int PRIMARY KEY); INSERT INTO plain VALUES (1)");
+    SITE.add(postgres, "plain", "--tables plain");
+    SITE.succeed("cdc verify plain");
+    SITE.setConnectorClass("plain", "io.debezium.connector.postgresql.PostgresConnector");
+    SITE.succeed("cdc verify plain");
+    // The database's uptime is rounded up to seconds.
+    Await.untilTrue(
+        "the first heartbeat is two seconds old",
+        () ->
+            SITE.records("plain.debezium-heartbeat").getFirst().timestamp()
+                < System.currentTimeMillis() - 2_000);
+    postgres.restart(CaptureSite.LOGICAL);
+    SITE.awaitOutput("cdc status plain", "a restore cannot be ruled out");
+    SITE.succeed("cdc snapshot --name plain");
+    SITE.succeed("cdc status plain");
+    SITE.succeed("cdc remove plain --drop-slot");
   }
 
   @Test

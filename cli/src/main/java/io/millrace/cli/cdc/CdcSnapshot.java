@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -84,6 +85,10 @@ final class CdcSnapshot extends ComparingCommand {
     Capture capture = running.capture();
     List<Table> selected = select(running);
     List<Table> keyed = selected.stream().filter(table -> hasUsableKey(running, table)).toList();
+    selected.stream()
+        .filter(table -> !keyed.contains(table))
+        .forEach(table ->
+            console.note(table + " has no primary key of a tested type, so it is only compared."));
     Map<String, String> config = new TreeMap<>(capture.settings().config());
     if (!deletesOnly) {
       enableSnapshots(running, selected, config);
@@ -100,16 +105,22 @@ final class CdcSnapshot extends ComparingCommand {
     running.database().prepare(capture.withTables(selected));
     selected.forEach(
         table -> baselines.put(table, Baseline.of(running.database(), extended, table)));
-    if (!deletesOnly && !keyed.isEmpty()) {
+    if (!deletesOnly) {
       publishRows(running, keyed, config);
     }
     for (Table table : keyed) {
       TableComparison comparison = running.comparison(table);
-      long deleted;
+      OptionalLong deleted;
       try (var _ = Progress.show(console, comparison::progress)) {
         deleted = comparison.deleteExtraKeys();
       }
-      console.note("Extra keys deleted from " + capture.topic(table) + ": " + deleted);
+      console.note(
+          deleted.isPresent()
+              ? "Extra keys deleted from " + capture.topic(table) + ": " + deleted.getAsLong()
+              : "Nothing was deleted from "
+                  + capture.topic(table)
+                  + ", because it lacks rows or has them under other keys."
+                  + (deletesOnly ? " Repeat this without --deletes-only." : ""));
     }
     boolean repaired = !tables.isEmpty() || verifyTablesExist(capture);
     for (Table table : selected) {
@@ -117,6 +128,11 @@ final class CdcSnapshot extends ComparingCommand {
         baselines.remove(table);
         repaired = false;
       }
+    }
+    if (!repaired && !deletesOnly) {
+      console.note(
+          "The worker's log may have the cause. For a snapshot that does not depend on keys, "
+              + CaptureKeys.repair(capture.name()));
     }
     storeBaselines(running, baselines);
     return repaired;
@@ -168,9 +184,11 @@ final class CdcSnapshot extends ComparingCommand {
     return selected;
   }
 
-  private static boolean hasUsableKey(RunningCapture running, Table table) {
-    return running.database().hasKey(table, running.capture().settings())
-        && running.comparison(table).canReadKeys();
+  private boolean hasUsableKey(RunningCapture running, Table table) {
+    CaptureSettings settings = running.capture().settings();
+    return deletesOnly
+        ? running.database().hasKey(table, settings) && running.comparison(table).canReadKeys()
+        : running.database().supportsIncrementalSnapshot(table, settings);
   }
 
   private void enableSnapshots(
@@ -200,14 +218,16 @@ final class CdcSnapshot extends ComparingCommand {
   }
 
   private void publishRows(RunningCapture running, List<Table> selected, Map<String, String> config)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     SnapshotRequest.add(config, running.connect().firstOffset(running.capture().name()), selected);
     long before = running.records(selected);
+    var skipped = SkippedTables.watch(directory().log());
     running.reconfigure(config);
     var published = new AtomicLong();
     try (var _ =
         Progress.show(console, () -> "snapshot: about " + published + " records published")) {
       running.awaitSnapshot(config, () -> published.set(running.records(selected) - before));
     }
+    skipped.read(running.capture().name()).forEach(console::note);
   }
 }

@@ -8,6 +8,7 @@ import io.millrace.cli.cdc.database.Database;
 import io.millrace.cli.cdc.database.DatabaseUrl;
 import io.millrace.cli.cdc.database.Engine;
 import io.millrace.cli.cdc.database.Table;
+import io.millrace.cli.cdc.verify.TopicOffsets;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.client.DeadlineAdmin;
 import io.millrace.cli.client.Failures;
@@ -21,10 +22,13 @@ import io.millrace.cli.connect.rest.ConnectClient;
 import io.millrace.cli.connect.rest.ConnectorStatus;
 import io.millrace.metadata.balance.ByteCount;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -91,6 +95,7 @@ final class CdcStatus extends RestCommand {
 
     Database.Lag lag;
     SchemaCheck schema = SchemaCheck.NONE;
+    Optional<String> restart = Optional.empty();
     try (Database database = source.open(console, url, timeout())) {
       lag = database.lag(config, offset);
       // Other connectors may select their tables in ways that the preflight does not know.
@@ -100,6 +105,11 @@ final class CdcStatus extends RestCommand {
         Map<String, String> local = isLocal() ? directory().kafkaProperties().read() : Map.of();
         String clusterId = connect.kafkaClusterId();
         Retention.report(() -> retention(capture, local, clusterId), result, lines);
+        if (lag.problem() == null
+            && !capture.settings().hasPlugin()
+            && PluginConfig.isAvailable(connect, url.engine())) {
+          restart = uncheckedRestart(capture, database.uptime(), local, clusterId);
+        }
       }
       if (inSnapshot) {
         var snapshot =
@@ -124,7 +134,10 @@ final class CdcStatus extends RestCommand {
                 ? "  retained WAL " + text(lag.retainedWalBytes(), ByteCount::text)
                 : ""));
     List<String> problems =
-        Stream.concat(Stream.ofNullable(lag.problem()), schema.problems().stream()).toList();
+        Stream.concat(
+                Stream.concat(Stream.ofNullable(lag.problem()), restart.stream()),
+                schema.problems().stream())
+            .toList();
     result.put("problem", problems.isEmpty() ? null : String.join("; ", problems));
     result.put("findings", schema.findings().stream().map(ApiJson::toMap).toList());
     problems.forEach(problem -> lines.add("  problem: " + problem));
@@ -133,17 +146,45 @@ final class CdcStatus extends RestCommand {
     return !status.failed() && problems.isEmpty();
   }
 
-  /// @param local the connection properties of a local worker; else empty
-  private List<Retention> retention(Capture capture, Map<String, String> local, String clusterId) {
-    if (capture.outbox()) {
-      return List.of();
+  /// Without the plug-in, a restore looks like any other restart once the log has passed the
+  /// offset.
+  private Optional<String> uncheckedRestart(
+      Capture capture, Duration uptime, Map<String, String> local, String clusterId) {
+    String topic = DebeziumConfig.heartbeatTopic(capture.name());
+    long startMs = System.currentTimeMillis() - uptime.toMillis();
+    try {
+      if (!withAdmin(
+          local, clusterId, admin -> TopicOffsets.hasRecordBefore(admin, topic, startMs))) {
+        return Optional.empty();
+      }
+    } catch (CommandFailure e) {
+      console.note("The check for a restart of the database failed: " + e.message());
+      return Optional.empty();
     }
+    return Optional.of(
+        "the database has restarted, and without the plug-in a restore cannot be ruled out: run "
+            + (capture.outbox()
+                ? ""
+                : "millrace cdc snapshot --name "
+                    + capture.name()
+                    + ", or if there was no restore, ")
+            + "cdc remove --keep-slot and cdc add --resume");
+  }
+
+  private List<Retention> retention(Capture capture, Map<String, String> local, String clusterId) {
+    return capture.outbox()
+        ? List.of()
+        : withAdmin(local, clusterId, admin -> Retention.of(admin, capture));
+  }
+
+  /// @param local the connection properties of a local worker; else empty
+  private <T> T withAdmin(Map<String, String> local, String clusterId, Function<Admin, T> action) {
     Map<String, Object> config = local.isEmpty() ? client.connect() : new HashMap<>(local);
     Stream.of("request.timeout.ms", "default.api.timeout.ms")
         .forEach(key -> config.put(key, (int) timeout().toMillis()));
     try (Admin admin = DeadlineAdmin.create(config)) {
       RunningCapture.requireCluster(clusterId, admin);
-      return Retention.of(admin, capture);
+      return action.apply(admin);
     }
   }
 

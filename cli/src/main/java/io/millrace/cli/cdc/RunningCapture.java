@@ -54,6 +54,15 @@ record RunningCapture(
 
   /// Waits until the topics have all changes that are committed now.
   void awaitCommittedChanges() throws InterruptedException {
+    requireRunning();
+    database
+        .divergence(connect.firstOffset(capture.name()))
+        .ifPresent(reason -> {
+          throw CommandFailure.failed(
+              reason,
+              "if the worker and this command reach the same server, "
+                  + CaptureKeys.repair(capture.name()));
+        });
     Predicate<JsonNode> reached = database.logEnd();
     await(
         offset -> !offset.isEmpty() && !isInInitialSnapshot(offset) && reached.test(offset),

@@ -36,13 +36,14 @@ final class SnapshotRequest {
       if (!offset.has(CaptureKeys.PENDING_TABLES) && running.records(List.of(table)) > 0) {
         continue;
       }
-      if (capture.settings().hasPlugin() && running.database().hasKey(table, capture.settings())) {
+      if (capture.settings().hasPlugin()
+          && running.database().supportsIncrementalSnapshot(table, capture.settings())) {
         tables.add(table);
       } else {
         console.note(
             "warning: "
                 + table
-                + " gets no snapshot, which needs a primary key and Millrace's plug-in");
+                + " gets no snapshot, which needs a primary key of a tested type and Millrace's plug-in");
       }
     }
     if (!tables.isEmpty()) {

@@ -43,7 +43,8 @@ final class TableReport {
   }
 
   boolean matches() {
-    return !differs() && unverified.isEmpty();
+    return !differs()
+        && unverified.stream().allMatch(column -> column.derived() && !column.keyPart());
   }
 
   private Stream<Difference> sorted() {
@@ -103,7 +104,9 @@ final class TableReport {
                   column.type(),
                   column.keyPart()
                       ? "it is part of the key, so no row was compared"
-                      : "accept that with --ignore-columns"));
+                      : column.derived()
+                          ? "it is generated, so changes omit it"
+                          : "accept that with --ignore-columns"));
     }
     return lines.stream().map(TerminalText::oneLine).toList();
   }

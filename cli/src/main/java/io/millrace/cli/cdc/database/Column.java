@@ -11,9 +11,15 @@ import org.jspecify.annotations.Nullable;
 /// @param type as the database writes it
 /// @param keyPart whether it is part of the records' key
 /// @param filled whether adding it gives existing rows a value
+/// @param derived whether it is computed from other columns, and omitted from the log
 /// @param reader null unless the type is on the allow-list
 public record Column(
-    String name, String type, boolean keyPart, boolean filled, @Nullable Reader reader) {
+    String name,
+    String type,
+    boolean keyPart,
+    boolean filled,
+    boolean derived,
+    @Nullable Reader reader) {
 
   /// Reads canonical values, in which null is SQL's NULL.
   ///

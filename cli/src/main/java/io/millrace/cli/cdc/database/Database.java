@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,13 @@ public sealed interface Database extends AutoCloseable permits Postgres, MariaDb
     return columns(table, settings).stream().anyMatch(Column::keyPart);
   }
 
+  /// An incremental snapshot stores a key in its offset. An array there fails the task for good.
+  default boolean supportsIncrementalSnapshot(Table table, CaptureSettings settings) {
+    List<Column> key = columns(table, settings).stream().filter(Column::keyPart).toList();
+    return !key.isEmpty()
+        && key.stream().map(Column::reader).allMatch(reader -> reader != null && !reader.array());
+  }
+
   /// Identifies the storage of each partition of a table.
   List<String> partitions(Table table);
 
@@ -73,6 +81,12 @@ public sealed interface Database extends AutoCloseable permits Postgres, MariaDb
 
   /// Tests whether a connector's offset has reached the present end of the log.
   Predicate<JsonNode> logEnd();
+
+  /// The reason why an offset cannot belong to this server's log. The address may lead the worker
+  /// to another server, or the connector may not have noticed a restore.
+  Optional<String> divergence(JsonNode offset);
+
+  Duration uptime();
 
   /// The part of an offset that changes only when the connector advances.
   String position(JsonNode offset);

@@ -106,6 +106,36 @@ record MariaDb(Sql sql, String database) implements Database {
   }
 
   @Override
+  public Optional<String> divergence(JsonNode offset) {
+    if (offset.isEmpty()) {
+      return Optional.empty();
+    }
+    if (offset.has(CaptureKeys.SERVER)
+        && !offset.path(CaptureKeys.SERVER).asText().equals(checks().variable("server_id"))) {
+      return Optional.of("the connector's offset belongs to another server");
+    }
+    String file = offset.path("file").asText();
+    List<Sql.Row> unread = logsFrom(file);
+    if (unread.isEmpty()) {
+      return Optional.of("the binary log " + file + " was purged");
+    }
+    return offset.path("pos").asLong() > unread.getFirst().number(1)
+        ? Optional.of("the database was restored to an earlier state")
+        : Optional.empty();
+  }
+
+  private List<Sql.Row> logsFrom(String file) {
+    return sql.rows("SHOW BINARY LOGS").stream()
+        .dropWhile(log -> !log.text(0).equals(file))
+        .toList();
+  }
+
+  @Override
+  public Duration uptime() {
+    return Duration.ofSeconds(sql.row("SHOW GLOBAL STATUS LIKE 'Uptime'").number(1) + 1);
+  }
+
+  @Override
   public String position(JsonNode offset) {
     return BinlogEnd.position(offset);
   }
@@ -141,22 +171,14 @@ record MariaDb(Sql sql, String database) implements Database {
     if (offset.isEmpty()) {
       return Lag.unknown(null);
     }
+    Optional<String> divergence = divergence(offset);
+    if (divergence.isPresent()) {
+      return Lag.unknown(
+          divergence.get() + ": " + CaptureKeys.repair(config.getOrDefault("name", "NAME")));
+    }
     String file = offset.path("file").asText();
-    List<Sql.Row> unread =
-        sql.rows("SHOW BINARY LOGS").stream().dropWhile(log -> !log.text(0).equals(file)).toList();
-    if (unread.isEmpty()) {
-      return Lag.unknown(
-          "the binary log "
-              + file
-              + " was purged: "
-              + CaptureKeys.repair(config.getOrDefault("name", "NAME")));
-    }
-    if (offset.path("pos").asLong() > unread.getFirst().number(1)) {
-      return Lag.unknown(
-          "the database was restored to an earlier state: "
-              + CaptureKeys.repair(config.getOrDefault("name", "NAME")));
-    }
-    long behind = unread.stream().mapToLong(log -> log.number(1)).sum() - position(file, offset);
+    long behind =
+        logsFrom(file).stream().mapToLong(log -> log.number(1)).sum() - position(file, offset);
     if (behind <= 0
         || checks().variable("gtid_binlog_pos").equals(offset.path("gtids").asText(null))) {
       return new Lag(0L, 0L, null, null);

@@ -28,6 +28,7 @@ final class MariaDbTypes {
                 row.text(1),
                 row.flag(2),
                 row.flag(3),
+                false,
                 CHARACTER_SETS.contains(row.text(6)) && !row.text(1).contains("COMPRESSED*/")
                     ? reader(row, settings)
                     : null))

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.cli.cdc.plugin.CaptureKeys;
 import io.millrace.cli.command.CommandFailure;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,6 +126,28 @@ public final class Postgres implements Database {
   }
 
   @Override
+  public Optional<String> divergence(JsonNode offset) {
+    if (offset.has(CaptureKeys.SERVER)
+        && !offset
+            .path(CaptureKeys.SERVER)
+            .asText()
+            .equals(sql.row(CaptureKeys.POSTGRES_SERVER_QUERY).text(0))) {
+      return Optional.of("the connector's offset belongs to another server");
+    }
+    return offset.path("lsn").asLong()
+            > sql.row("SELECT pg_current_wal_insert_lsn() - '0/0'").number(0)
+        ? Optional.of("the database was restored to an earlier state")
+        : Optional.empty();
+  }
+
+  @Override
+  public Duration uptime() {
+    return Duration.ofSeconds(
+        sql.row("SELECT ceil(extract(epoch FROM now() - pg_postmaster_start_time()))::bigint")
+            .number(0));
+  }
+
+  @Override
   public String position(JsonNode offset) {
     return offset.path("lsn").asText();
   }
@@ -171,8 +194,7 @@ public final class Postgres implements Database {
         sql.rows(
             """
             SELECT active, wal_status, pg_current_wal_lsn() - confirmed_flush_lsn,
-              pg_current_wal_lsn() - restart_lsn, (extract(epoch FROM now()) * 1000)::bigint,
-              pg_current_wal_insert_lsn() - '0/0'
+              pg_current_wal_lsn() - restart_lsn, (extract(epoch FROM now()) * 1000)::bigint
             FROM pg_replication_slots WHERE slot_name = ?
             """,
             slot(config));
@@ -189,8 +211,9 @@ public final class Postgres implements Database {
     if (slot.text(1).equals("lost")) {
       return Lag.unknown("the slot has lost required WAL" + repair(config));
     }
-    if (offset.path("lsn").asLong() > slot.number(5)) {
-      return Lag.unknown("the database was restored to an earlier state" + repair(config));
+    Optional<String> divergence = divergence(offset);
+    if (divergence.isPresent()) {
+      return Lag.unknown(divergence.get() + repair(config));
     }
     return new Lag(
         offset.has("ts_usec")
@@ -209,6 +232,13 @@ public final class Postgres implements Database {
     String publication = config.get("publication.name");
     if (publication == null) {
       return null;
+    }
+    if (!sql.rows(
+            "SELECT 1 FROM pg_publication WHERE pubname = ? AND NOT (pubinsert AND pubupdate AND pubdelete)",
+            publication)
+        .isEmpty()) {
+      return "%1$s omits some types of changes: run ALTER PUBLICATION %1$s SET (publish = 'insert, update, delete, truncate'), then cdc snapshot"
+          .formatted(publication);
     }
     List<String> published = published(publication);
     List<String> missing =

@@ -9,7 +9,13 @@ import java.util.stream.Stream;
 /// @param oid of `table`
 record PostgresOmissions(Sql sql, Capture capture, Table table, String oid) {
   List<Finding> find() {
-    return Stream.of(childTables(), tableKinds(), columns(), toastedValues(), publicationFilters())
+    return Stream.of(
+            childTables(),
+            tableKinds(),
+            columns(),
+            shadowedTypes(),
+            toastedValues(),
+            publicationFilters())
         .flatMap(findings -> findings)
         .toList();
   }
@@ -46,22 +52,16 @@ record PostgresOmissions(Sql sql, Capture capture, Table table, String oid) {
   }
 
   private Stream<Finding> columns() {
-    List<String> generated =
-        names(
-                "SELECT attname FROM pg_attribute WHERE attrelid = ?::oid AND attgenerated <> '' AND NOT attisdropped",
-                oid)
-            .toList();
     List<Column> columns = PostgresTypes.columns(sql, table, capture.settings());
     List<Finding> findings =
         new ArrayList<>(
             capture.checkTypes(
-                table,
-                columns.stream().filter(column -> !generated.contains(column.name())).toList()));
+                table, columns.stream().filter(column -> !column.derived()).toList()));
     for (Column column : columns) {
       if (!capture.settings().includes(table, column)) {
         continue;
       }
-      if (generated.contains(column.name())) {
+      if (column.derived()) {
         findings.add(
             Finding.warning(
                 "generated_column",
@@ -79,6 +79,27 @@ record PostgresOmissions(Sql sql, Capture capture, Table table, String oid) {
       }
     }
     return findings.stream();
+  }
+
+  /// Each table or view defines a type of its name, and Debezium prefers the types in a table's
+  /// schema.
+  private Stream<Finding> shadowedTypes() {
+    return names(
+            """
+            SELECT DISTINCT format('%s.%I', other.typnamespace::regnamespace, other.typname)
+            FROM pg_attribute JOIN pg_type t ON t.oid = atttypid JOIN pg_class c ON c.oid = attrelid
+              JOIN pg_type other ON other.typname = ltrim(t.typname, '_')::name AND other.typnamespace = relnamespace
+            WHERE attrelid = ?::oid AND attnum > 0 AND other.typtype = 'c' AND t.typtype <> 'c'
+            """,
+            oid)
+        .map(name ->
+            Finding.warning(
+                "column_type",
+                name
+                    + " has the name of a column type of "
+                    + table
+                    + ", whose values may therefore be wrong or missing",
+                "-- Rename " + name + ", then run millrace cdc snapshot."));
   }
 
   /// PostgreSQL does not enforce the declared dimensions, so this samples the rows.

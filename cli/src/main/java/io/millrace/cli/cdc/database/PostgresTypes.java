@@ -41,7 +41,7 @@ final class PostgresTypes {
         attnum = ANY (SELECT unnest(indkey[:indnkeyatts - 1]) FROM pg_index WHERE indrelid = attrelid AND (indisprimary OR indisreplident)),
         atthasdef OR atthasmissing OR attnotnull,
         CASE WHEN e.typtype = 'e' THEN 'enum' WHEN e.typnamespace = 'pg_catalog'::regnamespace OR e.typname = 'citext' THEN e.typname END,
-        e.oid <> b.oid, greatest(atttypmod, t.typtypmod), attgenerated <> '' OR attndims > 1
+        e.oid <> b.oid, greatest(atttypmod, t.typtypmod), attgenerated <> '', attndims > 1
       FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
         JOIN pg_type t ON t.oid = atttypid
         JOIN pg_type b ON b.oid = coalesce(nullif(t.typbasetype, 0), t.oid)
@@ -60,7 +60,12 @@ final class PostgresTypes {
                   ? array(row.text(4), column, settings)
                   : scalar(row.text(4), row.number(6), column, settings);
           return new Column(
-              row.text(0), row.text(1), row.flag(2), row.flag(3), row.flag(7) ? null : reader);
+              row.text(0),
+              row.text(1),
+              row.flag(2),
+              row.flag(3),
+              row.flag(7),
+              row.flag(7) || row.flag(8) ? null : reader);
         })
         .toList();
   }

@@ -3,6 +3,7 @@ package io.millrace.cli.cdc.database;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -20,6 +21,7 @@ import java.util.Properties;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,10 @@ final class Sql implements AutoCloseable {
     String limit = String.valueOf(postgres ? timeout.toSeconds() : timeout.toMillis());
     properties.put("connectTimeout", limit);
     properties.put("socketTimeout", limit);
+    if (postgres) {
+      properties.put(
+          "sslResponseTimeout", String.valueOf(Math.min(Integer.MAX_VALUE, timeout.toMillis())));
+    }
     String address =
         "jdbc:"
             + url.engine().id()
@@ -70,6 +76,12 @@ final class Sql implements AutoCloseable {
     try {
       this.connection = driver(drivers, address).connect(address, properties);
     } catch (SQLException | IllegalArgumentException e) {
+      if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+          .anyMatch(SocketTimeoutException.class::isInstance)) {
+        throw CommandFailure.failed(
+            "cannot connect to " + url + ": timed out",
+            "check the host, the port and the firewall; --timeout waits longer");
+      }
       throw CommandFailure.failed(
           "cannot connect to " + url + ": " + e.getMessage(),
           "check the URL, and the password in --password-file or $"

@@ -26,6 +26,16 @@ public final class CaptureKeys {
   /// Debezium's offset field with the tables that an incremental snapshot has yet to finish.
   public static final String PENDING_TABLES = "incremental_snapshot_collections";
 
+  /// The offset field that identifies the database server.
+  public static final String SERVER = "millrace.server";
+
+  /// Returns the value of [#SERVER].
+  public static final String POSTGRES_SERVER_QUERY =
+      """
+      SELECT 'system ' || system_identifier || ', timeline ' || ltrim(left(pg_walfile_name(pg_current_wal_lsn()), 8), '0')
+      FROM pg_control_system()
+      """;
+
   /// A resource of the jar: the directory with the worker's connection properties.
   public static final String CONNECTION_RESOURCE = "millrace-connection-directory";
 

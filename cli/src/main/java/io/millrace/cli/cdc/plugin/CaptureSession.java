@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class CaptureSession implements AutoCloseable {
   private static final long PROBE_INTERVAL_MS = 5_000;
   private static final long COMMIT_INTERVAL_MS = 1_000;
+  private static final int MAX_POLLS_BETWEEN_TABLES = 10;
+
+  /// Java's serialization of null, in hexadecimal.
+  private static final String NO_KEY = "aced000570";
 
   private final Map<String, String> config;
   private final SourceLog log;
@@ -32,6 +36,7 @@ final class CaptureSession implements AutoCloseable {
   private Map<String, ?> lastOffset = Map.of();
   private @Nullable String problem;
   private boolean started;
+  private int pollsBetweenTables;
 
   private CaptureSession(Map<String, String> config) throws SQLException {
     String task = config.getOrDefault(CaptureConnector.DELEGATE_TASK, "");
@@ -101,6 +106,7 @@ final class CaptureSession implements AutoCloseable {
       silence.update();
       if (!polled.isEmpty()) {
         silence.reset(inSnapshot ? Long.MAX_VALUE : heartbeats.maxSilenceMs());
+        requireSnapshotProgress();
       } else if (silence.isExpired() && !lastOffset.containsKey(CaptureKeys.PENDING_TABLES)) {
         throw new RetriableException("the database sends no heartbeats");
       }
@@ -111,6 +117,17 @@ final class CaptureSession implements AutoCloseable {
       return records;
     } catch (SQLException | RuntimeException e) {
       throw classify(e);
+    }
+  }
+
+  /// After some errors, Debezium skips a table, and starts the next one only when it is restarted.
+  private void requireSnapshotProgress() {
+    boolean betweenTables =
+        lastOffset.containsKey(CaptureKeys.PENDING_TABLES)
+            && NO_KEY.equals(lastOffset.get("incremental_snapshot_maximum_key"));
+    pollsBetweenTables = betweenTables ? pollsBetweenTables + 1 : 0;
+    if (pollsBetweenTables > MAX_POLLS_BETWEEN_TABLES) {
+      throw new RetriableException("the incremental snapshot has stopped after an error");
     }
   }
 

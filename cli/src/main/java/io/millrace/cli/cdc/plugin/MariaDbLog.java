@@ -58,10 +58,10 @@ final class MariaDbLog extends SourceLog {
     if (offset.isEmpty()) {
       return Optional.empty();
     }
-    if (!server.equals(offset.getOrDefault(SERVER, server))) {
+    if (!server.equals(offset.getOrDefault(CaptureKeys.SERVER, server))) {
       return Optional.of(
           "the database was replaced or promoted (its server_id was "
-              + offset.get(SERVER)
+              + offset.get(CaptureKeys.SERVER)
               + "; it is "
               + server
               + ")");
@@ -87,7 +87,7 @@ final class MariaDbLog extends SourceLog {
 
   @Override
   void annotate(Map<String, Object> offset, boolean heartbeat) {
-    offset.put(SERVER, server);
+    offset.put(CaptureKeys.SERVER, server);
     offset.put(START_TIME, startSeconds);
     if (!heartbeat) {
       lastChange = offset;

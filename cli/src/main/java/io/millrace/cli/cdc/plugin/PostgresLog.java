@@ -61,20 +61,14 @@ final class PostgresLog extends SourceLog {
     if (holds("pg_is_in_recovery()")) {
       throw new RetriableException("the database is a standby");
     }
-    server =
-        column(
-                """
-                SELECT 'system ' || system_identifier || ', timeline ' || ltrim(left(pg_walfile_name(pg_current_wal_lsn()), 8), '0')
-                FROM pg_control_system()
-                """)
-            .getFirst();
+    server = column(CaptureKeys.POSTGRES_SERVER_QUERY).getFirst();
     if (offset.isEmpty()) {
       return Optional.empty();
     }
-    if (!server.equals(offset.getOrDefault(SERVER, server))) {
+    if (!server.equals(offset.getOrDefault(CaptureKeys.SERVER, server))) {
       return Optional.of(
           "the database was replaced or promoted (it was "
-              + offset.get(SERVER)
+              + offset.get(CaptureKeys.SERVER)
               + "; it is "
               + server
               + ")");
@@ -144,13 +138,18 @@ final class PostgresLog extends SourceLog {
   void annotate(Map<String, Object> offset, boolean heartbeat) {
     commitLsn = Math.max(commitLsn, number(offset, "lsn_commit"));
     commitMicros = Math.max(commitMicros, number(offset, "ts_usec"));
-    offset.put(SERVER, server);
+    offset.put(CaptureKeys.SERVER, server);
     offset.put(COMMIT_LSN, commitLsn);
     offset.put(COMMIT_TIME, commitMicros);
   }
 
   @Override
   Optional<String> probe() throws SQLException {
+    if (holds(
+        "EXISTS (SELECT FROM pg_publication WHERE pubname = ? AND NOT (pubinsert AND pubupdate AND pubdelete))",
+        publication)) {
+      return Optional.of("its publication omits some types of changes");
+    }
     List<String> published =
         column(
             "SELECT schemaname || '.' || tablename FROM pg_publication_tables WHERE pubname = ?",

@@ -15,9 +15,6 @@ import org.apache.kafka.common.utils.Utils;
 
 /// A database's change log, inspected through a separate connection.
 abstract sealed class SourceLog implements AutoCloseable permits PostgresLog, MariaDbLog {
-  /// The offset field that identifies the server.
-  static final String SERVER = "millrace.server";
-
   static final int TIMEOUT_SECONDS = 30;
 
   private final Connection connection;

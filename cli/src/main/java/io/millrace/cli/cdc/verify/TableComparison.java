@@ -8,9 +8,12 @@ import io.millrace.cli.cdc.database.Table;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Deadline;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -83,21 +86,36 @@ public final class TableComparison {
   }
 
   /// Publishes a delete for each key that only the topic has, and returns their number.
-  public long deleteExtraKeys() throws IOException, InterruptedException {
+  ///
+  /// @return empty if rows are missing too. Nothing is deleted then, because an extra key may be
+  ///   that of such a row, in a form that this comparison does not expect
+  public OptionalLong deleteExtraKeys() throws IOException, InterruptedException {
+    Set<Difference.Kind> found = EnumSet.noneOf(Difference.Kind.class);
     try (var deletes = new DeleteWriter(sources, table, () -> ends)) {
       compare(
           _ -> true,
-          difference -> {
-            if (difference.kind() == Difference.Kind.EXTRA) {
-              deletes.add(difference);
-            }
-          });
-      return deletes.finish();
+          List.of(
+              difference -> found.add(difference.kind()),
+              difference -> {
+                if (difference.kind() == Difference.Kind.EXTRA
+                    && !found.contains(Difference.Kind.MISSING)) {
+                  deletes.add(difference);
+                }
+              }));
+      return found.contains(Difference.Kind.MISSING)
+          ? OptionalLong.empty()
+          : OptionalLong.of(deletes.finish());
     }
   }
 
   /// Requires [#canReadKeys].
   public void compare(Predicate<Column> ignored, Consumer<Difference> differences)
+      throws IOException, InterruptedException {
+    compare(ignored, List.of(differences));
+  }
+
+  /// @param passes each gets all differences before the next one starts
+  private void compare(Predicate<Column> ignored, List<Consumer<Difference>> passes)
       throws IOException, InterruptedException {
     var format =
         new RowFormat(
@@ -114,14 +132,16 @@ public final class TableComparison {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       try (var versions = new VersionFiles(MAX_HEAP_BYTES)) {
         if (collect(format, versions)) {
-          begin("%d versions compared");
-          versions.group(
-              version -> {
-                advance();
-                return version.offset() >= truncatedAt.getOrDefault(version.partition(), -1L);
-              },
-              format::newHistory,
-              history -> history.difference().ifPresent(differences));
+          for (Consumer<Difference> pass : passes) {
+            begin("%d versions compared");
+            versions.group(
+                version -> {
+                  advance();
+                  return version.offset() >= truncatedAt.getOrDefault(version.partition(), -1L);
+                },
+                format::newHistory,
+                history -> history.difference().ifPresent(pass));
+          }
           return;
         }
       }

@@ -13,6 +13,15 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class TopicOffsets {
   private TopicOffsets() {}
 
+  public static boolean hasRecordBefore(Admin admin, String topic, long timestampMs) {
+    // Both offsets are -1 in an empty partition, which may get its first record in between.
+    Map<TopicPartition, Long> first = of(admin, topic, OffsetSpec.forTimestamp(0));
+    Map<TopicPartition, Long> later = of(admin, topic, OffsetSpec.forTimestamp(timestampMs));
+    return first.entrySet().stream()
+        .anyMatch(
+            each -> each.getValue() >= 0 && !each.getValue().equals(later.get(each.getKey())));
+  }
+
   /// Empty if there is no such topic.
   public static Map<TopicPartition, Long> of(Admin admin, String topic, OffsetSpec spec) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
