@@ -30,6 +30,7 @@ class StaleReplicaTest {
   @ValueSource(
       strings = {
         "theSnapshotEndsBeforeTheLogStart",
+        "anUncleanElectionOfAnEmptyReplicaKeepsTheRecords",
         "anOperatorEndsTheWaitAndTheFollowerSavesItsRecords",
         "aReplicaThatWasInSyncAgainLeadsAtOnce"
       })

@@ -20,7 +20,7 @@ public final class IdentityException extends RuntimeException {
             + quorum
             + ": the cluster was formed again under the same cluster id. No data was changed."
             + " To keep this node's cluster, stop the nodes of the new one, move their"
-            + " directories away, and start them with --no-initial-controllers."
+            + " directories away, and start them with --no-initial-controllers and --cluster-id."
             + " To join the new cluster, start"
             + " this node on empty directories. See \"Restore the metadata\" in docs/operate.md.");
   }

@@ -81,6 +81,10 @@ public final class LogComparison {
         && previous != LeaderState.UNKNOWN
         && !Replicas.contains(previous.lastKnownElr(), next.leader())) {
       replica.uncleanEpoch = next.leaderEpoch();
+      if (next.leader() == replica.brokerId && replica.log.logEndOffset() == 0) {
+        // The controller may have chosen a new disk although a running replica has the records.
+        confirmed = false;
+      }
     }
     if (confirmed) {
       return;
@@ -146,10 +150,15 @@ public final class LogComparison {
 
   /// A damaged log end has its own repair from the followers. A mirror is restored from its source.
   private boolean isExempt() {
-    return replica.log.freshness() == Freshness.CURRENT
-        || replica.uncleanEpoch == waitingEpoch
-        || replica.isMirror()
-        || replica.log.knownEnd() < replica.log.logEndOffset();
+    boolean trusted =
+        isElectedUncleanly()
+            ? replica.log.logEndOffset() > 0
+            : replica.log.freshness() == Freshness.CURRENT;
+    return trusted || replica.isMirror() || replica.log.knownEnd() < replica.log.logEndOffset();
+  }
+
+  private boolean isElectedUncleanly() {
+    return replica.uncleanEpoch == waitingEpoch;
   }
 
   private boolean hasEnoughReports() {
@@ -157,6 +166,7 @@ public final class LogComparison {
     boolean stale = replica.log.freshness() == Freshness.STALE;
     boolean doubtful =
         !replica.uncleanElection
+            && !isElectedUncleanly()
             && absent.stream().anyMatch(broker -> stale || elected.isEligible(broker))
             && reported.keySet().stream().noneMatch(replica.state::isEligible);
     long waited = replica.host.nanos() - sinceNanos;

@@ -6,11 +6,14 @@ import static io.millrace.simulation.scene.Stage.SECOND;
 import static io.millrace.simulation.scene.Stage.check;
 
 import io.millrace.runtime.virtual.DiskSnapshot;
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.DiskChange;
+import io.millrace.simulation.cluster.SimulatedNode;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
 
@@ -102,5 +105,31 @@ public final class RestoreScenes {
     pair.end(pair.first, how);
     pair.first.beforeNextStart(disk -> disk.restore(snapshot, Path.of(path)));
     pair.start(pair.first);
+  }
+
+  /// The last leader and the preferred replica lose their logs, and the third is out of sync.
+  public static void anUncleanElectionOfAnEmptyReplicaKeepsTheRecords() {
+    for (boolean restarts : List.of(false, true)) {
+      var pair = new ReplicaPair(1);
+      SimulatedNode third = pair.site.cluster.addBroker();
+      pair.start(third);
+      pair.site.send(
+          AdminRequests.reassign(
+              ReplicaPair.ID.topic(), 0, List.of(pair.first.id(), pair.second.id(), third.id())));
+      pair.run(3);
+      pair.write(100);
+      List<SimulatedNode> brokers = List.of(third, pair.first, pair.second);
+      brokers.forEach(node -> pair.end(node, "kill"));
+      pair.first.machine().disk().lose();
+      pair.second.machine().disk().lose();
+      brokers.forEach(pair::start);
+      if (restarts) {
+        pair.end(pair.first, "stop");
+        pair.start(pair.first);
+      }
+      pair.run(3);
+      pair.site.send(AdminRequests.elect(ElectionType.UNCLEAN, ReplicaPair.ID.topic(), 0));
+      pair.expect(pair.written);
+    }
   }
 }
