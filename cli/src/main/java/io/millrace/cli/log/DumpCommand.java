@@ -77,7 +77,7 @@ final class DumpCommand implements Callable<Integer> {
     if (damaged > 0) {
       throw CommandFailure.failed(
           damaged + (damaged == 1 ? " file is" : " files are") + " damaged",
-          "a torn tail is cut and an index rebuilt at the next start; see docs/operate.md");
+          "a torn tail is cut and an index rebuilt at the next start; see docs/recovery.md");
     }
     return ExitCode.OK;
   }

@@ -210,7 +210,7 @@ final class PeerVerifier implements RaftQueue.Gate {
       warn(
           "This node withholds its vote: "
               + objection
-              + ". See \"Restore the metadata\" in docs/operate.md");
+              + ". See \"Restore the metadata\" in docs/recovery.md");
     }
     return objection == null;
   }

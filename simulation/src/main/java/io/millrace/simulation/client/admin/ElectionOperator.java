@@ -17,7 +17,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.server.common.TopicIdPartition;
 
-/// Asks for an unclean election where the last known leader has lost its disk, as docs/operate.md
+/// Asks for an unclean election where the last known leader has lost its disk, as docs/recovery.md
 /// tells operators to.
 ///
 /// No replica is known to be whole then, so the controller elects none by itself. What the election
