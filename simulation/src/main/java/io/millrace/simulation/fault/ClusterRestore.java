@@ -26,12 +26,12 @@ import org.apache.kafka.common.IsolationLevel;
 /// Running clients cannot continue with older epochs, so this fault has its own topic and clients.
 /// New producers start before and after the restore. Every acknowledged record must be readable at
 /// the end, unless the restore destroyed all its [Copies].
-final class ClusterRestore extends Incident {
+sealed class ClusterRestore extends Incident permits OutdatedMetadata {
   private static final int PARTITIONS = 2;
-  private static final int PRODUCERS = 3;
+  static final int PRODUCERS = 3;
 
   private final Map<SimulatedNode, DiskSnapshot> backups = new LinkedHashMap<>();
-  private final String topic;
+  final String topic;
   private final Ledger ledger;
   private boolean exclusive;
 
@@ -56,9 +56,13 @@ final class ClusterRestore extends Incident {
         });
   }
 
-  private void backUp() {
+  final void takeBackups() {
     log("all nodes are backed up");
     cluster.nodes().forEach(node -> backups.put(node, node.machine().disk().snapshot()));
+  }
+
+  private void backUp() {
+    takeBackups();
     // A restart takes leader epochs and producer ids that the backup does not know.
     for (SimulatedNode node : cluster.nodes()) {
       if (random.nextBoolean()) {
@@ -76,6 +80,11 @@ final class ClusterRestore extends Incident {
   }
 
   private void restore() {
+    restoreBackups();
+    await("recovery", cluster::isWhole, this::produceAgain);
+  }
+
+  final void restoreBackups() {
     clientMachine().kill();
     Path path = fault.kind() == FaultKind.RESTORE_CLUSTER ? ROOT : METADATA_LOG;
     Copies before = Copies.on(cluster.nodes(), ROOT);
@@ -88,10 +97,9 @@ final class ClusterRestore extends Incident {
     Copies destroyed = before.minus(Copies.on(cluster.nodes(), ROOT));
     log(path + " of all nodes is restored, which destroys " + destroyed);
     ledger.excuse((partition, offset) -> destroyed.covers(partition, offset, offset + 1));
-    await("recovery", cluster::isWhole, this::produceAgain);
   }
 
-  private void produceAgain() {
+  final void produceAgain() {
     exclusive = false;
     List<ProducerClient> producers = startProducers("after", PRODUCERS);
     after(
@@ -130,7 +138,7 @@ final class ClusterRestore extends Incident {
     });
   }
 
-  private List<ProducerClient> startProducers(String phase, int count) {
+  final List<ProducerClient> startProducers(String phase, int count) {
     List<ProducerClient> producers =
         IntStream.range(0, count)
             .mapToObj(i ->

@@ -185,7 +185,8 @@ public final class FaultInjector {
     }
     switch (fault.kind()) {
       case RESTORE_DIRECTORY, RESTORE_NODE -> begin(new NodeRestore(context, fault));
-      case RESTORE_METADATA, RESTORE_CLUSTER -> begin(new ClusterRestore(context, fault));
+      case RESTORE_METADATA -> begin(OutdatedMetadata.of(context, fault));
+      case RESTORE_CLUSTER -> begin(new ClusterRestore(context, fault));
       case MISSING_FILE, SHORT_FILE -> begin(new FileLoss(context, fault));
       case CLONE -> begin(new NodeClone(context, fault));
       case EMPTY_VOTERS, EMPTY_CLUSTER -> begin(new EmptyVoters(context, fault));

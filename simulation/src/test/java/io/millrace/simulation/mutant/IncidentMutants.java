@@ -8,6 +8,7 @@ import java.util.Set;
 /// Bugs of a node that trusts its own files, clock or earlier role. Random faults find each.
 final class IncidentMutants {
   private static final String WITH = "seconds=10 workloads=idempotent,reader faults=";
+  private static final String RESTORE = "nodes=3 seconds=10 workloads=none faults=restore-metadata";
 
   private IncidentMutants() {}
 
@@ -23,6 +24,36 @@ final class IncidentMutants {
                 "nodes=1 seconds=10 workloads=none faults=restore-metadata",
                 in("metadata.broker.RestoreCheck", "raise").takes("nextEra", 0L))
             .caught(1, Mutant.LOST),
+        Mutant.of(
+                "a restore applies an old retention",
+                RESTORE,
+                in("replication.state.TopicSettings", "withCleanupPaused").assumes(1, 0))
+            .caught(2, Mutant.LOST),
+        Mutant.of(
+                "a restore elects from an old ISR",
+                RESTORE,
+                in("log.directory.DirectoryLoad", "open").takes("isRestored", false))
+            .caught(3, Mutant.LOST),
+        Mutant.of(
+                "a restore creates an empty log for a moved partition",
+                RESTORE,
+                in("replication.MissingReplicas", "onLoaded").assumes(2, 0))
+            .caught(4, Mutant.LOST),
+        Mutant.of(
+                "a restore does not report the log of a newer topic",
+                RESTORE,
+                in("log.directory.UnlistedLogs", "mark").isEmpty())
+            .caught(5, Mutant.LOST),
+        Mutant.of(
+                "a restore opens a tiered log as a local one",
+                RESTORE,
+                in("log.directory.DirectoryLoad", "hasLostTiering").returns(false))
+            .caught(6, Mutant.LOST),
+        Mutant.of(
+                "a restore deletes the remote segments of a newer topic",
+                RESTORE,
+                in("tiering.catalog.PartitionSegments", "isDeletedIn").takes("count", 0))
+            .caught(7, Set.of("OutdatedMetadata")),
         Mutant.of(
                 "trusts a quorum of empty voters",
                 WITH + "empty-voters",

@@ -73,10 +73,15 @@ public final class AdminRequests {
   }
 
   static IncrementalAlterConfigsRequestData set(String name, Map<String, String> settings) {
+    return set(new ConfigResource(ConfigResource.Type.TOPIC, name), settings);
+  }
+
+  public static IncrementalAlterConfigsRequestData set(
+      ConfigResource target, Map<String, String> settings) {
     IncrementalAlterConfigsRequestData.AlterConfigsResource resource =
         new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(TOPIC)
-            .setResourceName(name);
+            .setResourceType(target.type().id())
+            .setResourceName(target.name());
     new TreeMap<>(settings)
         .forEach((key, value) ->
             resource
