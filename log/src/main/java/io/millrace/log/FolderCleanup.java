@@ -76,6 +76,13 @@ final class FolderCleanup {
     return left;
   }
 
+  boolean foundDeletedSegmentBelow(long offset) {
+    return deleted.stream()
+        .map(file -> String.valueOf(file.getFileName()))
+        .anyMatch(name ->
+            name.endsWith(LogFiles.LOG + LogFiles.DELETED) && LogFiles.offsetOf(name) < offset);
+  }
+
   /// Whether the log relied on a journal that is damaged or gone.
   boolean lacksJournal() {
     return unreplayed;

@@ -83,6 +83,7 @@ final class LogRecovery {
     readTopicId(names.contains(LogFiles.PARTITION_METADATA));
     readEpochs(names.contains(LogFiles.LEADER_EPOCHS));
     openSegments(names);
+    log.head.load(names, stored.logStartOffset(), cleanup);
     if (log.segments.isEmpty()) {
       addSegment(Math.max(0, stored.logStartOffset()));
       trustedBelow = log.nextOffset;
@@ -156,11 +157,7 @@ final class LogRecovery {
       }
     } else {
       log.logStartOffset = Math.max(stored.logStartOffset(), first);
-      if (stored.lastStop() == LastStop.UNKNOWN
-          && stored.recoveryPoint() >= 0
-          && first > Math.max(stored.logStartOffset(), stored.recoveryPoint())) {
-        log.unrecordedStart = first;
-      }
+      log.head.onStartFound();
     }
   }
 

@@ -47,6 +47,7 @@ final class LogState {
   final ProducerTable producers = new ProducerTable();
   final SnapshotFiles snapshots;
   final SegmentInventory inventory = new SegmentInventory(this);
+  final LogHead head = new LogHead(this);
   final LogPace pace = new LogPace();
 
   /// Corrupt ranges that a start has found and that were not repaired since: nobody knows which
@@ -61,9 +62,6 @@ final class LogState {
 
   /// What the marker files in the folder say.
   Freshness markedFreshness = Freshness.CURRENT;
-
-  /// See [PartitionLog#mayLackHead]; -1 for none.
-  long unrecordedStart = -1;
 
   long logStartOffset;
   long nextOffset;

@@ -138,6 +138,7 @@ final class LogTruncation {
     syncNewFolder();
     log.nextOffset = offset;
     log.logStartOffset = offset;
+    log.head.confirm();
     log.recoveryPoint = offset;
     log.indexedPoint = offset;
     log.dropDamage();

@@ -217,10 +217,8 @@ public final class PartitionLog {
     return log.integrity;
   }
 
-  /// Whether the first segment begins above all checkpoints after a power failure. The manifest
-  /// then cannot show whether retention has removed the earlier ones.
-  public boolean mayLackHead() {
-    return log.unrecordedStart == log.logStartOffset;
+  public LogHead head() {
+    return log.head;
   }
 
   public Freshness freshness() {
@@ -398,6 +396,7 @@ public final class PartitionLog {
   public boolean incrementLogStartOffset(long offset) {
     Invariant.check(
         offset <= log.nextOffset, "log start %s behind log end %s", offset, log.nextOffset);
+    log.head.onDeletedBelow(offset);
     if (offset <= log.logStartOffset) {
       return false;
     }
@@ -429,7 +428,7 @@ public final class PartitionLog {
     }
     if (log.config.tier().enabled()) {
       count = retention.copiedAmong(count, tierable().compactedPrefix());
-    } else {
+    } else if (count > 0 || !log.head.isStartInferred()) {
       incrementLogStartOffset(log.segments.get(count).baseOffset());
     }
     if (count == 0) {

@@ -106,6 +106,16 @@ public final class SegmentInventory {
     }
   }
 
+  /// The first base offset in the manifest; -1 without one.
+  long listedStart() {
+    return listed.isEmpty() ? -1 : listed.getFirst().baseOffset();
+  }
+
+  /// Adds a placeholder before the first segment. [#update] follows it.
+  void addLostHead(long baseOffset, long endOffset) throws IOException {
+    markIncomplete(new Entry(baseOffset, endOffset, UNKNOWN_SIZE, Integer.MAX_VALUE, true));
+  }
+
   boolean hasLostLastSegment() {
     return lostEnd >= 0;
   }
@@ -149,6 +159,7 @@ public final class SegmentInventory {
 
   /// Checks the files of the active segment and of a few others, in rotation.
   public void audit() throws IOException {
+    log.head.removeObsoleteMarker();
     verify(log.segments.active());
     int closed = log.segments.count() - 1;
     for (int i = 0; i < Math.min(closed, SEGMENTS_PER_AUDIT); i++) {
@@ -291,7 +302,7 @@ public final class SegmentInventory {
   }
 
   /// Only the logs of topics can be repaired from other brokers.
-  private boolean isReplica() {
+  boolean isReplica() {
     return !log.topicId.equals(Uuid.ZERO_UUID) && !log.topicId.equals(Uuid.METADATA_TOPIC_ID);
   }
 }

@@ -1,9 +1,12 @@
 package io.millrace.log;
 
 import io.millrace.log.Compactable.Workshop;
+import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentView;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -21,6 +24,11 @@ public final class SegmentReindex {
   private final Path batches;
   private final IndexRepair indexes;
   private final ProducerRepair producers;
+  private final LeaderEpochs epochs = new LeaderEpochs();
+
+  /// The segment, if the log's leader epochs do not reach back to it.
+  private final @Nullable SegmentView withoutEpochs;
+
   private boolean built;
 
   private SegmentReindex(
@@ -30,6 +38,10 @@ public final class SegmentReindex {
     this.batches = segment.path(LogFiles.LOG);
     this.indexes = indexes;
     this.producers = producers;
+    this.withoutEpochs =
+        segment == log.segments.first() && log.epochs.epochForOffset(log.logStartOffset) < 0
+            ? new SegmentView(log.disk, segment, log.segments.endOffset(0, log.nextOffset))
+            : null;
   }
 
   /// Null while batches are unreadable between the preceding producer snapshot and the segment's
@@ -61,6 +73,9 @@ public final class SegmentReindex {
     DiskFile file;
     try {
       producers.build();
+      if (withoutEpochs != null) {
+        withoutEpochs.walk(baseOffset, this::noteEpoch);
+      }
       file = log.disk.openForRead(batches);
     } catch (NoSuchFileException _) {
       // Retention has deleted a segment in the meantime.
@@ -79,11 +94,19 @@ public final class SegmentReindex {
     }
   }
 
+  private void noteEpoch(BatchScanner batch) {
+    if (batch.leaderEpoch() > epochs.latestEpoch()) {
+      epochs.assign(batch.leaderEpoch(), batch.baseOffset());
+    }
+  }
+
   /// @return false if the log has changed, and the segment is still incomplete
   public boolean finish() throws IOException {
     if (!built || !indexes.finish()) {
       return false;
     }
+    epochs.forEach(log.epochs::insert);
+    log.epochs.truncateFromStart(log.logStartOffset);
     log.inventory.onRestored(baseOffset);
     return true;
   }

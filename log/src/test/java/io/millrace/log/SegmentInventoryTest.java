@@ -184,6 +184,62 @@ class SegmentInventoryTest {
     assertThat(on.readAll(0)).hasSize(13);
   }
 
+  @Test
+  void anInferredStartStaysUnconfirmedUntilRecordsAreDeleted() throws IOException {
+    on.log().close();
+    Files.delete(on.dir.resolve(SegmentManifest.NAME));
+    delete(0, LogFiles.LOG);
+    LogOpenState stored = new LogOpenState(0, 12, LastStop.CLEAN, Uuid.ZERO_UUID);
+    on.open(stored).close();
+
+    PartitionLog log = on.open(stored);
+    log.applyRetention(StagedWorld.START_MS, 12);
+    assertThat(log.logStartOffset()).isEqualTo(4);
+    assertThat(log.head().confirmedStart()).isZero();
+
+    log.incrementLogStartOffset(4);
+    assertThat(log.head().confirmedStart()).isEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"manifest", "renamed files", "leader epochs"})
+  void retentionIsRecognizedWithoutACheckpoint(String evidence) throws IOException {
+    on.log().incrementLogStartOffset(4);
+    List<Path> renamed = on.log().applyRetention(StagedWorld.START_MS, 12).files();
+    on.log().close();
+    if (!evidence.equals("manifest")) {
+      Files.delete(on.dir.resolve(SegmentManifest.NAME));
+    }
+    if (!evidence.equals("leader epochs")) {
+      Files.delete(on.dir.resolve(LogFiles.LEADER_EPOCHS));
+    }
+    if (!evidence.equals("renamed files")) {
+      for (Path file : renamed) {
+        Files.delete(file);
+      }
+    }
+
+    PartitionLog log = on.open(new LogOpenState(0, 12, LastStop.KILLED, Uuid.ZERO_UUID));
+
+    assertThat(log.head().confirmedStart()).isEqualTo(4);
+  }
+
+  @Test
+  void aLostHeadStaysIncompleteIfACrashLosesItsManifestEntry() throws IOException {
+    on.log().close();
+    Files.delete(on.dir.resolve(SegmentManifest.NAME));
+    delete(0, LogFiles.LOG);
+    LogOpenState stored = new LogOpenState(0, 0, LastStop.UNKNOWN, Uuid.ZERO_UUID);
+    on.open(stored).head().extendTo(0);
+    on.log().abandon();
+    Files.delete(on.dir.resolve(SegmentManifest.NAME));
+
+    PartitionLog log = on.open(stored);
+
+    assertThat(log.inventory().isIncomplete(0)).isTrue();
+    assertThat(log.logEndOffset()).isEqualTo(12);
+  }
+
   private void reindex() throws IOException {
     SegmentReindex reindex = Objects.requireNonNull(on.log().inventory().beginReindex());
     reindex.build();

@@ -22,9 +22,18 @@ class IncidentTest {
     check(4, kind, "workloads=idempotent,reader");
   }
 
+  @ParameterizedTest
+  @CsvSource({"7, page-cache", "34, page-cache", "24, fsync"})
+  void aMissingFirstSegmentIsCopiedFromAReplica(long seed, String durability) {
+    check(seed, FaultKind.MISSING_FILE, "workloads=idempotent,reader durability=" + durability);
+  }
+
   @Test
-  void aMissingFileIsCopiedFromAReplica() {
-    check(7, FaultKind.MISSING_FILE, "workloads=idempotent,reader");
+  void aTieredLogRegainsAFirstSegmentThatWasNotUploaded() {
+    check(
+        23,
+        FaultKind.MISSING_FILE,
+        "durability=page-cache workloads=idempotent,reader,delete-records,transactions,tiered");
   }
 
   @ParameterizedTest

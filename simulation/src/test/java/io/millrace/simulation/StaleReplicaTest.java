@@ -58,6 +58,18 @@ class StaleReplicaTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "leader, 0, manifest, stop",
+    "leader, 55, manifest, kill",
+    "leader, 0, checkpoints, power",
+    "follower, 55, manifest, stop",
+    "follower, 55, checkpoints, kill"
+  })
+  void anUnlistedHeadIsRegained(String role, String start, String loss, String how) {
+    run(LostFileScenes.class, "anUnlistedHeadIsRegained", role, start, loss, how);
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "anUnlinkedActiveSegmentIsWrittenBack",

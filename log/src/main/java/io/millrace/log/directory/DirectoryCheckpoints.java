@@ -195,8 +195,9 @@ final class DirectoryCheckpoints {
           starts.put(partition, before);
         }
         entry.guarded(log -> {
-          if (log.logStartOffset() > 0) {
-            starts.put(partition, log.logStartOffset());
+          long start = log.head().confirmedStart();
+          if (start > 0) {
+            starts.put(partition, start);
           } else {
             // A truncation can lower the start.
             starts.remove(partition);

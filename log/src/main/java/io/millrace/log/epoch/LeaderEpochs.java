@@ -64,6 +64,11 @@ public final class LeaderEpochs {
     return count == 0 ? -1 : starts[count - 1];
   }
 
+  /// Start of the earliest epoch, -1 when there is none.
+  public long earliestStartOffset() {
+    return count == 0 ? -1 : starts[0];
+  }
+
   /// -1 when there is none.
   public int earliestEpoch() {
     return count == 0 ? -1 : epochs[0];

@@ -35,8 +35,6 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
   /// One check per leader epoch suffices, because the follower then reads without interruption.
   private boolean tombstonesChecked;
 
-  private boolean headChecked;
-
   FollowerReplica(Replica replica) {
     this.replica = replica;
     this.leaderEpoch = replica.state.leaderEpoch();
@@ -58,8 +56,7 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
     long end = replica.log.logEndOffset();
     long acknowledged = replica.acknowledgedEnd();
     into.fetchOffset = Math.min(acknowledged, fetchOffset());
-    // Without a log start offset, the leader does not add this replica to the ISR.
-    into.logStartOffset = mustCheckHead() ? -1 : replica.durableLogStart();
+    into.logStartOffset = replica.durableLogStart();
     into.lastFetchedEpoch =
         acknowledged < end
             ? replica.log.epochs().epochForOffset(into.fetchOffset - 1)
@@ -86,16 +83,9 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
   }
 
   /// Whether the leader of a mirror may have copied its source again without this replica. Leader
-  /// epochs do not show that, because the new copy has the same ones. Also true if the leader has
-  /// the first segments that this replica has lost.
+  /// epochs do not show that, because the new copy has the same ones.
   boolean mustCopyAgain(FetchedPartition fetched, ByteBuffer bytes) {
     PartitionLog log = replica.log;
-    if (mustCheckHead() && fetched.logStartOffset >= 0) {
-      if (fetched.logStartOffset < log.logStartOffset()) {
-        return true;
-      }
-      headChecked = true;
-    }
     if (!(replica.isMirror() || mayHaveMissedHealing()) || fetched.logStartOffset < 0) {
       return false;
     }
@@ -117,11 +107,6 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
       LOG.warn("{}: is copied again, because its newest record cannot be read", replica, e);
       return true;
     }
-  }
-
-  /// An eligible replica must not empty its log.
-  private boolean mustCheckHead() {
-    return !headChecked && replica.log.mayLackHead() && !replica.state.isEligible(replica.brokerId);
   }
 
   /// Whether this replica may have been offline while the topic was a mirror.
@@ -159,8 +144,7 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
   /// Whether the leader lacks committed records, and no unclean election or cluster link is known
   /// to be the reason.
   boolean losesCommittedRecords(CutPoint point) {
-    return (point instanceof CutPoint.Diverged
-            || (point instanceof CutPoint.LeaderEndsBelow && !mustCheckHead()))
+    return (point instanceof CutPoint.Diverged || point instanceof CutPoint.LeaderEndsBelow)
         && point.isAbout(fetchOffset(), fetchEpoch())
         && Math.max(point.target(this), replica.log.localStartOffset()) < replica.highWatermark()
         && !replica.uncleanElection

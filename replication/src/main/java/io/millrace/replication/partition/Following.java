@@ -62,6 +62,7 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
 
   FetchedOutcome onFetched(
       int leaderEpoch, long fetchOffset, FetchedPartition fetched, ByteBuffer bytes) {
+    partition.head().onFetchResponse(leaderEpoch, fetched.logStartOffset);
     Effects effects;
     FetchedOutcome outcome;
     synchronized (replica) {
@@ -96,6 +97,12 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
           replica.log.repairs().fit(corrupt, bytes, fetched.recordsAt, fetched.recordsLength);
       if (fit.fits()) {
         return FetchedOutcome.REFILLS;
+      }
+      if (replica.log.inventory().isIncomplete(corrupt.segmentOffset())
+          && replica.state.isEligible(replica.brokerId)) {
+        // The size of a lost file may be unknown. An eligible replica keeps its later records, and
+        // waits for the repair.
+        return FetchedOutcome.REFUSED;
       }
       LOG.warn("{}: {} is not what the leader sends: {}", replica, corrupt, fit.misfit());
       return fit.sound() ? FetchedOutcome.UNLIKE : FetchedOutcome.REFUSED;

@@ -68,6 +68,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   private final PartitionCorruption corruption;
   private final PartitionTier tier;
   private final LogComparison comparison;
+  private final HeadComparison head;
 
   public Partition(
       TopicIdPartition id, int brokerId, HostedLog hosted, long highWatermark, ReplicaHost host) {
@@ -83,6 +84,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     this.corruption = new PartitionCorruption(this, replica);
     this.tier = new PartitionTier(this, replica, following);
     this.comparison = new LogComparison(this, replica, following);
+    this.head = new HeadComparison(this, replica);
   }
 
   public TopicIdPartition id() {
@@ -449,6 +451,10 @@ public final class Partition implements LogOwner, TrafficBook.Source {
 
   public LogComparison comparison() {
     return comparison;
+  }
+
+  HeadComparison head() {
+    return head;
   }
 
   /// Its remote segments.

@@ -28,6 +28,10 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
 
   void read(ReadRequest request, ReadAnswer answer) {
     answer.clear();
+    if (!partition.head().onFetchRequest(request)) {
+      answer.refuse(Errors.KAFKA_STORAGE_ERROR);
+      return;
+    }
     Effects effects;
     synchronized (replica) {
       Errors error = check(request);

@@ -1,5 +1,6 @@
 package io.millrace.simulation.fault;
 
+import io.millrace.log.format.SegmentManifest;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.cluster.DiskChange;
@@ -10,11 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /// Deletes or shortens one file of a stopped node: a segment in half of the cases, and otherwise a
-/// file of any type.
+/// file of any type. A log's first segment is deleted with or without the manifest.
 final class FileLoss extends NodeDamage {
   FileLoss(Context context, Fault fault) {
     super(context, fault);
@@ -30,6 +32,10 @@ final class FileLoss extends NodeDamage {
     Path path = pickFile(disk);
     if (fault.kind() == FaultKind.MISSING_FILE) {
       log(path + " of " + target.name() + " is deleted");
+      if (isFirstSegment(disk, path) && random.nextBoolean()) {
+        log("its manifest is deleted too");
+        DiskChange.delete(path.resolveSibling(SegmentManifest.NAME)).apply(disk);
+      }
       DiskChange.delete(path).apply(disk);
       return path;
     }
@@ -43,6 +49,12 @@ final class FileLoss extends NodeDamage {
       file.release();
     }
     return path;
+  }
+
+  private static boolean isFirstSegment(VirtualDisk disk, Path path) {
+    return Copies.isSegment(path)
+        && disk.filesBelow(Objects.requireNonNull(path.getParent())).stream()
+            .noneMatch(other -> Copies.isSegment(other) && other.compareTo(path) < 0);
   }
 
   private Path pickFile(VirtualDisk disk) {

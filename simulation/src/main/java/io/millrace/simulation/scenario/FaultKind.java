@@ -124,6 +124,7 @@ public enum FaultKind {
     return List.of(
         RESTORE_DIRECTORY,
         RESTORE_NODE,
+        MISSING_FILE,
         SHORT_FILE,
         CLONE,
         EMPTY_VOTERS,

@@ -71,7 +71,7 @@ final class IncidentMutants {
                 "trusts a log with a missing segment",
                 WITH + "missing-file",
                 in("log.SegmentInventory", "load").returns(0L))
-            .caught(3, Set.of("NoPollSkip", "AcknowledgedStays", "Progress")),
+            .caught(10, Set.of("NoPollSkip", "AcknowledgedStays", "Progress")),
         Mutant.of(
                 "trusts a wrong clock",
                 WITH + "wrong-clock",

@@ -5,9 +5,11 @@ import static io.millrace.simulation.scene.ReplicaPair.ID;
 import static io.millrace.simulation.scene.ReplicaPair.replica;
 import static io.millrace.simulation.scene.Stage.check;
 
+import io.millrace.log.PartitionLog;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.SegmentManifest;
 import io.millrace.simulation.cluster.DiskChange;
+import io.millrace.simulation.cluster.SimulatedNode;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -73,6 +75,46 @@ public final class LostFileScenes {
     pair.second.beforeNextStart(lose(0, "all"));
     expectRepair(pair, pair.written);
     check(replica(pair.second).logStartOffset() == 0, "the follower lacks the first records");
+  }
+
+  /// @param role of the replica that loses its first segment and the manifest
+  /// @param start the log start offset
+  /// @param loss `manifest`, or `checkpoints` to lose leader epochs and producer snapshots too
+  public static void anUnlistedHeadIsRegained(String role, String start, String loss, String how) {
+    ReplicaPair pair = fourSegments();
+    int offset = Integer.parseInt(start);
+    pair.admin.deleteRecords(ID, offset).maybeThrow();
+    boolean leads = role.equals("leader");
+    SimulatedNode damaged = leads ? pair.first : pair.second;
+    SimulatedNode intact = leads ? pair.second : pair.first;
+    if (!leads) {
+      pair.end(damaged, how);
+    }
+    pair.end(intact, "stop");
+    if (leads) {
+      pair.end(damaged, how);
+    }
+    damaged.beforeNextStart(disk -> {
+      disk.delete(FOLDER.resolve(SegmentManifest.NAME));
+      lose(0, loss).apply(disk);
+    });
+    pair.start(damaged);
+    // Neither checkpoints, retention checks nor a restart may confirm the inferred offset.
+    pair.run(70);
+    pair.end(damaged, how);
+    pair.start(damaged);
+    pair.start(intact);
+    pair.run(10);
+    pair.expect(pair.written.subList(offset, 400));
+    pair.write(10);
+    check(replica(intact).logStartOffset() == offset, "the intact replica has deleted records");
+
+    pair.end(damaged, how);
+    pair.start(damaged);
+    pair.expect(pair.written.subList(offset, 410));
+    PartitionLog log = replica(damaged).hosted().log();
+    check(log.logStartOffset() == offset && log.inventory().isComplete(), "the head is missing");
+    check(log.epochs().epochForOffset(offset) == 0, "the head has no leader epoch");
   }
 
   public static void theLostSegmentSpansTheLogStart() {
