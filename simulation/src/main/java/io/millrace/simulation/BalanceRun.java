@@ -115,11 +115,12 @@ public final class BalanceRun {
     disk.faults().calm();
   }
 
-  /// Each leader has what was acknowledged, and has committed it. A move may just have ended, and a
-  /// new leader's high watermark is a fetch behind: that alone may take a moment.
+  /// Each leader has what was acknowledged, and has committed it. A move may just have ended, so the
+  /// new leader may still lack the image, and its high watermark is a fetch behind.
   private void nothingIsLost() {
     for (SteadyClient client : stage.clients) {
       long acknowledged = client.lastOffset();
+      stage.world.runUntil(() -> atLeader(client, Partition::logEndOffset) >= 0, SECOND / 100);
       requireBeyond(client, acknowledged, Partition::logEndOffset, "the log ends at");
       stage.world.runUntil(
           () -> atLeader(client, Partition::highWatermark) > acknowledged, SECOND / 10);
