@@ -115,8 +115,8 @@ public final class BalanceRun {
     disk.faults().calm();
   }
 
-  /// Each leader has what was acknowledged, and has committed it. A move may just have ended, so the
-  /// new leader may still lack the image, and its high watermark is a fetch behind.
+  /// Each leader has what was acknowledged, and has committed it. A move may just have ended, so
+  /// the new leader may still lack the image, and its high watermark is a fetch behind.
   private void nothingIsLost() {
     for (SteadyClient client : stage.clients) {
       long acknowledged = client.lastOffset();
