@@ -118,11 +118,13 @@ public final class RestoreScenes {
               ReplicaPair.ID.topic(), 0, List.of(pair.first.id(), pair.second.id(), third.id())));
       pair.run(3);
       pair.write(100);
-      List<SimulatedNode> brokers = List.of(third, pair.first, pair.second);
-      brokers.forEach(node -> pair.end(node, "kill"));
+      pair.end(third, "kill");
+      pair.end(pair.first, "kill");
+      // The empty replica is electable only if it starts before this leader is fenced.
+      pair.second.powerOff();
       pair.first.machine().disk().lose();
       pair.second.machine().disk().lose();
-      brokers.forEach(pair::start);
+      List.of(pair.first, pair.second, third).forEach(pair::start);
       if (restarts) {
         pair.end(pair.first, "stop");
         pair.start(pair.first);
