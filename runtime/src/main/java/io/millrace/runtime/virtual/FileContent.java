@@ -35,6 +35,7 @@ final class FileContent implements Entries.Inode {
   private int size;
   private int durableSize;
   long modifiedMs;
+  long createdMs;
 
   /// Directory entries and open handles that keep it.
   int keepers;
@@ -80,6 +81,7 @@ final class FileContent implements Entries.Inode {
     FileContent copy = new FileContent();
     copy.bytes = Arrays.copyOf(bytes, size);
     copy.modifiedMs = modifiedMs;
+    copy.createdMs = createdMs;
     copy.markDurable(size);
     return copy;
   }

@@ -15,7 +15,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
@@ -53,6 +55,7 @@ public final class VirtualDisk implements Disk {
   private int boots = 1;
   private int volumeMounts = 1;
   private long usedBytes;
+  private boolean hasCreationTimes;
 
   VirtualDisk(
       String name, Scheduler scheduler, Clock clock, VirtualEntropy entropy, Crasher crasher) {
@@ -191,6 +194,28 @@ public final class VirtualDisk implements Disk {
     recount();
   }
 
+  /// Restores the whole disk as a copy tool does, which cannot preserve creation times.
+  ///
+  /// @param inPlace whether existing files are overwritten, and so keep their creation times
+  public void restoreFiles(DiskSnapshot snapshot, boolean inPlace) throws IOException {
+    Path root = Path.of("/");
+    Map<Path, Long> kept = new TreeMap<>();
+    if (inPlace) {
+      for (Path file : filesBelow(root)) {
+        kept.put(file, entries.file(file).createdMs);
+      }
+    }
+    restore(snapshot, root);
+    for (Path file : filesBelow(root)) {
+      entries.file(file).createdMs = kept.getOrDefault(file, clock.wallMs());
+    }
+  }
+
+  /// By default, the disk is a file system without creation times.
+  public void enableCreationTimes() {
+    hasCreationTimes = true;
+  }
+
   private void recount() {
     usedBytes = 0;
     for (FileContent file : entries.files()) {
@@ -237,6 +262,7 @@ public final class VirtualDisk implements Disk {
     if (inode == null) {
       FileContent created = new FileContent();
       created.modifiedMs = clock.wallMs();
+      created.createdMs = created.modifiedMs;
       created.keepers = 1;
       entries.link(parent, Entries.fileName(path), created);
       return handle(created, path, true);
@@ -519,6 +545,15 @@ public final class VirtualDisk implements Disk {
   public long lastModifiedMs(Path path) throws IOException {
     begin(Operation.ENTRY, path, "modified", 0);
     return entries.file(path).modifiedMs;
+  }
+
+  @Override
+  public long createdMs(Path path) throws IOException {
+    if (!hasCreationTimes) {
+      return Disk.super.createdMs(path);
+    }
+    begin(Operation.ENTRY, path, "created", 0);
+    return entries.file(path).createdMs;
   }
 
   @Override

@@ -250,7 +250,9 @@ public final class SimulatedCluster {
     if (scenario.possibleFaults().stream().anyMatch(FaultKind::isIncident)) {
       properties.put("log.roll.ms", "1000");
     }
-    if (scenario.possibleFaults().contains(FaultKind.WRONG_CLOCK)) {
+    if (!Collections.disjoint(
+        scenario.possibleFaults(),
+        List.of(FaultKind.WRONG_CLOCK, FaultKind.COORDINATOR_CLOCK, FaultKind.SUSPEND))) {
       properties.put("log.initial.task.delay.ms", "0");
       properties.put("log.retention.check.interval.ms", "500");
       // A group that expires before its first commit repeats generations, which these clients

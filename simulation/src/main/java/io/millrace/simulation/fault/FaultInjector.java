@@ -191,6 +191,9 @@ public final class FaultInjector {
       case CLONE -> begin(new NodeClone(context, fault));
       case EMPTY_VOTERS, EMPTY_CLUSTER -> begin(new EmptyVoters(context, fault));
       case WRONG_CLOCK -> begin(new WrongClock(context, fault));
+      case LOST_REPLICAS, RESTORE_FILES -> begin(new SurvivingReplica(context, fault));
+      case COORDINATOR_CLOCK, SUSPEND, UNREADABLE_COMMIT -> begin(new IdleGroup(context, fault));
+      case FULL_TRANSACTION_LOG -> begin(new FullTransactionLog(context, fault));
       case STALL -> begin(new LoopStall(context, fault));
       case HANGING_DISK -> begin(new HangingDisk(context, fault));
       case PERMANENT_CRASH,
@@ -332,6 +335,9 @@ public final class FaultInjector {
       case MISSING_FILE, SHORT_FILE, CLONE, EMPTY_VOTERS, EMPTY_CLUSTER -> incidentRefusal();
       case WRONG_CLOCK, STALL, HANGING_DISK, PERMANENT_CRASH, PERMANENT_CUT -> incidentRefusal();
       case PERMANENT_FULL_DISK, PERMANENT_SLOW_DISK, PERMANENT_HANGING_DISK -> incidentRefusal();
+      case COORDINATOR_CLOCK, SUSPEND, UNREADABLE_COMMIT, FULL_TRANSACTION_LOG -> incidentRefusal();
+      case LOST_REPLICAS, RESTORE_FILES ->
+          cluster.nodes().size() > cluster.size() ? "brokers were added" : incidentRefusal();
       case KILL, PAUSE, SLOW_PROCESS -> node.isUp() ? null : "it is down";
       case RESTART -> node.isReady() ? null : "it is not ready";
       case POWER, REMOUNT -> {

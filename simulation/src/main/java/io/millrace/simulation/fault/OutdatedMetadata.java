@@ -12,7 +12,6 @@ import io.millrace.simulation.bucket.StoreWeather;
 import io.millrace.simulation.bucket.VirtualObjectStore;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.admin.AdminRequests;
-import io.millrace.simulation.client.producer.ProducerClient;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
@@ -98,7 +97,7 @@ final class OutdatedMetadata extends ClusterRestore {
   }
 
   private void changeIsr() {
-    createOn(List.of(target.id(), other.id()));
+    createOn(steps, List.of(target.id(), other.id()));
     steps.stop(List.of(other));
     steps.run(this::takeBackups);
     steps.startAll();
@@ -108,7 +107,7 @@ final class OutdatedMetadata extends ClusterRestore {
   }
 
   private void movePartition() {
-    createOn(List.of(target.id()));
+    createOn(steps, List.of(target.id()));
     steps.run(this::takeBackups);
     steps.reassign(topic, 0, List.of(other.id()));
     produceAndRestore();
@@ -168,7 +167,7 @@ final class OutdatedMetadata extends ClusterRestore {
     steps.run(this::takeBackups);
     steps.create(topic, 1);
     steps.configure(topic, TIERED);
-    produce();
+    produce(steps, "before");
     steps.await("an upload", () -> segments.addAll(remoteSegments()));
     steps.pause(1, 2);
     restoreMetadata();
@@ -202,23 +201,8 @@ final class OutdatedMetadata extends ClusterRestore {
     steps.pause(2, 3);
   }
 
-  private void createOn(List<Integer> replicas) {
-    steps.create(topic, 1);
-    steps.configure(topic, Map.of("min.insync.replicas", "1"));
-    steps.reassign(topic, 0, replicas);
-    steps.pause(1, 3);
-  }
-
-  private void produce() {
-    List<ProducerClient> producers = new ArrayList<>();
-    steps.run(() -> producers.addAll(startProducers("before", PRODUCERS)));
-    steps.pause(2, 6);
-    steps.run(() -> producers.forEach(ProducerClient::stop));
-    steps.await("acknowledgements", () -> producers.stream().allMatch(ProducerClient::isIdle));
-  }
-
   private void produceAndRestore() {
-    produce();
+    produce(steps, "before");
     restoreMetadata();
     steps.request(
         () -> KafkaTransport.read(MetadataStatus.OPERATION, new Operation.NoParameters()),

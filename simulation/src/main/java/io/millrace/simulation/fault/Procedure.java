@@ -3,6 +3,7 @@ package io.millrace.simulation.fault;
 import io.millrace.runtime.World;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.CoordinatorLink;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedCluster;
@@ -12,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigResource;
@@ -19,9 +21,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.Replicas;
+import org.jspecify.annotations.Nullable;
 
 /// The steps of an incident, in order. Each method adds a step, and [#proceed] starts them.
 final class Procedure {
+  private interface Route {
+    void send(ApiKeys api, ApiMessage request, Consumer<@Nullable ApiMessage> onResponse);
+  }
+
   private final Incident incident;
   private final Deque<Runnable> steps = new ArrayDeque<>();
   private final ClusterClient client;
@@ -58,18 +65,27 @@ final class Procedure {
 
   /// Repeats a request until its response is accepted.
   void request(Supplier<ApiMessage> request, Predicate<ApiMessage> accept) {
-    steps.add(() -> client.loop().execute(() -> send(request.get(), accept)));
+    steps.add(() -> client.loop().execute(() -> send(client::toAny, request.get(), accept)));
   }
 
-  private void send(ApiMessage request, Predicate<ApiMessage> accept) {
-    client.toAny(
+  /// As [#request], to the coordinator of a group.
+  void requestCoordinator(
+      String group, Supplier<ApiMessage> request, Predicate<ApiMessage> accept) {
+    Route route =
+        (api, message, then) ->
+            new CoordinatorLink(client, group).send(api, message, 10 * Incident.SECOND, then);
+    steps.add(() -> client.loop().execute(() -> send(route, request.get(), accept)));
+  }
+
+  private void send(Route route, ApiMessage request, Predicate<ApiMessage> accept) {
+    route.send(
         ApiKeys.forId(request.apiKey()),
         request,
         response -> {
           if (response != null && accept.test(response)) {
             proceed();
           } else {
-            client.later(() -> send(request, accept));
+            client.later(() -> send(route, request, accept));
           }
         });
   }

@@ -1,5 +1,6 @@
 package io.millrace.simulation.fault;
 
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import java.time.Duration;
 import java.util.List;
@@ -26,10 +27,15 @@ final class WrongClock extends Incident {
         });
   }
 
+  static void jump(Incident incident, SimulatedNode node, long ms) {
+    incident.log(
+        "the clock of " + node.name() + " jumps by " + Duration.ofMillis(ms).toHours() + " h");
+    incident.context.disturbances().last(node.name(), SECOND);
+    node.machine().jumpClock(ms);
+  }
+
   private void jump(long ms) {
-    log("the clock of " + target.name() + " jumps by " + Duration.ofMillis(ms).toHours() + " h");
-    context.disturbances().last(target.name(), SECOND);
-    target.machine().jumpClock(ms);
+    jump(this, target, ms);
     if (random.nextInt(3) == 0) {
       target.kill();
       target.start();

@@ -112,7 +112,19 @@ public enum FaultKind {
   /// A disk stays ten thousand times slower than the others.
   PERMANENT_SLOW_DISK,
   /// Calls to one log directory keep blocking.
-  PERMANENT_HANGING_DISK;
+  PERMANENT_HANGING_DISK,
+  /// Two of a partition's three replicas lose their disks.
+  LOST_REPLICAS,
+  /// A broker returns from a file-level backup, in place or into new files.
+  RESTORE_FILES,
+  /// The coordinator of an idle group has a wrong clock.
+  COORDINATOR_CLOCK,
+  /// All nodes resume after days or months, which their monotonic clocks have not counted.
+  SUSPEND,
+  /// A coordinator cannot decode its copy of an idle group's last commit.
+  UNREADABLE_COMMIT,
+  /// The transaction logs of a node run out of space for short periods.
+  FULL_TRANSACTION_LOG;
 
   /// The kinds that `all` selects.
   public static EnumSet<FaultKind> general() {

@@ -111,9 +111,16 @@ public record Scenario(
     if (clusters() == 1 && !workloads.isEmpty()) {
       possible.removeIf(FaultKind::destroysCluster);
     }
+    if (clusters() > 1 || !workloads.isEmpty()) {
+      // The records of other clients would rightly expire.
+      possible.remove(FaultKind.SUSPEND);
+    }
     if (nodes == 1) {
-      possible.removeIf(
-          kind -> kind.isIncident() && !kind.destroysCluster() && kind != FaultKind.EMPTY_CLUSTER);
+      possible.removeIf(kind ->
+          kind.isIncident()
+              && !kind.destroysCluster()
+              && kind != FaultKind.EMPTY_CLUSTER
+              && kind != FaultKind.SUSPEND);
       possible.remove(FaultKind.CORRUPT_JOURNAL);
       possible.remove(FaultKind.ABSENT_DIRECTORY);
       possible.remove(FaultKind.DISK_ERROR);

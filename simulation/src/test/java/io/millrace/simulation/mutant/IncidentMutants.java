@@ -8,6 +8,7 @@ import java.util.Set;
 /// Bugs of a node that trusts its own files, clock or earlier role. Random faults find each.
 final class IncidentMutants {
   private static final String WITH = "seconds=10 workloads=idempotent,reader faults=";
+  private static final String ALONE = "seconds=10 workloads=none faults=";
   private static final String RESTORE = "nodes=3 seconds=10 workloads=none faults=restore-metadata";
 
   private IncidentMutants() {}
@@ -77,6 +78,36 @@ final class IncidentMutants {
                 WITH + "wrong-clock",
                 in("server.clock.VerifiedClock", "expiryMs").takes("agree", true))
             .caught(3, Mutant.LOST),
+        Mutant.of(
+                "trusts an empty replica after an unclean election",
+                ALONE + "lost-replicas",
+                in("replication.partition.LogComparison", "isExempt").takes("logEndOffset", 1L))
+            .caught(2, Mutant.LOST),
+        Mutant.of(
+                "trusts files that were restored in place",
+                ALONE + "restore-files",
+                in("log.shutdown.BootNote", "isRestoredInPlace").returns(false))
+            .caught(1, Mutant.LOST),
+        Mutant.of(
+                "a wrong clock expires an idle group",
+                ALONE + "coordinator-clock",
+                in("server.clock.VerifiedClock", "expiryMs").takes("agree", true))
+            .caught(4, Set.of("IdleGroup")),
+        Mutant.of(
+                "a commit after a suspend has the old time",
+                ALONE + "suspend nodes=1",
+                in("server.clock.VerifiedClock", "wallMs").calls("min", "max"))
+            .caught(1, Set.of("IdleGroup")),
+        Mutant.of(
+                "does not retry the completion of a transaction",
+                "seconds=10 workloads=transactions faults=full-transaction-log",
+                in("coordination.transaction.TransactionCoordinator", "retryCompletion").isEmpty())
+            .caught(2, Mutant.STUCK),
+        Mutant.of(
+                "does not replace an undecodable commit",
+                ALONE + "unreadable-commit",
+                in("coordination.replay.LogReplay", "onUnreadable").doesNotCall("replace"))
+            .caught(2, Mutant.STUCK),
         Mutant.of(
                 "trusts the high watermark of a later epoch",
                 WITH + "stall",

@@ -1,0 +1,112 @@
+package io.millrace.simulation.fault;
+
+import io.millrace.runtime.virtual.DiskSnapshot;
+import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.scenario.Fault;
+import io.millrace.simulation.scenario.FaultKind;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/// Damages all replicas of a partition except one, which has every record but may have left the
+/// ISR. The replicas are on new brokers, so the quorum is unaffected. No loss is excused.
+final class SurvivingReplica extends TopicIncident {
+  private final Procedure steps;
+  private final List<SimulatedNode> brokers = new ArrayList<>();
+
+  SurvivingReplica(Context context, Fault fault) {
+    super(context, fault, "surviving");
+    this.steps = new Procedure(this, topic);
+  }
+
+  @Override
+  void begin() {
+    exclusive = true;
+    // Topics that clients create at their start must not get replicas on the new brokers.
+    after(SECOND, () -> awaitCalm(this::plan));
+  }
+
+  private void plan() {
+    if (fault.kind() == FaultKind.LOST_REPLICAS) {
+      loseDisks();
+    } else {
+      restoreFiles();
+    }
+    steps.startAll();
+    steps.run(this::produceAgain);
+    steps.proceed();
+  }
+
+  /// If an unclean election is needed, the run's operator requests it after the faults have ended.
+  private void loseDisks() {
+    createOnNewBrokers(3);
+    produce(steps, "before");
+    List<SimulatedNode> followers = brokers.subList(0, 2);
+    SimulatedNode survivor = pick(followers);
+    stopInTurn(followers);
+    // An empty replica becomes electable if it starts before the failed leader is fenced.
+    steps.run(brokers.getLast()::hold);
+    steps.run(brokers.getLast()::powerOff);
+    steps.pause(0, 1);
+    for (SimulatedNode broker : brokers) {
+      if (broker != survivor) {
+        steps.run(() -> {
+          log(broker.name() + " loses its disks");
+          broker.machine().disk().lose();
+          broker.release();
+        });
+        steps.pause(0, 3);
+        if (random.nextBoolean()) {
+          steps.run(broker::kill);
+          steps.run(broker::start);
+          steps.pause(0, 3);
+        }
+      }
+    }
+  }
+
+  private void restoreFiles() {
+    createOnNewBrokers(2);
+    SimulatedNode restored = pick(brokers);
+    boolean inPlace = random.nextBoolean();
+    produce(steps, "first");
+    steps.run(() -> {
+      DiskSnapshot backup = restored.machine().disk().snapshot();
+      restored.beforeNextStart(disk -> {
+        log(restored.name() + " is restored " + (inPlace ? "in place" : "into new files"));
+        disk.restoreFiles(backup, inPlace);
+        restored.setDamaged(true);
+      });
+    });
+    produce(steps, "before");
+    // A restore in place is detectable only if a checkpoint was written after the backup.
+    steps.pause(5, 6);
+    stopInTurn(brokers);
+    steps.run(restored::release);
+    steps.pause(1, 10);
+    steps.startAll();
+    steps.run(() -> restored.setDamaged(false));
+  }
+
+  private void createOnNewBrokers(int count) {
+    while (brokers.size() < count) {
+      SimulatedNode broker = cluster.addBroker();
+      broker.machine().disk().enableCreationTimes();
+      brokers.add(broker);
+    }
+    steps.startAll();
+    createOn(steps, brokers.stream().map(SimulatedNode::id).toList());
+    Collections.shuffle(brokers, random);
+  }
+
+  private void stopInTurn(List<SimulatedNode> nodes) {
+    for (SimulatedNode broker : nodes) {
+      if (random.nextInt(3) == 0) {
+        steps.stop(List.of(broker));
+      } else {
+        steps.run(() -> takeDown(broker));
+      }
+      steps.pause(0, 4);
+    }
+  }
+}
