@@ -42,6 +42,12 @@ class IncidentTest {
     check(1, kind, "workloads=none nodes=" + nodes);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1", "3"})
+  void transactionsCompleteAndNoFileLeaksAfterAFullDisk(long seed) {
+    check(seed, FaultKind.FULL_TRANSACTION_LOG, "workloads=transactions");
+  }
+
   private static void check(long seed, FaultKind kind, String options) {
     RunResult result = RUNS.run(seed, "seconds=10 faults=" + Words.of(kind) + " " + options);
     assertThat(result.failure()).as(() -> String.join("\n", result.story())).isEmpty();
