@@ -1,6 +1,8 @@
 package io.millrace.cli.command;
 
 import io.millrace.admin.plan.Plan;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -30,6 +32,19 @@ public final class PlanOutput {
     }
     if (plan.blocked() != null) {
       console.note(plan.blocked());
+    }
+  }
+
+  /// Prints refusals and risks to standard error.
+  public static void print(Console console, Review review) {
+    review.refusals().forEach(reason -> console.note(TerminalText.oneLine(reason)));
+    for (Risk risk : review.risks()) {
+      console.note(
+          TerminalText.oneLine(
+              "risk "
+                  + risk.describe()
+                  + (risk.consentRequired() ? " Requires --accept " + risk.kind() + "." : "")
+                  + (risk.undo() == null ? "" : " To undo: " + risk.undo())));
     }
   }
 

@@ -3,11 +3,14 @@ package io.millrace.network.management;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.plan.Consent;
+import io.millrace.admin.plan.Reviewed;
 import io.millrace.runtime.EventLoop;
 import io.millrace.security.Caller;
 import java.net.InetAddress;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -145,6 +148,7 @@ public final class ChangeCoordinator {
       Key key, OperationContext context, ChangeHandler<Q, P> handler, Q request) {
     return CompletableFuture.completedFuture(request)
         .thenCompose(it -> handler.plan(context, it))
+        .thenApplyAsync(plan -> requireConsent(context, handler, request, plan), loop)
         .thenComposeAsync(plan -> handler.apply(context, key.id, plan).thenApply(_ -> plan), loop)
         .thenApplyAsync(plan -> ApiJson.write(handler.visible(context, plan)), loop)
         .whenCompleteAsync(
@@ -160,6 +164,18 @@ public final class ChangeCoordinator {
               evictOldest();
             },
             loop);
+  }
+
+  /// The whole plan decides. The message comes from the part that the caller may see.
+  private static <Q, P> P requireConsent(
+      OperationContext context, ChangeHandler<Q, P> handler, Q request, P plan) {
+    if (plan instanceof Reviewed whole
+        && handler.visible(context, plan) instanceof Reviewed visible) {
+      List<String> accept = request instanceof Consent consent ? consent.accept() : List.of();
+      visible.review().requireAccepted(accept);
+      whole.review().withoutDetails().requireAccepted(accept);
+    }
+    return plan;
   }
 
   private void evictOldest() {
