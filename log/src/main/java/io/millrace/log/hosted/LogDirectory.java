@@ -1,6 +1,8 @@
 package io.millrace.log.hosted;
 
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import org.apache.kafka.common.Uuid;
 
 /// One entry of `log.dirs`. Thread-safe.
@@ -11,6 +13,8 @@ public final class LogDirectory {
   private final Path path;
   private final Uuid id;
   private volatile boolean online = true;
+  private final Set<Impairment> impairments = new CopyOnWriteArraySet<>();
+  private volatile Runnable impairmentListener = () -> {};
 
   /// When a shortage was reported last; 0 for never.
   private long reportedNanos;
@@ -46,6 +50,26 @@ public final class LogDirectory {
       reportedNanos = nanos;
     }
     return news;
+  }
+
+  public boolean isImpaired() {
+    return !impairments.isEmpty();
+  }
+
+  public boolean has(Impairment impairment) {
+    return impairments.contains(impairment);
+  }
+
+  /// Starts or ends an impairment. Idempotent. The caller provides the hysteresis.
+  public void setImpaired(Impairment impairment, boolean impaired) {
+    if (impaired ? impairments.add(impairment) : impairments.remove(impairment)) {
+      impairmentListener.run();
+    }
+  }
+
+  /// @param listener runs on the thread that makes a change, and must not block
+  public void onImpairmentChange(Runnable listener) {
+    impairmentListener = listener;
   }
 
   public void takeOffline() {

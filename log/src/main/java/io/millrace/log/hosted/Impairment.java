@@ -1,0 +1,11 @@
+package io.millrace.log.hosted;
+
+/// A temporary condition of an online log directory. Other replicas take over while it lasts.
+public enum Impairment {
+  /// A call does not return.
+  STALLED,
+  /// Free space is running out.
+  FULL,
+  /// The controller has found it much slower than the directories of other brokers.
+  SLOW
+}
