@@ -162,10 +162,12 @@ final class BrokerAssembly {
             partitions,
             coordinators.groups(),
             coordinators.transactions(),
+            coordinators.shares(),
+            clients::image,
+            authorization,
             request -> local.askAsNode(configs.node().listeners().interBroker(), request),
             dutyLoop);
     Features.ALL.forEach(feature -> features.add(feature.create(context)));
-    features.add(new ShareAssembly(context, configs, coordinators, clients, authorization));
     features.addAll(extensions);
     directories.cordon(cordoned(configs.current()));
     configs.addListener((_, now) -> {

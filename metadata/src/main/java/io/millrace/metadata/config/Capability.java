@@ -24,6 +24,7 @@ public enum Capability {
   QUEUE_SETTINGS("This share group setting"),
   REGIONS("A region setting"),
   LINKS("A cluster link"),
+  CONSENT("change.consent.required"),
   TIER_STORE("Tiering to tier.store", false);
 
   private static final String PREFIX = "millrace.";

@@ -6,6 +6,9 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.Type;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.server.common.ShareVersion;
 
 /// The share group settings that Kafka does not have. All are off by default.
 public record QueueSettings(
@@ -62,5 +65,13 @@ public record QueueSettings(
         : Math.min(
             (long) retryBackoffMs << Math.min(deliveries - 1, 31),
             Math.max(retryBackoffMs, retryBackoffMaxMs));
+  }
+
+  /// @throws UnsupportedVersionException if the cluster has not enabled share groups
+  public static void requireShareGroups(MetadataImage image) {
+    if (image.features().finalizedVersions().getOrDefault(ShareVersion.FEATURE_NAME, (short) 0)
+        == 0) {
+      throw new UnsupportedVersionException("Share groups require the feature share.version.");
+    }
   }
 }

@@ -26,9 +26,7 @@ public record RegionSettings(int minInSyncRacks, @Nullable String preferredLeade
   public static final String MIN_IN_SYNC_RACKS = "min.insync.racks";
   public static final String PREFERRED_LEADER_REGION = "preferred.leader.region";
 
-  /// The definitions by name. They are marked internal, so they are described only where they are
-  /// set: tools that copy a topic's settings to Kafka then meet no unknown name.
-  public static final Map<String, ConfigDef.ConfigKey> KEYS =
+  static final Map<String, ConfigDef.ConfigKey> KEYS =
       Collections.unmodifiableMap(
           new ConfigDef()
               .defineInternal(
@@ -70,28 +68,11 @@ public record RegionSettings(int minInSyncRacks, @Nullable String preferredLeade
             && !preferredLeaderRegion.equals(previous.preferredLeaderRegion));
   }
 
-  /// Checks the region settings among `properties`.
-  ///
-  /// @throws ConfigException for an invalid value
-  public static void validate(Map<?, ?> properties) {
-    KEYS.forEach((name, key) -> {
-      if (properties.get(name) instanceof Object value) {
-        parse(key, value);
-      }
-    });
-  }
-
-  /// Adds the definitions to others.
-  public static ConfigDef define(ConfigDef into) {
-    KEYS.values().forEach(into::define);
-    return into;
-  }
-
   /// Kafka's checker with these names added. Images drop every setting that it does not support.
   public static SupportedConfigChecker supportedConfigs() {
     SupportedConfigChecker kafka = new DefaultSupportedConfigChecker();
     return (type, name) ->
-        KEYS.containsKey(name)
+        AddedTopicSettings.KEYS.containsKey(name)
             || LinkStore.isStoredName(name)
             || kafka.isSupported(type, name)
             || (type == ConfigResource.Type.GROUP

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.QueueSettings;
 import io.millrace.metadata.config.RegionSettings;
@@ -90,9 +91,9 @@ final class ConfigurationRules implements ConfigurationValidator {
         checkTopicName(resource.name());
         Map<String, String> judged = withoutNulls(newConfigs, "topic");
         OutdatedSettings.of(existingConfigs).forEach(judged::remove);
-        RegionSettings.validate(judged);
+        AddedTopicSettings.validate(judged);
         checkCapabilities(newConfigs, existingConfigs);
-        judged.keySet().removeAll(RegionSettings.KEYS.keySet());
+        judged.keySet().removeAll(AddedTopicSettings.KEYS.keySet());
         if (remoteStorage) {
           TierRules.apply(resource.name(), judged, topicDefaults);
         }
@@ -100,7 +101,7 @@ final class ConfigurationRules implements ConfigurationValidator {
       }
       case BROKER -> {
         checkBrokerName(resource.name());
-        RegionSettings.validate(newConfigs);
+        AddedTopicSettings.validate(newConfigs);
         checkCapabilities(newConfigs, existingConfigs);
       }
       case CLIENT_METRICS ->
@@ -144,6 +145,10 @@ final class ConfigurationRules implements ConfigurationValidator {
   private void checkCapabilities(Map<String, String> proposed, Map<String, String> existing) {
     if (RegionSettings.of(proposed).requiresMoreThan(RegionSettings.of(existing))) {
       require(Capability.REGIONS);
+    }
+    if (AddedTopicSettings.requiresConsent(proposed)
+        && !AddedTopicSettings.requiresConsent(existing)) {
+      require(Capability.CONSENT);
     }
     if (hasTierStore && isTiered(proposed) && !isTiered(existing)) {
       require(Capability.TIER_STORE);

@@ -2,6 +2,7 @@ package io.millrace.metadata.controller;
 
 import com.yammer.metrics.core.MetricsRegistry;
 import io.millrace.metadata.balance.RegionPlacer;
+import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.Plugins;
@@ -260,7 +261,8 @@ public final class ControllerHost implements AutoCloseable {
   public static KafkaConfigSchema configSchema() {
     Map<ConfigResource.Type, ConfigDef> definitions = new LinkedHashMap<>();
     definitions.put(ConfigResource.Type.BROKER, AbstractKafkaConfig.CONFIG_DEF);
-    definitions.put(ConfigResource.Type.TOPIC, RegionSettings.define(LogConfig.configDefCopy()));
+    definitions.put(
+        ConfigResource.Type.TOPIC, AddedTopicSettings.define(LogConfig.configDefCopy()));
     return new KafkaConfigSchema(definitions, ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS);
   }
 

@@ -1,6 +1,6 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.config.AddedTopicSettings;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef;
@@ -23,7 +23,7 @@ public final class OutdatedSettings {
   public static Map<String, String> of(Map<String, String> stored) {
     Map<String, String> outdated = new TreeMap<>();
     stored.forEach((name, value) -> {
-      if (!isValid(TOPIC.getOrDefault(name, RegionSettings.KEYS.get(name)), name, value)) {
+      if (!isValid(TOPIC.getOrDefault(name, AddedTopicSettings.KEYS.get(name)), name, value)) {
         outdated.put(name, value);
       }
     });
@@ -32,7 +32,7 @@ public final class OutdatedSettings {
 
   /// Whether topics have a setting of this name today.
   public static boolean isKnown(String name) {
-    return TOPIC.containsKey(name) || RegionSettings.KEYS.containsKey(name);
+    return TOPIC.containsKey(name) || AddedTopicSettings.KEYS.containsKey(name);
   }
 
   private static boolean isValid(

@@ -2,7 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.admin.report.UnreadableShard;
 import io.millrace.coordination.log.SkippedBatches;
-import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.server.feature.builtin.Features;
 import java.net.URI;
@@ -54,7 +54,7 @@ public final class ModuleKeys {
   private static ConfigDef definitions() {
     ConfigDef all = Features.settings();
     MetricsSecurity.define(all);
-    RegionSettings.define(all);
+    AddedTopicSettings.define(all);
     RebootstrapSettings.define(all);
     text(all, LOG_FORMAT, "text", ValidString.in("text", "ecs", "kafka"));
     text(all, LOG_FILE, "", null);

@@ -1,6 +1,7 @@
 package io.millrace.server.feature;
 
 import io.millrace.coordination.group.GroupCoordinatorHost;
+import io.millrace.coordination.share.ShareCoordinatorHost;
 import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.metadata.QuorumNode;
@@ -8,6 +9,7 @@ import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
+import io.millrace.security.Authorization;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -15,6 +17,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.image.MetadataImage;
 
 /// The parts of a broker that features may use.
 ///
@@ -22,6 +25,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /// @param settings the current settings, including dynamic changes
 /// @param onSettingsChange registers a listener, which runs on the `metadata` loop
 /// @param brokers opens connections to brokers, usually for a `BrokerConnections`
+/// @param clientImage the metadata that clients see
 /// @param localApis calls this broker's Kafka API handlers with the node's own identity
 public record BrokerContext(
     World world,
@@ -34,6 +38,9 @@ public record BrokerContext(
     Partitions partitions,
     GroupCoordinatorHost groups,
     TransactionCoordinator transactions,
+    ShareCoordinatorHost shares,
+    Supplier<MetadataImage> clientImage,
+    Authorization authorization,
     Function<ApiMessage, CompletableFuture<ApiMessage>> localApis,
     EventLoop dutyLoop) {
 

@@ -1,7 +1,7 @@
 package io.millrace.server.api.config;
 
+import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.QueueSettings;
-import io.millrace.metadata.config.RegionSettings;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleKeys;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class ConfigEntries {
 
   DescribeConfigsResourceResult topic(
       LogConfig effective, Properties stored, String name, @Nullable Object value) {
-    ConfigDef.@Nullable ConfigKey own = RegionSettings.KEYS.get(name);
+    ConfigDef.@Nullable ConfigKey own = AddedTopicSettings.KEYS.get(name);
     ConfigDef.@Nullable Type type =
         own != null ? own.type : LogConfig.configType(name).orElse(null);
     String brokerName =
@@ -111,7 +111,7 @@ final class ConfigEntries {
     return entry(name, text, type, synonyms)
         .setReadOnly(
             !DynamicBrokerConfig.ALL_DYNAMIC_CONFIGS.contains(name)
-                && !RegionSettings.KEYS.containsKey(name)
+                && !AddedTopicSettings.KEYS.containsKey(name)
                 && !ModuleKeys.isDynamic(name))
         .setDocumentation(doc(config.values().documentationOf(name)));
   }
@@ -229,7 +229,7 @@ final class ConfigEntries {
     ConfigDef.@Nullable ConfigKey key =
         AbstractKafkaConfig.CONFIG_DEF
             .configKeys()
-            .getOrDefault(name, RegionSettings.KEYS.get(name));
+            .getOrDefault(name, AddedTopicSettings.KEYS.get(name));
     return key == null ? null : key.type;
   }
 

@@ -1,6 +1,6 @@
 package io.millrace.server.api.config;
 
-import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.network.limits.AnswerMeter;
 import io.millrace.network.request.ApiHandler;
@@ -145,7 +145,7 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
         Map<String, @Nullable Object> values = values(config);
         Map<String, Object> brokerProperties = effective.values().originals();
         values.putAll(outdated);
-        for (String key : RegionSettings.KEYS.keySet()) {
+        for (String key : AddedTopicSettings.KEYS.keySet()) {
           values.computeIfAbsent(key, brokerProperties::get);
         }
         yield result(resource, values, (key, value) -> entries.topic(config, stored, key, value));

@@ -4,6 +4,7 @@ import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authorization;
+import io.millrace.security.DeadLetterAuthorization;
 import io.millrace.server.api.config.BrokerLoggers;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Who leads the partitions that a client asked the wrong broker for, so that it can go there at
 /// once (KIP-951): `CurrentLeader` in a partition's part of the answer, `NodeEndpoints` at its end.
 /// Belongs to one answer.
-final class LeaderHints {
+public final class LeaderHints {
 
   /// Leader id, leader epoch, no tagged fields.
   static final int LEADER_BYTES = 4 + 4 + 1;
@@ -43,19 +43,19 @@ final class LeaderHints {
   private final Map<Integer, Node> nodes = new TreeMap<>();
 
   /// A partition's leader; both are -1 where the metadata knows none.
-  record Leader(int id, int epoch) {}
+  public record Leader(int id, int epoch) {}
 
   /// @param hosted what this broker has replicas of: they follow the metadata before the image is
   ///   shown, so that who has just ceased to lead knows its successor
   /// @param listener whose addresses the client understands
-  LeaderHints(MetadataImage image, TopicTable hosted, ListenerName listener) {
+  public LeaderHints(MetadataImage image, TopicTable hosted, ListenerName listener) {
     this.image = image;
     this.hosted = hosted;
     this.listener = listener;
   }
 
   /// Looks a leader up; its address will be part of the answer.
-  Leader leader(@Nullable TopicImage topic, int index) {
+  public Leader leader(@Nullable TopicImage topic, int index) {
     PartitionRegistration partition = topic == null ? null : topic.partitions().get(index);
     if (topic == null || partition == null) {
       return new Leader(-1, -1);
@@ -79,11 +79,11 @@ final class LeaderHints {
   }
 
   /// The leaders that were looked up.
-  Collection<Node> nodes() {
+  public Collection<Node> nodes() {
     return nodes.values();
   }
 
-  MetadataImage image() {
+  public MetadataImage image() {
     return image;
   }
 

@@ -4,7 +4,6 @@ import io.millrace.coordination.share.ShareLag;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.security.Authorization;
-import io.millrace.sharing.ShareLimits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +30,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /// Describes, alters and deletes the start offsets of share groups. Unauthorized topics get an
 /// error, and the others go to the coordinator.
 record ShareOffsetHandlers(Groups groups, ShareGroupHandlers access) {
+  private static final int MAX_DESCRIBED_PARTITIONS = 10_000;
   private static final Errors DENIED = Errors.TOPIC_AUTHORIZATION_FAILED;
 
   void describe(Request request, DescribeShareGroupOffsetsRequestData body, Responder out) {
@@ -100,7 +100,7 @@ record ShareOffsetHandlers(Groups groups, ShareGroupHandlers access) {
     }
     // Each partition costs a request to a share coordinator.
     if (allowed.topics().stream().mapToLong(it -> it.partitions().size()).sum()
-        > ShareLimits.PARTITIONS_PER_SESSION) {
+        > MAX_DESCRIBED_PARTITIONS) {
       return CompletableFuture.completedFuture(failed(group.groupId(), Errors.INVALID_REQUEST));
     }
     if (!allowed.topics().isEmpty()) {

@@ -3,6 +3,7 @@ package io.millrace.server.feature.builtin;
 import io.millrace.server.feature.Feature;
 import io.millrace.server.feature.InternalTopic;
 import io.millrace.server.feature.linking.LinkingFeature;
+import io.millrace.server.feature.sharing.SharingFeature;
 import io.millrace.server.feature.tiering.TieringFeature;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +13,8 @@ import org.apache.kafka.common.config.ConfigDef;
 public final class Features {
 
   /// Features start and receive images in this order, and stop in reverse order.
-  public static final List<Feature> ALL = List.of(new TieringFeature(), new LinkingFeature());
+  public static final List<Feature> ALL =
+      List.of(new TieringFeature(), new LinkingFeature(), new SharingFeature());
 
   private Features() {}
 

@@ -1,9 +1,7 @@
-package io.millrace.server.api.controller;
+package io.millrace.security;
 
 import io.millrace.metadata.config.DeadLetterSettings;
-import io.millrace.security.Authorization;
 import io.millrace.security.Authorization.Refusal;
-import io.millrace.security.Caller;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -24,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// authorized again for each batch of letters.
 public record DeadLetterAuthorization(Authorization authorization, MetadataImage image) {
   /// @param values the settings that the change assigns
-  ApiError checkChange(Caller caller, String group, Map<String, String> values) {
+  public ApiError checkChange(Caller caller, String group, Map<String, String> values) {
     String topic =
         values.get(DeadLetterSettings.TOPIC) instanceof String name
             ? name.trim()
@@ -42,7 +40,7 @@ public record DeadLetterAuthorization(Authorization authorization, MetadataImage
 
   /// The stored form of a caller. Null for one that may read and write all topics, so that a queue
   /// does not depend on the account of an administrator.
-  @Nullable String author(Caller caller) {
+  public @Nullable String author(Caller caller) {
     return Stream.of(AclOperation.READ, AclOperation.WRITE)
             .allMatch(it -> allowsOnAllTopics(caller, it))
         ? null

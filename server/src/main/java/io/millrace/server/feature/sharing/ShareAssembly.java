@@ -1,8 +1,9 @@
-package io.millrace.server;
+package io.millrace.server.feature.sharing;
 
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.coordination.share.StateMessages;
+import io.millrace.metadata.config.QueueSettings;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
@@ -12,14 +13,10 @@ import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
-import io.millrace.server.api.ClusterView;
-import io.millrace.server.api.controller.DeadLetterAuthorization;
+import io.millrace.security.DeadLetterAuthorization;
 import io.millrace.server.api.data.ClusterTopics;
-import io.millrace.server.api.data.ShareFetchHandlers;
-import io.millrace.server.config.ConfigView;
 import io.millrace.server.feature.BrokerContext;
 import io.millrace.server.feature.FeatureInstance;
-import io.millrace.server.metrics.group.ShareMetrics;
 import io.millrace.sharing.ShareContext;
 import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.session.ShareService;
@@ -46,31 +43,22 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
 import org.apache.kafka.server.common.ShareVersion;
+import org.apache.kafka.server.config.ServerConfigs;
 import org.jspecify.annotations.Nullable;
 
 /// Share groups in a broker. The sessions and their resources are created by the first share
 /// request.
 final class ShareAssembly implements FeatureInstance {
   private final BrokerContext broker;
-  private final ConfigView configs;
-  private final Coordinators coordinators;
-  private final ClusterView cluster;
+
   private final Authorization authorization;
   private final Set<String> topicsInCreation = ConcurrentHashMap.newKeySet();
   private volatile @Nullable ShareFetchHandlers handlers;
   private volatile boolean deadLettersSupported;
 
-  ShareAssembly(
-      BrokerContext broker,
-      ConfigView configs,
-      Coordinators coordinators,
-      ClusterView cluster,
-      Authorization authorization) {
+  ShareAssembly(BrokerContext broker) {
     this.broker = broker;
-    this.configs = configs;
-    this.coordinators = coordinators;
-    this.cluster = cluster;
-    this.authorization = authorization;
+    this.authorization = broker.authorization();
   }
 
   @Override
@@ -95,7 +83,7 @@ final class ShareAssembly implements FeatureInstance {
       out.respond(StateMessages.error(body, Errors.CLUSTER_AUTHORIZATION_FAILED));
       return;
     }
-    coordinators
+    broker
         .shares()
         .handle(body)
         .whenComplete((response, failure) ->
@@ -136,7 +124,7 @@ final class ShareAssembly implements FeatureInstance {
 
   @Override
   public List<MetricSource> metrics() {
-    return List.of(new ShareMetrics(this::service, coordinators.groups()::shareOffsets));
+    return List.of(new ShareMetrics(this::service, broker.groups()::shareOffsets));
   }
 
   @Override
@@ -159,7 +147,7 @@ final class ShareAssembly implements FeatureInstance {
   }
 
   private ShareFetchHandlers handlers() {
-    cluster.requireShareGroups();
+    QueueSettings.requireShareGroups(broker.clientImage().get());
     ShareFetchHandlers existing = handlers;
     return existing != null ? existing : createHandlers();
   }
@@ -169,7 +157,7 @@ final class ShareAssembly implements FeatureInstance {
       return handlers;
     }
     World world = broker.world();
-    ShareGroupConfig defaults = new ShareGroupConfig(configs.current().values());
+    ShareGroupConfig defaults = new ShareGroupConfig(broker.settings().get().values());
     GroupConfig unset = new GroupConfig(Map.of());
     ShareContext context =
         new ShareContext(
@@ -178,12 +166,12 @@ final class ShareAssembly implements FeatureInstance {
             WorkerShare.forClients(world.workers()),
             broker.partitions(),
             broker.brokers(),
-            coordinators.shares(),
-            cluster::image,
-            () -> configs.current().values(),
+            broker.shares(),
+            broker.clientImage(),
+            () -> broker.settings().get().values(),
             group ->
                 ShareSettings.of(
-                    coordinators.groups().groupConfigs().groupConfig(group).orElse(unset),
+                    broker.groups().groupConfigs().groupConfig(group).orElse(unset),
                     defaults,
                     deadLettersSupported),
             this::createTopic,
@@ -193,9 +181,9 @@ final class ShareAssembly implements FeatureInstance {
     handlers =
         new ShareFetchHandlers(
             new ShareService(context),
-            new ClusterTopics(broker.partitions(), cluster::image),
+            new ClusterTopics(broker.partitions(), broker.clientImage()),
             authorization,
-            () -> configs.current().fetchMaxBytes());
+            () -> broker.settings().get().values().getInt(ServerConfigs.FETCH_MAX_BYTES_CONFIG));
     return handlers;
   }
 

@@ -1,4 +1,4 @@
-package io.millrace.server.metrics.group;
+package io.millrace.server.feature.sharing;
 
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.runtime.metrics.Labels;

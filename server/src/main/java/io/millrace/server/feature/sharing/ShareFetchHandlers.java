@@ -1,8 +1,10 @@
-package io.millrace.server.api.data;
+package io.millrace.server.feature.sharing;
 
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.security.Authorization;
+import io.millrace.server.api.data.ClusterTopics;
+import io.millrace.server.api.data.LeaderHints;
 import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.session.PartitionId;
 import io.millrace.sharing.session.ShareRequest;

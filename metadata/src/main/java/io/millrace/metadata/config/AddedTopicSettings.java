@@ -1,0 +1,55 @@
+package io.millrace.metadata.config;
+
+import java.util.Collections;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+
+/// The topic settings that Kafka lacks. Each is also a broker setting of the same name, static or
+/// cluster-wide, which gives the default for all topics.
+public final class AddedTopicSettings {
+  public static final String CONSENT_REQUIRED = "change.consent.required";
+
+  /// The definitions by name. They are marked internal, so they are described only where they are
+  /// set: tools that copy a topic's settings to Kafka then meet no unknown name.
+  public static final Map<String, ConfigDef.ConfigKey> KEYS =
+      Collections.unmodifiableMap(definitions().configKeys());
+
+  private AddedTopicSettings() {}
+
+  private static ConfigDef definitions() {
+    ConfigDef all = new ConfigDef();
+    RegionSettings.KEYS.values().forEach(all::define);
+    all.defineInternal(
+        CONSENT_REQUIRED,
+        ConfigDef.Type.BOOLEAN,
+        false,
+        null,
+        ConfigDef.Importance.MEDIUM,
+        "Whether a change is refused unless the caller accepts its risks.");
+    return all;
+  }
+
+  /// Adds the definitions to others.
+  public static ConfigDef define(ConfigDef into) {
+    KEYS.values().forEach(into::define);
+    return into;
+  }
+
+  /// @throws ConfigException if one of these settings has an invalid value
+  public static void validate(Map<?, ?> properties) {
+    KEYS.forEach((name, key) -> {
+      if (properties.get(name) instanceof Object value) {
+        Object parsed = ConfigDef.parseType(name, value, key.type);
+        if (key.validator != null) {
+          key.validator.ensureValid(name, parsed);
+        }
+      }
+    });
+  }
+
+  public static boolean requiresConsent(Map<String, String> settings) {
+    return settings.get(CONSENT_REQUIRED) instanceof String value
+        && Boolean.parseBoolean(value.trim());
+  }
+}
