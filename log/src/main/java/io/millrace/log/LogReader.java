@@ -109,6 +109,25 @@ final class LogReader {
     return -1;
   }
 
+  long upperBound(long startOffset, FileSlice slice) throws IOException {
+    long hint = offsetAfter(startOffset, slice);
+    if (hint <= startOffset) {
+      return log.nextOffset;
+    }
+    // The reader's next fetch makes the same lookup, and finds it cached.
+    Segment segment = log.segments.get(log.segments.floor(hint - 1));
+    try {
+      SegmentSearch.Found next = segment.search().find(hint);
+      boolean confirmed =
+          segment.file() == slice.file()
+              && (next == null
+                  || (long) next.position() + next.size() > slice.position() + slice.length());
+      return confirmed ? hint : log.nextOffset;
+    } catch (CorruptIndexException | DamagedBatchException _) {
+      return log.nextOffset;
+    }
+  }
+
   /// While a replica may have a sound copy, readers are to ask again: the error is one that they
   /// take for a reason to look for another leader, and to go on. Else they are told the truth.
   private static LogRead refusal(CorruptRange corrupt) {

@@ -326,6 +326,11 @@ public final class PartitionLog {
     return reader.offsetAfter(startOffset, slice);
   }
 
+  /// As [#offsetAfter], but verified: no whole batch of the slice reaches the result.
+  public long upperBound(long startOffset, FileSlice slice) throws IOException {
+    return reader.upperBound(startOffset, slice);
+  }
+
   /// Aborted transactions that touch `[startOffset, endOffset)`, for read_committed fetches.
   public List<AbortedTransaction> abortedTransactions(long startOffset, long endOffset)
       throws IOException {

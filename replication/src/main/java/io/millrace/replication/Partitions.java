@@ -288,6 +288,7 @@ public final class Partitions implements ImageListener {
     services.onImage(image);
     if (delta.clusterDelta() != null) {
       services.links().onBrokers(image.cluster());
+      fetchers.onBrokerCount(image.cluster().brokers().size());
     }
     lastImage = image;
     apply(delta, image);

@@ -30,6 +30,12 @@ public interface World {
   /// Where work that blocks goes when it has no state of its own: fsync, deletion, cold reads.
   Workers workers();
 
+  /// Creates a separate pool for work that may block indefinitely, such as the calls on one disk.
+  /// Threads start on demand.
+  default Workers dedicatedWorkers(String name, int threads) {
+    return workers();
+  }
+
   /// The object store that this world brings along. It takes the place of what `tier.store` names.
   default Optional<ObjectStore> objectStore() {
     return Optional.empty();

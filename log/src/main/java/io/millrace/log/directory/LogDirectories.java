@@ -14,6 +14,7 @@ import io.millrace.log.scrub.Scrubber;
 import io.millrace.log.writeback.Backlog;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ShortageException;
+import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +48,11 @@ public final class LogDirectories {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectories.class);
 
+  /// Three flushes, three compactions and the scrub leave one thread for short jobs.
+  private static final int WORKERS_PER_DIRECTORY = 8;
+
   private final World world;
+  private final Map<LogDirectory, Workers> workers = new LinkedHashMap<>();
   private final LogDirectoriesConfig config;
   private final LogDirectoryListener listener;
   private final List<LogDirectory> directories;
@@ -81,6 +86,10 @@ public final class LogDirectories {
     this.config = config;
     this.listener = listener;
     this.directories = List.copyOf(directories);
+    for (LogDirectory directory : directories) {
+      workers.put(
+          directory, world.dedicatedWorkers("directory-" + workers.size(), WORKERS_PER_DIRECTORY));
+    }
     this.table = new LogTable(this.directories);
     this.locks = locks;
     this.savedTails = new SavedTails(world);
@@ -284,6 +293,11 @@ public final class LogDirectories {
   private LogEntry newEntry(HostedLog hosted) {
     hosted.log().pace().join(backlog(hosted.directory()));
     return new LogEntry(hosted, journal(hosted.directory()));
+  }
+
+  /// The threads for blocking calls on this directory. A disk that hangs blocks no others.
+  public Workers workers(LogDirectory directory) {
+    return Objects.requireNonNull(workers.get(directory));
   }
 
   /// What the directory's device has yet to take.

@@ -18,6 +18,8 @@ public final class TransactionIndex {
 
   static final int ENTRY_SIZE = AbortedTransaction.BYTES;
 
+  private static final int BLOCK_ENTRIES = 4096 / ENTRY_SIZE;
+
   private final IndexFile file;
   private boolean exists;
 
@@ -71,10 +73,16 @@ public final class TransactionIndex {
   /// @return whether later segments need not be asked
   boolean collect(long startOffset, long endOffset, List<AbortedTransaction> found)
       throws IOException {
-    ByteBuffer entry = ByteBuffer.allocate(ENTRY_SIZE);
-    for (int i = 0; i < file.entries() + waiting.size(); i++) {
+    int stored = file.entries();
+    int first = searchStart(startOffset);
+    ByteBuffer block = ByteBuffer.allocate(Math.min(BLOCK_ENTRIES, stored - first) * ENTRY_SIZE);
+    for (int i = first; i < stored + waiting.size(); i++) {
+      int slot = (i - first) % BLOCK_ENTRIES;
+      if (slot == 0 && i < stored) {
+        file.readFrom(i, block.clear().limit(Math.min(BLOCK_ENTRIES, stored - i) * ENTRY_SIZE));
+      }
       AbortedTransaction aborted =
-          i < file.entries() ? entry(i, entry) : waiting.get(i - file.entries());
+          i < stored ? AbortedTransaction.read(block, slot * ENTRY_SIZE) : waiting.get(i - stored);
       if (aborted.touches(startOffset, endOffset)) {
         found.add(aborted);
       }
@@ -83,6 +91,24 @@ public final class TransactionIndex {
       }
     }
     return false;
+  }
+
+  /// An entry at most one block before the first marker at or above `offset`. The first probe is
+  /// the last block, because most consumers read the tail.
+  private int searchStart(long offset) throws IOException {
+    ByteBuffer entry = ByteBuffer.allocate(ENTRY_SIZE);
+    int low = 0;
+    int high = file.entries();
+    for (int probe = high - BLOCK_ENTRIES; high - low > BLOCK_ENTRIES; probe = (low + high) >>> 1) {
+      AbortedTransaction probed = entry(probe, entry);
+      // A zeroed entry must not hide the entries before it.
+      if (probed.firstOffset() < probed.lastOffset() && probed.lastOffset() < offset) {
+        low = probe;
+      } else {
+        high = probe;
+      }
+    }
+    return low;
   }
 
   /// Drops the entries whose marker lies at or above `offset`, and with them what is no entry:

@@ -22,7 +22,7 @@ public final class ReplicaFetchers {
   /// @param catchingUp whether its partitions are not in sync
   private record Lane(int broker, int index, boolean synced, boolean catchingUp) {}
 
-  private record Assignment(Lane lane, int leaderEpoch) {}
+  private record Assignment(Partition partition, Lane lane, int leaderEpoch) {}
 
   private final FetcherHost host;
   private final Map<Lane, ReplicaFetcher> fetchers = new LinkedHashMap<>();
@@ -37,10 +37,29 @@ public final class ReplicaFetchers {
   /// By the broker that was asked; read by anybody.
   private final Map<Integer, FetchMetrics> metrics = new ConcurrentHashMap<>();
 
+  private int perPeer;
   private boolean closed;
 
   public ReplicaFetchers(FetcherHost host) {
     this.host = host;
+    this.perPeer = host.settings().fetchersPerPeer(1);
+  }
+
+  /// Divides the node's fetcher budget among the other brokers, and closes the fetchers beyond it.
+  public void onBrokerCount(int brokers) {
+    int share = host.settings().fetchersPerPeer(brokers - 1);
+    if (share == perPeer) {
+      return;
+    }
+    perPeer = share;
+    List.copyOf(assigned.values()).forEach(assignment -> reconsider(assignment.partition));
+    begin();
+    fetchers.forEach((lane, fetcher) -> {
+      if (lane.index >= share) {
+        fetcher.loop().execute(fetcher::close);
+      }
+    });
+    fetchers.keySet().removeIf(lane -> lane.index >= share);
   }
 
   /// Any of these brokers may lead the partition next, or lead it for this broker as one in sync.
@@ -64,7 +83,7 @@ public final class ReplicaFetchers {
     }
     FollowedPartition next = new FollowedPartition(partition, leaderEpoch);
     Lane lane = lane(partition, leader, !partition.isInSync());
-    Assignment before = assigned.put(next.key, new Assignment(lane, leaderEpoch));
+    Assignment before = assigned.put(next.key, new Assignment(partition, lane, leaderEpoch));
     if (before != null) {
       if (before.lane.equals(lane) && before.leaderEpoch == leaderEpoch) {
         return;
@@ -115,17 +134,18 @@ public final class ReplicaFetchers {
 
   private Lane lane(Partition partition, int leader, boolean catchingUp) {
     int index =
-        Math.floorMod(
-            31 * partition.id().topic().hashCode() + partition.id().partition(),
-            host.settings().fetchers());
+        Math.floorMod(31 * partition.id().topic().hashCode() + partition.id().partition(), perPeer);
     return new Lane(leader, index, partition.syncsBeforeAck(), catchingUp);
   }
 
   private ReplicaFetcher fetcher(Lane lane) {
     List<EventLoop> loops = host.world().loops();
-    EventLoop loop =
-        loops.get(
-            Math.floorMod(lane.broker + lane.index + (lane.catchingUp ? 1 : 0), loops.size()));
+    // Round robin within each kind, since the fetchers of one kind tend to be busy together.
+    long sameKind =
+        fetchers.keySet().stream()
+            .filter(other -> other.synced == lane.synced && other.catchingUp == lane.catchingUp)
+            .count();
+    EventLoop loop = loops.get(Math.floorMod(sameKind + (lane.catchingUp ? 2 : 1), loops.size()));
     return new ReplicaFetcher(
         host, lane.broker, loop, metrics.computeIfAbsent(lane.broker, _ -> new FetchMetrics()));
   }

@@ -5,6 +5,7 @@ package io.millrace.replication.limits;
 /// @param lagTimeMaxMs `replica.lag.time.max.ms`: a follower in sync that has not caught up for
 ///   longer leaves the in-sync replicas
 /// @param fetchers `num.replica.fetchers`: connections to one leader's broker
+/// @param fetcherBudget limits the sum of `fetchers` over all other brokers
 /// @param fetchMaxBytes `replica.fetch.max.bytes`: of one partition in one fetch
 /// @param fetchResponseMaxBytes `replica.fetch.response.max.bytes`
 /// @param fetchMinBytes `replica.fetch.min.bytes`
@@ -20,6 +21,7 @@ package io.millrace.replication.limits;
 public record ReplicationSettings(
     long lagTimeMaxMs,
     int fetchers,
+    int fetcherBudget,
     int fetchMaxBytes,
     int fetchResponseMaxBytes,
     int fetchMinBytes,
@@ -34,7 +36,7 @@ public record ReplicationSettings(
   /// Kafka's defaults.
   public static final ReplicationSettings DEFAULTS =
       new ReplicationSettings(
-          30_000, 1, 1 << 20, 10 << 20, 1, 500, 1_000, 30_000, 11, 11, 500, true);
+          30_000, 1, 1, 1 << 20, 10 << 20, 1, 500, 1_000, 30_000, 11, 11, 500, true);
 
   /// How long a broker may hear nothing of the metadata log before it doubts what it knows: a news
   /// that is due comes late where the machine is busy.
@@ -50,6 +52,10 @@ public record ReplicationSettings(
   /// follower must have caught up.
   public long fullLookNanos() {
     return Math.min(FULL_LOOK_NANOS, lagTimeMaxNanos() / 4);
+  }
+
+  public int fetchersPerPeer(int peers) {
+    return Math.max(1, Math.min(fetchers, fetcherBudget / Math.max(1, peers)));
   }
 
   public long lagTimeMaxNanos() {

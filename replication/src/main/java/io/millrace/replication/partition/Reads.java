@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// What readers are given: consumers up to the high watermark, followers up to the log end. A
 /// follower's fetch offset acknowledges what lies below it.
@@ -20,6 +21,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
 
   private final Partition partition;
   private final Replica replica;
+  private @Nullable RepeatedFetches repeats;
 
   Reads(Partition partition, Replica replica) {
     this.partition = partition;
@@ -85,6 +87,17 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
     return follower != null
         && request.readOffset() == request.fetchOffset
         && follower.onSent(request.fetchOffset);
+  }
+
+  /// Ignores the unflushed tail, where all consumers of a partition fetch the same offsets.
+  private boolean isRepeated(long offset) {
+    if (offset >= replica.log.checkpointOffset() || offset < replica.log.localStartOffset()) {
+      return false;
+    }
+    if (repeats == null) {
+      repeats = new RepeatedFetches();
+    }
+    return repeats.onFetch(offset, replica.host.nanos());
   }
 
   private Errors check(ReadRequest request) {
@@ -198,9 +211,10 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
     }
     if (answer.slice != null && request.countsTraffic) {
       replica.traffic.onRead(request.replicaId, answer.bytes());
-      if (isUseless(request)) {
-        replica.effects.suspect(request.fetchOffset);
-      }
+    }
+    if (answer.slice != null
+        && (request.replicaId < 0 ? isRepeated(request.fetchOffset) : isUseless(request))) {
+      replica.effects.suspect(request.fetchOffset);
     }
     answer.atEnd = isAtEnd(request, limit);
   }
@@ -210,8 +224,12 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
     Errors error =
         replica.log.read(offset, request.maxBytes, limit, request.minOneBatch).match(this, answer);
     if (error == Errors.NONE && request.isolation == ReadRequest.Isolation.COMMITTED) {
-      answer.aborted =
-          answer.slice == null ? List.of() : replica.log.abortedTransactions(offset, limit);
+      FileSlice slice = answer.slice;
+      long end =
+          slice != null && answer.more
+              ? Math.min(limit, replica.log.upperBound(offset, slice))
+              : limit;
+      answer.aborted = slice == null ? List.of() : replica.log.abortedTransactions(offset, end);
     }
     return error;
   }

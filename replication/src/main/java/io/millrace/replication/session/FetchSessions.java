@@ -13,15 +13,20 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
-/// The fetch sessions of a broker, at most `max.incremental.fetch.session.cache.slots` (KIP-227).
-/// When it is full, a session that has not been used for two minutes makes room, and a follower's
-/// session takes the place of the consumer's that was used least recently; else the newcomer does
-/// without a session. The same where all sessions together hold too many partitions. A monitor,
-/// which a fetch within its session does not take.
+/// The fetch sessions of a broker (KIP-227). Consumers share
+/// `max.incremental.fetch.session.cache.slots`, and evict only sessions that have been idle for two
+/// minutes. Followers use no slots and are never evicted; their sessions expire after the same idle
+/// time. All sessions share a limit on partitions, at which followers evict consumers. A fetch that
+/// finds no room gets no session.
+///
+/// A monitor, which a fetch within its session does not take.
 public final class FetchSessions {
 
   /// Kafka's `FetchSessionCache` eviction time.
   private static final long EVICTION_NANOS = 120_000_000_000L;
+
+  /// Far above any cluster's need. Without ACLs, any client can claim to be a follower.
+  private static final int MAX_FOLLOWER_SESSIONS = 10_000;
 
   private final Clock clock;
   private final int slots;
@@ -33,7 +38,9 @@ public final class FetchSessions {
   /// For lookups. Changed under the guard, together with [#sessions].
   private final Map<Integer, FetchSession> byId = new ConcurrentHashMap<>();
 
-  /// About the least recently used first: [#evict] sends those to the end that were used.
+  private final Map<Integer, FetchSession> followers = new LinkedHashMap<>();
+
+  /// Consumers, about the least recently used first: [#evict] moves used sessions to the end.
   private final LinkedHashMap<Integer, FetchSession> sessions = new LinkedHashMap<>();
 
   private long evictions;
@@ -102,7 +109,7 @@ public final class FetchSessions {
     if (due == null) {
       return Context.refused(Errors.INVALID_FETCH_SESSION_EPOCH);
     }
-    if (session.size() > sizeBefore && isOverfull()) {
+    if (session.size() > sizeBefore && !mayGrow(session, now)) {
       // The reader begins anew, and does without a session while there is no room.
       remove(sessionId);
       return Context.refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
@@ -134,8 +141,9 @@ public final class FetchSessions {
     }
     FetchSession gone;
     synchronized (guard) {
-      byId.remove(sessionId);
-      gone = sessions.remove(sessionId);
+      gone = byId.remove(sessionId);
+      sessions.remove(sessionId);
+      followers.remove(sessionId);
     }
     if (gone != null) {
       gone.close();
@@ -145,46 +153,69 @@ public final class FetchSessions {
   private @Nullable FetchSession create(
       boolean topicIds, boolean privileged, List<FetchPartition> partitions) {
     long now = clock.nanos();
-    FetchSession evicted = null;
+    List<FetchSession> removed = new ArrayList<>();
     FetchSession session = null;
     synchronized (guard) {
-      if (!hasRoom(partitions.size())) {
-        evicted = evict(now, privileged);
-      }
-      if (hasRoom(partitions.size())) {
+      if (slots > 0 && makeRoom(privileged, 1, partitions.size(), now, removed)) {
         int id;
         do {
           id = 1 + random.nextInt(Integer.MAX_VALUE - 1);
-        } while (sessions.containsKey(id));
+        } while (byId.containsKey(id));
         session = new FetchSession(id, topicIds, partitions, fullLookNanos, now);
         session.ofFollower = privileged;
-        sessions.put(id, session);
+        (privileged ? followers : sessions).put(id, session);
         byId.put(id, session);
       }
     }
-    if (evicted != null) {
-      evicted.close();
-    }
+    removed.forEach(FetchSession::close);
     return session;
   }
 
-  private boolean hasRoom(int partitions) {
-    return sessions.size() < slots && held() + partitions <= mostPartitions;
-  }
-
-  private boolean isOverfull() {
+  private boolean mayGrow(FetchSession session, long now) {
+    List<FetchSession> removed = new ArrayList<>();
+    boolean fits;
     synchronized (guard) {
-      return held() > mostPartitions;
+      fits = makeRoom(session.ofFollower, 0, 0, now, removed);
+    }
+    removed.forEach(FetchSession::close);
+    return fits;
+  }
+
+  /// Under the guard; sessions are created and grow rarely.
+  ///
+  /// @param removed gets the sessions to close after the guard is released
+  private boolean makeRoom(
+      boolean follower, int newSessions, int newPartitions, long now, List<FetchSession> removed) {
+    expireFollowers(now, removed);
+    long available = mostPartitions - partitionsOf(followers) - newPartitions;
+    if (available < 0 || (follower && followers.size() + newSessions > MAX_FOLLOWER_SESSIONS)) {
+      return false;
+    }
+    available -= partitionsOf(sessions);
+    while (available < 0 || (!follower && sessions.size() + newSessions > slots)) {
+      FetchSession evicted = evict(now, follower);
+      if (evicted == null) {
+        return false;
+      }
+      available += evicted.size();
+      removed.add(evicted);
+    }
+    return true;
+  }
+
+  private void expireFollowers(long now, List<FetchSession> removed) {
+    for (Iterator<FetchSession> all = followers.values().iterator(); all.hasNext(); ) {
+      FetchSession session = all.next();
+      if (now - session.lastUsedNanos > EVICTION_NANOS) {
+        all.remove();
+        byId.remove(session.id());
+        removed.add(session);
+      }
     }
   }
 
-  /// Partitions of all sessions. Under the guard; sessions are made and grow rarely.
-  private long held() {
-    long partitions = 0;
-    for (FetchSession session : sessions.values()) {
-      partitions += session.size();
-    }
-    return partitions;
+  private static long partitionsOf(Map<Integer, FetchSession> pool) {
+    return pool.values().stream().mapToLong(FetchSession::size).sum();
   }
 
   private @Nullable FetchSession evict(long now, boolean privileged) {
@@ -235,7 +266,7 @@ public final class FetchSessions {
   public List<Place> places() {
     List<FetchSession> readers;
     synchronized (guard) {
-      readers = sessions.values().stream().filter(session -> !session.ofFollower).toList();
+      readers = List.copyOf(sessions.values());
     }
     long now = clock.nanos();
     List<Place> places = new ArrayList<>();
@@ -250,7 +281,7 @@ public final class FetchSessions {
   /// How many sessions there are.
   public int size() {
     synchronized (guard) {
-      return sessions.size();
+      return byId.size();
     }
   }
 }

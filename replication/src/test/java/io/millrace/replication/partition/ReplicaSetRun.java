@@ -46,7 +46,8 @@ final class ReplicaSetRun {
 
   private static final int MIN_ISR = 2;
   private static final ReplicationSettings SETTINGS =
-      new ReplicationSettings(200, 1, 1 << 20, 10 << 20, 1, 500, 1_000, 30_000, 11, 11, 500, true);
+      new ReplicationSettings(
+          200, 1, 1, 1 << 20, 10 << 20, 1, 500, 1_000, 30_000, 11, 11, 500, true);
 
   private final VirtualWorld world;
   private final RandomGenerator random;

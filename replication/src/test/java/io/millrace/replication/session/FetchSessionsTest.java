@@ -101,16 +101,21 @@ class FetchSessionsTest {
   }
 
   @Test
-  void onlyAFollowerTakesAnothersPlace() {
+  void followersNeedNoSlotsAndEvictOnlyConsumers() {
     int oldest = open(NONE, FIRST, false, 0).sessionId();
     for (int i = 1; i < SLOTS; i++) {
       open(NONE, FIRST, false, 0);
     }
 
     assertThat(open(NONE, FIRST, false, 0).session()).isNull();
-    assertThat(open(NONE, FIRST, true, 0).session()).isNotNull();
+    List<Integer> followers = new ArrayList<>();
+    for (int i = 0; i < PARTITIONS; i++) {
+      assertThat(sessions.evictions()).isEqualTo(Math.max(0, i + SLOTS - PARTITIONS));
+      followers.add(open(NONE, FIRST, true, 0).sessionId());
+    }
     assertThat(open(oldest, 1, false).error()).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
-    assertThat(sessions.size()).isEqualTo(SLOTS);
+    assertThat(open(NONE, FIRST, true, 0).session()).isNull();
+    assertThat(followers).allMatch(id -> open(id, 1, true).incremental());
   }
 
   @Test
@@ -136,12 +141,12 @@ class FetchSessionsTest {
   }
 
   @Test
-  void sessionsThatPushEachOtherOutNeverMixNorExceedTheSlots() throws Exception {
+  void concurrentSessionsNeverMixNorExceedTheSlots() throws Exception {
     inAllThreads(() -> {
       int mine = (int) Thread.currentThread().threadId();
       for (int round = 0; round < ROUNDS; round++) {
         FetchSessions.Context made = open(NONE, FIRST, round % 2 == 0, mine);
-        assertThat(sessions.size()).isLessThanOrEqualTo(SLOTS);
+        assertThat(sessions.places()).hasSizeLessThanOrEqualTo(SLOTS);
         if (made.session() == null) {
           continue;
         }

@@ -48,6 +48,7 @@ public final class RealWorld implements World, AutoCloseable {
   private final MultiThreadIoEventLoopGroup group;
   private final List<NettyLoop> loops;
   private final CopyOnWriteArrayList<ThreadLoop> dedicated = new CopyOnWriteArrayList<>();
+  private final CopyOnWriteArrayList<ThreadWorkers> pools = new CopyOnWriteArrayList<>();
   private final ThreadWorkers workers;
   private final ThreadWorkers coldReaders;
   private final NettyNetwork network;
@@ -146,6 +147,13 @@ public final class RealWorld implements World, AutoCloseable {
   }
 
   @Override
+  public Workers dedicatedWorkers(String name, int threads) {
+    var pool = new ThreadWorkers(name, threads, TimeSlice::usual, faults);
+    pools.add(pool);
+    return pool;
+  }
+
+  @Override
   public MemoryLimits memory() {
     return memory;
   }
@@ -171,6 +179,7 @@ public final class RealWorld implements World, AutoCloseable {
     group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     dedicated.forEach(ThreadLoop::stop);
     coldReaders.stop();
+    pools.forEach(ThreadWorkers::stop);
     workers.stop();
     loops.forEach(NettyLoop::freeMemory);
   }

@@ -50,6 +50,11 @@ public record VerifiedWorld(World machine, VerifiedClock clock) implements World
   }
 
   @Override
+  public Workers dedicatedWorkers(String name, int threads) {
+    return machine.dedicatedWorkers(name, threads);
+  }
+
+  @Override
   public Optional<ObjectStore> objectStore() {
     return machine.objectStore();
   }

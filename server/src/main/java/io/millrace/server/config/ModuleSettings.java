@@ -30,6 +30,7 @@ public final class ModuleSettings {
   private static final int BACKGROUND_FLUSH_MS = 10_000;
 
   private static final int LOOPS_A_FETCHER = 4;
+  private static final int FETCHERS_PER_LOOP = 2;
 
   private ModuleSettings() {}
 
@@ -112,6 +113,9 @@ public final class ModuleSettings {
     return new ReplicationSettings(
         values.getLong("replica.lag.time.max.ms"),
         threads(values, "num.replica.fetchers", loops / LOOPS_A_FETCHER),
+        values.originals().containsKey("num.replica.fetchers")
+            ? Integer.MAX_VALUE
+            : FETCHERS_PER_LOOP * loops,
         values.getInt("replica.fetch.max.bytes"),
         values.getInt("replica.fetch.response.max.bytes"),
         values.getInt("replica.fetch.min.bytes"),

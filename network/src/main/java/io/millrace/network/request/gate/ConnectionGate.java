@@ -63,7 +63,11 @@ public final class ConnectionGate {
   private final Object guard = new Object();
   private final Map<ListenerName, Line> lines = new LinkedHashMap<>();
   private final Map<InetAddress, Integer> openByAddress = new LinkedHashMap<>();
-  private final Map<InetAddress, CreationRate> rateByAddress = new LinkedHashMap<>();
+
+  /// Least recently used first.
+  private final LinkedHashMap<InetAddress, CreationRate> rateByAddress =
+      new LinkedHashMap<>(16, 0.75f, true);
+
   private final CreationRate rate;
   private ConnectionLimits limits = ConnectionLimits.UNLIMITED;
   private int open;
@@ -261,6 +265,9 @@ public final class ConnectionGate {
     int limit = limits.rateOf(peer);
     if (limit == ConnectionLimits.NONE) {
       return 0;
+    }
+    while (!rateByAddress.isEmpty() && rateByAddress.firstEntry().getValue().isExpired(nowMs)) {
+      rateByAddress.pollFirstEntry();
     }
     CreationRate ofAddress = rateByAddress.computeIfAbsent(peer, _ -> newRate());
     long waitMs = ofAddress.record(nowMs, limit);

@@ -11,6 +11,7 @@ final class CreationRate {
   private final Rate rate = new Rate();
   private final MetricConfig windows;
   private final long longestWaitMs;
+  private long lastMs;
 
   /// @param windowCount `quota.window.num`
   /// @param windowSeconds `quota.window.size.seconds`, which is the longest wait too
@@ -23,6 +24,7 @@ final class CreationRate {
   ///
   /// @return milliseconds until the rate is back at `limit`, if nobody else comes
   long record(long nowMs, int limit) {
+    lastMs = nowMs;
     rate.record(windows, 1, nowMs);
     double measured = rate.measure(windows, nowMs);
     if (measured <= limit) {
@@ -30,6 +32,11 @@ final class CreationRate {
     }
     double excess = (measured - limit) / limit;
     return Math.min(longestWaitMs, Math.round(excess * rate.windowSize(windows, nowMs)));
+  }
+
+  /// Whether no window holds a connection any more.
+  boolean isExpired(long nowMs) {
+    return nowMs - lastMs > windows.samples() * windows.timeWindowMs();
   }
 
   /// Takes one back that was not let in after all.

@@ -59,6 +59,10 @@ public final class MemoryShare {
   private final LinkedHashSet<Claim> holders = new LinkedHashSet<>();
   private final ArrayDeque<Claim> line = new ArrayDeque<>();
   private long used;
+
+  /// No holder lacks more than this. Avoids a scan of the holders while memory is plentiful.
+  private long largestWhole;
+
   private volatile boolean shortage;
 
   public MemoryShare(long limit) {
@@ -74,6 +78,7 @@ public final class MemoryShare {
         return true;
       }
       claim.whole = Math.min(whole, limit);
+      largestWhole = Math.max(largestWhole, claim.whole);
       boolean first = claim.held > 0 || line.stream().allMatch(other -> other.held > 0);
       if (first && give(claim, most)) {
         return true;
@@ -105,6 +110,9 @@ public final class MemoryShare {
 
   private boolean canFinishAll() {
     long free = limit - used;
+    if (largestWhole <= free) {
+      return true;
+    }
     long most = 0;
     for (Claim holder : holders) {
       most = Math.max(most, holder.missing());
