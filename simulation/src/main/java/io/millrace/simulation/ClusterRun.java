@@ -97,6 +97,11 @@ final class ClusterRun {
   private final Optional<TieredWork> tiered;
   private final Optional<QueueWork> queue;
   private final MinimumContent content;
+
+  /// Whether the observers run less often. The checks of response times need them after every
+  /// event, but apply only to workloads.
+  private final boolean isLight;
+
   private int scheduledFaults;
   private boolean chaos;
 
@@ -112,6 +117,11 @@ final class ClusterRun {
         first || program.scenario().hasDefaultTimers()
             ? program.scenario()
             : program.scenario().withWorkloads(Set.of());
+    this.isLight =
+        shared
+            && scenario.workloads().isEmpty()
+            && !scenario.spansRegions()
+            && world.seed() % SEEDS_A_CLOSE_LOOK != 0;
     this.probe = new ReplicaProbe(this::mayBeTruncated);
     this.regions = new CommittedInRegions(scenario);
     this.content = new MinimumContent(scenario);
@@ -324,6 +334,9 @@ final class ClusterRun {
   }
 
   void afterEvent() {
+    if (isLight) {
+      return;
+    }
     if (scenario.spansRegions()) {
       stalls.observe(cluster.nodes(), world.nanos());
     }
@@ -370,7 +383,8 @@ final class ClusterRun {
         slow.look(cluster.nodes(), world.nanos());
       }
     }
-    agenda.after(scenario.hasDefaultTimers() && chaos ? 5 * SECOND : PROBE_NANOS, this::look);
+    long intervalNanos = isLight ? 4 * PROBE_NANOS : PROBE_NANOS;
+    agenda.after(scenario.hasDefaultTimers() && chaos ? 5 * SECOND : intervalNanos, this::look);
   }
 
   private void within(long nanos, BooleanSupplier condition, String what) {

@@ -7,7 +7,6 @@ import io.millrace.simulation.explore.Explorer;
 import io.millrace.simulation.explore.FailureFile;
 import io.millrace.simulation.explore.Limits;
 import io.millrace.simulation.explore.ScenarioMatrix;
-import io.millrace.simulation.scenario.Scenario;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -179,7 +178,7 @@ class ClusterSimulationTest {
             : Limits.NONE.withVirtualDays(Double.parseDouble(days));
     Explorer explorer =
         new Explorer(
-            new ScenarioMatrix(Scenario.DEFAULT, true, true, true, true, days != null),
+            days == null ? ScenarioMatrix.WHOLE : new ScenarioMatrix(""),
             () -> days == null ? RUNS::run : new RunLoader()::run);
     List<String> failures = new CopyOnWriteArrayList<>();
     long first = days == null ? 1 : System.currentTimeMillis() * 1_000;

@@ -4,7 +4,6 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.explore.ScenarioMatrix;
-import io.millrace.simulation.scenario.Scenario;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,9 +30,7 @@ class QueueTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void invariantsHold(long seed) {
-    passed(
-        seed,
-        new ScenarioMatrix(Scenario.parse(SCENARIO), true, true, true, false).of(seed).toString());
+    passed(seed, new ScenarioMatrix(SCENARIO).of(seed).toString());
   }
 
   private static RunResult passed(long seed, String scenario) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
@@ -37,9 +38,11 @@ public final class Sim implements Callable<Integer> {
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow");
 
-  /// For a single run, which is over before the second compiler's work pays; it does after some
-  /// hundred.
+  /// The optimizing compiler pays off only after some hundred runs.
   private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
+
+  private static final Pattern FEW_RUNS =
+      Pattern.compile("--(seed|program|seeds[ =][12]?\\d?\\d|minutes[ =][0-4])\\b");
 
   /// Tells whether Linux gives huge pages on request. Elsewhere the JVM would complain of the flag.
   private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
@@ -53,7 +56,7 @@ public final class Sim implements Callable<Integer> {
     if (Files.isReadable(HUGE_PAGES) && Files.readString(HUGE_PAGES).contains("[madvise]")) {
       flags.add("-XX:+UseTransparentHugePages");
     }
-    if (arguments.stream().anyMatch(each -> each.matches("--(seed|program)(=.*)?"))) {
+    if (FEW_RUNS.matcher(String.join(" ", arguments)).find()) {
       flags.add(QUICK_COMPILER);
     }
     for (String name : List.of("millrace.tty", "log.level", "log.config")) {

@@ -344,16 +344,8 @@ final class SimCommand implements Callable<Integer> {
     limits = seeds == null ? limits : limits.withSeeds(seeds);
     limits = minutes == null ? limits : limits.withMinutes(minutes);
     limits = virtualDays == null ? limits : limits.withVirtualDays(virtualDays);
-    Explorer explorer =
-        new Explorer(
-            new ScenarioMatrix(
-                scenario(),
-                nodes == null && regions == null,
-                durability == null,
-                faults == null,
-                workloads == null,
-                clusters == null && topology == null),
-            runners);
+    scenario(); // Rejects invalid options.
+    var explorer = new Explorer(new ScenarioMatrix(String.join(" ", scenarioWords())), runners);
     try (var _ = Progress.show(console, () -> explorer.totals().progress())) {
       explorer.explore(start, limits, jobs, this::onFailure);
     }

@@ -15,7 +15,7 @@ import java.util.Map;
 /// of the journal reaches. Checked after every step. [SyncedSurvives] checks the recovery point.
 public final class DurableEndHolds {
 
-  private record Hosted(TopicTable table, List<Tracker> trackers) {}
+  private record Hosted(TopicTable table, Tracker[] trackers) {}
 
   private final Map<String, Hosted> byNode = new HashMap<>();
 
@@ -30,10 +30,15 @@ public final class DurableEndHolds {
       if (hosted == null || hosted.table() != table) {
         hosted =
             new Hosted(
-                table, table.partitions().stream().map(each -> new Tracker(node, each)).toList());
+                table,
+                table.partitions().stream()
+                    .map(each -> new Tracker(node, each))
+                    .toArray(Tracker[]::new));
         byNode.put(node.name(), hosted);
       }
-      hosted.trackers().forEach(Tracker::check);
+      for (Tracker tracker : hosted.trackers()) {
+        tracker.check();
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.simulation.explore;
 
+import io.millrace.simulation.program.Options;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
@@ -9,45 +10,37 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Which scenario a seed is explored with: a function of the seed, so that the seed says it all.
-/// Whatever the caller has chosen is kept. Drawn rather than taken in turns: the remainders of a
-/// seed by 2, 4 and 8 go together, so that lone nodes never met the one durability, nor a lone kind
-/// of fault the other.
+/// Draws the scenario of each explored seed. Options that the caller has given are kept.
 ///
-/// @param base what holds for all
-/// @param nodesVary whether one seed in eight has 1 node, another 5, and the others 3; and one
-///   cluster in four spans three regions
-/// @param durabilityVaries whether half of the seeds have the one durability
-/// @param faultsVary whether one seed in four has one kind of fault only, and another the long
-///   ones, too. If the workloads vary, a third has incidents
-/// @param workloadsVary whether all kinds of clients work in one seed of four only. In another one
-///   is missing, and so is tiered storage; in the two others half of them are, but there are
-///   producers and readers always: what one kind does hides the bugs of another (*swarm testing*),
-///   and takes time
-/// @param topologyVaries whether the seed selects the links of a run with shared topics. If nodes
-///   and workloads vary too, half of the seeds are such runs
-public record ScenarioMatrix(
-    Scenario base,
-    boolean nodesVary,
-    boolean durabilityVaries,
-    boolean faultsVary,
-    boolean workloadsVary,
-    boolean topologyVaries) {
-
-  private static final int SEEDS_PER_BACKGROUND_RUN = 50;
-
-  public ScenarioMatrix(
-      Scenario base,
-      boolean nodesVary,
-      boolean durabilityVaries,
-      boolean faultsVary,
-      boolean workloadsVary) {
-    this(base, nodesVary, durabilityVaries, faultsVary, workloadsVary, false);
-  }
+/// Most seeds run a small program with shared topics. The others run a random subset of the
+/// workloads that have their own topics, because one workload can hide the bugs of another (*swarm
+/// testing*).
+public final class ScenarioMatrix {
+  private static final int SEEDS_PER_BACKGROUND_RUN = 100;
+  private static final int SEEDS_PER_WORKLOAD_RUN = 4;
 
   /// Every scenario without shared topics.
-  public static final ScenarioMatrix WHOLE =
-      new ScenarioMatrix(Scenario.DEFAULT, true, true, true, true);
+  public static final ScenarioMatrix WHOLE = new ScenarioMatrix("clusters=1");
+
+  private final Scenario base;
+  private final boolean nodesVary;
+  private final boolean durabilityVaries;
+  private final boolean faultsVary;
+  private final boolean workloadsVary;
+  private final boolean topologyVaries;
+  private final boolean secondsVary;
+
+  /// @param options as [Scenario#parse] takes them
+  public ScenarioMatrix(String options) {
+    Options given = Options.parse(options);
+    base = Scenario.parse(options);
+    nodesVary = !given.has("nodes") && !given.has("regions");
+    durabilityVaries = !given.has("durability");
+    faultsVary = !given.has("faults");
+    workloadsVary = !given.has("workloads");
+    topologyVaries = !given.has("clusters") && !given.has("topology");
+    secondsVary = !given.has("seconds");
+  }
 
   public Scenario of(long seed) {
     // All are drawn whether they count or not: what the caller chooses changes nothing else.
@@ -69,7 +62,10 @@ public record ScenarioMatrix(
           durabilityVaries && random.nextBoolean() ? base.withDurability(durability) : base,
           random);
     }
-    if (topologyVaries && workloadsVary && nodesVary && random.nextBoolean()) {
+    if (topologyVaries
+        && workloadsVary
+        && nodesVary
+        && random.nextInt(SEEDS_PER_WORKLOAD_RUN) > 0) {
       Scenario mixed =
           base.equals(Scenario.DEFAULT) && random.nextInt(SEEDS_PER_BACKGROUND_RUN) == 0
               ? Scenario.parse("workloads=background,mixed")
@@ -93,22 +89,18 @@ public record ScenarioMatrix(
 
   /// Most of these runs are small. Their generator selects the features.
   private Scenario withSharedTopics(Scenario chosen, SplittableRandom random) {
-    List<Topology> topologies =
-        List.of(
-            Topology.SINGLE,
-            Topology.PAIR,
-            Topology.PAIR,
-            Topology.PAIR,
-            Topology.LEASE,
-            Topology.CHAIN,
-            Topology.MIRRORS);
-    Topology topology = topologies.get(random.nextInt(topologies.size()));
+    List<Topology> topologies = List.of(Topology.values());
+    Topology topology =
+        pick(List.of(Topology.SINGLE, Topology.PAIR, pick(topologies, random)), random);
     Scenario scenario =
         topologyVaries && !chosen.hasDefaultTimers() ? chosen.withTopology(topology) : chosen;
     boolean replicated =
         random.nextInt(scenario.hasDefaultTimers() ? 4 : scenario.clusters() * scenario.clusters())
             == 0;
-    int regions = random.nextInt(4) == 0 && replicated ? 3 : 1;
+    int seconds = pick(List.of(8, 8, 10, 10, 12, 16, 24), random);
+    scenario =
+        secondsVary && !scenario.hasDefaultTimers() ? scenario.withSeconds(seconds) : scenario;
+    int regions = random.nextInt(6) == 0 && replicated ? 3 : 1;
     scenario = nodesVary ? scenario.withNodes(replicated ? 3 : 1).withRegions(regions) : scenario;
     return faultsVary && random.nextBoolean() && !scenario.hasDefaultTimers()
         ? scenario.withFaults(FaultKind.general())
@@ -154,5 +146,9 @@ public record ScenarioMatrix(
     long z = (seed ^ (seed >>> 33)) * 0xff51afd7ed558ccdL;
     z = (z ^ (z >>> 33)) * 0xc4ceb9fe1a85ec53L;
     return z ^ (z >>> 33);
+  }
+
+  private static <T> T pick(List<T> choices, SplittableRandom random) {
+    return choices.get(random.nextInt(choices.size()));
   }
 }

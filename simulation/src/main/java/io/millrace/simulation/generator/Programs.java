@@ -23,6 +23,11 @@ import java.util.stream.Stream;
 
 /// Generates and reads programs. A workload that the scenario names is also used on the shared
 public final class Programs {
+  /// From 4 ms on, a mirror sends 16 fetches per round trip. At 30 ms they are most of a run's
+  /// events.
+  private static final List<Integer> ROUND_TRIPS_MS =
+      List.of(2, 2, 2, 2, 2, 30, 80, 120, 120, 200, 200, 200);
+
   private final long seed;
   private final Scenario scenario;
 
@@ -79,7 +84,7 @@ public final class Programs {
         new Program(
             seed,
             loops(random.of(List.of(1, 1, 2, 2, 3, 4))),
-            random.of(List.of(30, 80, 80, 120, 120)),
+            random.of(ROUND_TRIPS_MS),
             scenario.withWorkloads(separate),
             names.stream().map(this::topic).toList(),
             names.stream().flatMap(this::clients).toList(),

@@ -7,7 +7,6 @@ import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Workload;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -51,8 +50,7 @@ class ScenarioMatrixTest {
 
   @Test
   void whatWasChosenIsKeptAndChangesNothingElse() {
-    ScenarioMatrix five =
-        new ScenarioMatrix(Scenario.DEFAULT.withNodes(5), false, true, true, true);
+    ScenarioMatrix five = new ScenarioMatrix("nodes=5");
     for (long seed = 0; seed < 100; seed++) {
       Scenario scenario = five.of(seed);
       assertThat(scenario.nodes()).isEqualTo(5);
@@ -77,10 +75,7 @@ class ScenarioMatrixTest {
 
   @Test
   void anUnrestrictedExplorationHasEveryTopologyAndTheDefaultTimers() {
-    List<Scenario> drawn =
-        LongStream.range(0, SEEDS)
-            .mapToObj(new ScenarioMatrix(Scenario.DEFAULT, true, true, true, true, true)::of)
-            .toList();
+    List<Scenario> drawn = LongStream.range(0, SEEDS).mapToObj(new ScenarioMatrix("")::of).toList();
 
     assertThat(drawn).extracting(Scenario::topology).contains(Topology.values());
     assertThat(drawn).anyMatch(Scenario::hasDefaultTimers).anyMatch(it -> !it.hasSharedTopics());
@@ -88,8 +83,8 @@ class ScenarioMatrixTest {
 
   @Test
   void rareFaultsComeWithKillsThatARunCounts() {
-    Scenario rare = Scenario.DEFAULT.withFaults(EnumSet.of(FaultKind.MEMBERSHIP));
-    ScenarioMatrix chosen = new ScenarioMatrix(rare, true, true, false, true);
+
+    ScenarioMatrix chosen = new ScenarioMatrix("clusters=1 faults=membership");
     assertThat(chosen.of(5).faults()).containsExactly(FaultKind.KILL, FaultKind.MEMBERSHIP);
     for (long seed = 0; seed < SEEDS; seed++) {
       assertThat(matrix.of(seed).mayHaveFewFaults()).isFalse();
