@@ -9,6 +9,7 @@ import org.apache.kafka.common.config.ConfigException;
 /// cluster-wide, which gives the default for all topics.
 public final class AddedTopicSettings {
   public static final String CONSENT_REQUIRED = "change.consent.required";
+  public static final String TRASH_ENABLE = "trash.enable";
 
   /// The definitions by name. They are marked internal, so they are described only where they are
   /// set: tools that copy a topic's settings to Kafka then meet no unknown name.
@@ -27,6 +28,13 @@ public final class AddedTopicSettings {
         null,
         ConfigDef.Importance.MEDIUM,
         "Whether a change is refused unless the caller accepts its risks.");
+    all.defineInternal(
+        TRASH_ENABLE,
+        ConfigDef.Type.BOOLEAN,
+        true,
+        null,
+        ConfigDef.Importance.MEDIUM,
+        "Whether removed records are kept in the trash.");
     return all;
   }
 
