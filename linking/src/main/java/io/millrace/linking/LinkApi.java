@@ -19,6 +19,10 @@ import io.millrace.linking.operation.LinkChanges;
 import io.millrace.linking.operation.PeerHandler;
 import io.millrace.linking.operation.ReportReader;
 import io.millrace.linking.operation.StatusReader;
+import io.millrace.linking.operation.WayBackCheck;
+import io.millrace.linking.owner.GroupOwners;
+import io.millrace.linking.owner.GroupSurvey;
+import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations;
@@ -27,6 +31,7 @@ import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
 import io.millrace.linking.sync.OffsetImporter;
 import io.millrace.linking.sync.OffsetRewinder;
+import io.millrace.linking.sync.SyncOperations;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.network.management.ChangeHandler;
 import io.millrace.network.management.OperationContext;
@@ -92,10 +97,36 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
         });
     read(
         BrokerOperations.PROBE,
+        (_, request) -> {
+          // A new connection, because an open one stays authenticated after its password has
+          // changed.
+          RemoteCluster client = host.remote(request.remote()).duplicate(host.broker().world());
+          return client
+              .metadata(Requests.clusterId(), null)
+              .whenComplete((_, _) -> client.close())
+              .thenApply(RemoteMetadata::clusterId);
+        });
+    registerSync(coordinator);
+  }
+
+  private void registerSync(LinkCoordinator coordinator) {
+    read(GroupSurvey.READ, (_, request) -> GroupSurvey.read(host, request));
+    read(
+        GroupOwners.ADOPT,
+        (_, request) -> new OffsetImporter(host).adopt(request).thenApply(_ -> true));
+    read(
+        GroupOwners.LOCAL_GROUPS,
+        (context, request) -> completedFuture(SyncOperations.localGroups(host, context, request)));
+    read(
+        SyncOperations.BASELINE,
+        (context, request) -> completedFuture(SyncOperations.baseline(host, context, request)));
+    read(
+        SyncOperations.WAY_BACK,
+        (_, request) -> new WayBackCheck(host, request).run().thenApply(_ -> true));
+    read(
+        SyncOperations.SHARE_STARTS,
         (_, request) ->
-            host.remote(request.remote())
-                .metadata(Requests.clusterId(), null)
-                .thenApply(RemoteMetadata::clusterId));
+            SyncOperations.shareStarts(host, coordinator.copiedShareStarts(request.name())));
   }
 
   <Q, R> void read(Operation<Q, R> operation, OperationHandler<Q, R> handler) {

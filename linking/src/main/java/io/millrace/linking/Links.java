@@ -10,6 +10,9 @@ import io.millrace.linking.host.LocalBroker;
 import io.millrace.linking.lease.Lease;
 import io.millrace.linking.lease.LeaseRenewer;
 import io.millrace.linking.mirror.LinkMirror;
+import io.millrace.linking.remote.RemoteCluster;
+import io.millrace.linking.remote.RemoteSettings;
+import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
@@ -34,13 +37,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.coordinator.transaction.TransactionState;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A broker's part in all cluster links. It does no work in a cluster that has no linked topic.
 public final class Links {
+  private static final Logger LOG = LoggerFactory.getLogger(Links.class);
   private static final int TICK_MS = 500;
 
   private final LinkHost host;
@@ -77,6 +84,22 @@ public final class Links {
                     leases.isMissing(name)),
             new MirrorLeaders(host, tails),
             coordinator);
+  }
+
+  /// Applies the credentials in the broker's current settings. Any thread.
+  public void onSettings(AbstractConfig broker) {
+    for (RemoteCluster remote : host.remotes()) {
+      remote
+          .rotate(RemoteSettings.properties(broker))
+          .whenComplete((_, failure) -> {
+            if (failure != null) {
+              LOG.error(
+                  "The remote {} keeps its former credentials: {}",
+                  remote.name(),
+                  Requests.reason(failure));
+            }
+          });
+    }
   }
 
   public MetricSource metrics() {

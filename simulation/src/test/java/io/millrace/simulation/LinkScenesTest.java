@@ -4,8 +4,10 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 
 import io.millrace.simulation.scene.ClosedCutScenes;
 import io.millrace.simulation.scene.DeletedLinkScenes;
+import io.millrace.simulation.scene.GroupOwnerScenes;
 import io.millrace.simulation.scene.IncompleteMirrorScenes;
 import io.millrace.simulation.scene.LeaseScenes;
+import io.millrace.simulation.scene.LinkPermissionScenes;
 import io.millrace.simulation.scene.LinkSecurityScenes;
 import io.millrace.simulation.scene.LinkStorageScenes;
 import io.millrace.simulation.scene.LostHistoryScenes;
@@ -36,6 +38,8 @@ class LinkScenesTest {
             LeaseScenes.class,
             MirrorScenes.class,
             MirrorGuardScenes.class,
+            GroupOwnerScenes.class,
+            LinkPermissionScenes.class,
             SwitchScenes.class,
             DeletedLinkScenes.class,
             IncompleteMirrorScenes.class,

@@ -7,6 +7,7 @@ import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
 import io.millrace.coordination.shard.TransactionVerifier;
 import io.millrace.coordination.share.ShareLag;
+import io.millrace.metadata.link.SideTopics;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -39,11 +41,12 @@ import org.apache.kafka.coordinator.common.runtime.KRaftCoordinatorMetadataImage
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard.DeletedTopic;
 import org.apache.kafka.coordinator.group.GroupServiceBridge;
+import org.apache.kafka.coordinator.group.OffsetAndMetadata;
+import org.apache.kafka.coordinator.group.StoredOffsetBridge;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 import org.apache.kafka.image.MetadataDelta;
@@ -77,6 +80,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   private final GroupCoordinatorService service;
   private final DeletedTopics deletedTopics;
   private final Metrics counted;
+  private final CopiedOffsets copies = new CopiedOffsets();
   private boolean serving;
   private volatile MetadataImage newest = MetadataImage.EMPTY;
 
@@ -107,7 +111,14 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     Time time = hosting.time();
     this.counted = new Metrics(time);
     GroupCoordinatorMetrics metrics = new GroupCoordinatorMetrics(new MetricsRegistry(), counted);
-    GroupCoordinatorRecordSerde records = new GroupCoordinatorRecordSerde();
+
+    Plugin<Authorizer> patternFilter =
+        Plugin.wrapInstance(
+            new PatternFilter(
+                authorizer.map(Plugin::get).orElse(null),
+                topic -> SideTopics.contains(newest, topic)),
+            null,
+            "");
     RuntimeSettings settings =
         new RuntimeSettings(
             "GroupCoordinator id=" + nodeId,
@@ -121,9 +132,9 @@ public final class GroupCoordinatorHost implements AutoCloseable {
             settings,
             () ->
                 new GroupShardBuilder(this.config, groupConfigs, world.clock())
-                    .withAuthorizerPlugin(authorizer),
-            records,
-            new PastAssignments(records, time),
+                    .withAuthorizerPlugin(Optional.of(patternFilter)),
+            copies,
+            new PastAssignments(copies, time),
             metrics);
     this.service =
         GroupServiceBridge.service(
@@ -165,23 +176,60 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     return runtime.scheduleReadOperation("look-at-groups", shard, GroupView::of);
   }
 
-  /// Stores offsets regardless of group membership. Any thread.
+  /// Fails if the shard is not loaded here. Any thread.
+  public CompletableFuture<List<GroupActivity>> activity(int shard) {
+    return runtime.scheduleReadOperation(
+        "group-activity",
+        new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, shard),
+        (state, _) -> GroupActivity.of(state, copies));
+  }
+
+  /// Stores offsets regardless of group membership. The replacement of a copy is a copy. Any
+  /// thread.
   ///
   /// @param decide gets the shard's groups, on its loop, and returns the offsets to store
   public CompletableFuture<Void> importOffsets(
       int shard, Function<List<GroupView>, List<ImportedOffset>> decide) {
+    return write(
+        shard,
+        (state, nowMs) ->
+            decide.apply(GroupView.of(state, Long.MAX_VALUE)).stream()
+                .map(offset ->
+                    replacesCopy(state, offset)
+                        ? offset.toCopyRecord(nowMs)
+                        : offset.toRecord(nowMs))
+                .toList());
+  }
+
+  /// Like [#importOffsets], but marks all offsets as a link's copies.
+  public CompletableFuture<Void> copyOffsets(
+      int shard, Function<List<GroupActivity>, List<ImportedOffset>> decide) {
+    return write(
+        shard,
+        (state, nowMs) ->
+            decide.apply(GroupActivity.of(state, copies)).stream()
+                .map(offset -> offset.toCopyRecord(nowMs))
+                .toList());
+  }
+
+  private boolean replacesCopy(GroupCoordinatorShard state, ImportedOffset offset) {
+    TopicPartition id = offset.partition().topicPartition();
+    return StoredOffsetBridge.get(state, offset.group(), id) instanceof OffsetAndMetadata stored
+        && copies.isCopy(offset.group(), id, stored.committedOffset);
+  }
+
+  private CompletableFuture<Void> write(
+      int shard, BiFunction<GroupCoordinatorShard, Long, List<CoordinatorRecord>> records) {
     return runtime.scheduleWriteOperation(
         "import-offsets",
         new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, shard),
-        state -> {
-          long nowMs = hosting.time().milliseconds();
-          List<CoordinatorRecord> records =
-              decide.apply(GroupView.of(state, Long.MAX_VALUE)).stream()
-                  .map(offset -> offset.toRecord(nowMs))
-                  .toList();
-          return new CoordinatorResult<>(
-              records, null, null, /* replayRecords= */ true, /* isAtomic= */ false);
-        });
+        state ->
+            new CoordinatorResult<>(
+                records.apply(state, hosting.time().milliseconds()),
+                null,
+                null,
+                /* replayRecords= */ true,
+                /* isAtomic= */ false));
   }
 
   /// Removes the members of a shard's selected classic and consumer groups. Their commits fail

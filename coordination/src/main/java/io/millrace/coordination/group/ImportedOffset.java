@@ -3,6 +3,7 @@ package io.millrace.coordination.group;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordHelpers;
 import org.apache.kafka.coordinator.group.OffsetAndMetadata;
@@ -12,6 +13,16 @@ import org.apache.kafka.coordinator.group.OffsetAndMetadata;
 /// @param leaderEpoch -1 if unknown
 public record ImportedOffset(
     String group, TopicIdPartition partition, long offset, int leaderEpoch, String metadata) {
+
+  CoordinatorRecord toCopyRecord(long nowMs) {
+    CoordinatorRecord record = toRecord(nowMs);
+    record
+        .value()
+        .message()
+        .unknownTaggedFields()
+        .add(new RawTaggedField(CopiedOffsets.TAG, new byte[0]));
+    return record;
+  }
 
   CoordinatorRecord toRecord(long nowMs) {
     return GroupCoordinatorRecordHelpers.newOffsetCommitRecord(

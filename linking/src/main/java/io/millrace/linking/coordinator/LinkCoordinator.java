@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.owner.GroupOwners;
+import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Handovers;
 import io.millrace.linking.state.LeaderEpochSteps;
@@ -16,6 +18,7 @@ import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.SideTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,11 +95,21 @@ public final class LinkCoordinator {
             updates.add(LinkUpdate.of(Put.of(image, TailSaver.TABLE, key, null)));
           }
         });
-    LinkStore.table(image, CaughtUpTimes.TABLE).keySet().stream()
-        .filter(id -> image.topics().getTopic(Uuid.fromString(id)) == null)
-        .forEach(id -> updates.add(LinkUpdate.of(Put.of(image, CaughtUpTimes.TABLE, id, null))));
+    for (String table :
+        List.of(CaughtUpTimes.TABLE, SideTopics.TABLE, GroupOwners.ADOPTIONS_TABLE)) {
+      LinkStore.table(image, table).keySet().stream()
+          .filter(id -> image.topics().getTopic(Uuid.fromString(id)) == null)
+          .forEach(id -> updates.add(LinkUpdate.of(Put.of(image, table, id, null))));
+    }
     new Handovers(image).removeObsolete().forEach(put -> updates.add(LinkUpdate.of(put)));
     return updates;
+  }
+
+  /// The start offsets that were last copied, if this broker drives the link.
+  public List<GroupOffset> copiedShareStarts(String link) {
+    return drivers.get(link) instanceof LinkDriver driver
+        ? driver.groups().copiedShareStarts()
+        : List.of();
   }
 
   public void onRewind(Map<TopicPartition, Long> limits) {

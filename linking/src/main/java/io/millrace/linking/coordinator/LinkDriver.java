@@ -13,8 +13,11 @@ import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.AclSync;
 import io.millrace.linking.sync.CaughtUpTimes;
+import io.millrace.linking.sync.GroupSettingsSync;
 import io.millrace.linking.sync.GroupSync;
 import io.millrace.linking.sync.QuotaSync;
+import io.millrace.linking.sync.SourceChecks;
+import io.millrace.linking.sync.SourceGroups;
 import io.millrace.linking.sync.SourceRole;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
@@ -45,11 +48,12 @@ final class LinkDriver {
 
   /// A planned switch waits while one of these fails. An outdated retention would delete records.
   private static final List<String> REQUIRED_STEPS =
-      List.of("topics", "partitions", "settings", "acls", "quotas");
+      List.of("topics", "partitions", "settings", "group settings", "acls", "quotas");
 
   private final LinkHost host;
   private final Link link;
   private final GroupSync groups;
+  private final SourceChecks checks;
   private final Switchover switchover;
   private final @Nullable OffsetGate gate;
 
@@ -70,6 +74,7 @@ final class LinkDriver {
   LinkDriver(LinkHost host, Link link, @Nullable LinkDriver previous) {
     this.host = host;
     this.link = link;
+    this.checks = new SourceChecks(host, link);
     this.groups =
         previous != null && !previous.link.state().acceptsWrites()
             ? previous.groups
@@ -124,6 +129,10 @@ final class LinkDriver {
       all.add(
           groups.denied().size()
               + " skipped group(s) would have no offsets after a failover. Grant DESCRIBE on them, or exclude them from the link.");
+    }
+    if (link.state().fetches()) {
+      all.addAll(checks.problems());
+      all.addAll(new AclSync(host, link).describeRevoked());
     }
     return new LinkProgress(
         switchover.waitingFor(),
@@ -209,6 +218,10 @@ final class LinkDriver {
         host.nanos() + SETTINGS_INTERVALS * 1_000_000L * host.settings().syncIntervalMs();
     return CompletableFuture.allOf(
         attempt("settings", () -> topics.copySettings(selection)),
+        attempt(
+            "group settings",
+            new GroupSettingsSync(new SourceGroups(host, link, topics.source()))::run),
+        attempt("source checks", () -> checks.run(topics.source())),
         attempt("source role", this::checkSourceRole),
         attempt("lost records", new LostRecords(host, link)::report),
         attempt("caught-up times", new CaughtUpTimes(host, link)::store),

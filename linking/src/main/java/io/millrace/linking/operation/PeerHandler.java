@@ -16,6 +16,7 @@ import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations.Notice;
 import io.millrace.linking.state.PeerOperations.NoticeResult;
 import io.millrace.linking.state.PeerOperations.PeerTopic;
+import io.millrace.linking.sync.SyncOperations;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
@@ -33,8 +34,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
@@ -219,29 +218,10 @@ public record PeerHandler(LinkHost host) {
   }
 
   private CompletableFuture<?> checkReverse(Notice notice) {
-    return host.findRemote(notice.clusterId())
-        .thenCompose(remote ->
-            CompletableFuture.allOf(
-                new Preflight(host, notice.link().spec().withRemote(remote.name()))
-                    .checkBrokers(notice.clusterId()),
-                remote
-                    .metadata(
-                        new MetadataRequestData()
-                            .setTopics(null)
-                            .setIncludeTopicAuthorizedOperations(true),
-                        notice.clusterId())
-                    .thenAccept(metadata ->
-                        Preflight.checkTopicPermissions(
-                            topics(host.image(), notice).stream()
-                                .map(topic ->
-                                    metadata
-                                        .topics()
-                                        .getOrDefault(
-                                            topic.id(),
-                                            new MetadataResponseTopic()
-                                                .setName(topic.name())
-                                                .setTopicAuthorizedOperations(0)))
-                                .toList()))))
+    List<String> names = topics(host.image(), notice).stream().map(TopicImage::name).toList();
+    return new WayBackCheck(
+            host, new SyncOperations.WayBack(notice.link().spec(), notice.clusterId(), names))
+        .run()
         .exceptionally(failure -> {
           throw new InvalidRequestException(
               "The source could not mirror this cluster. " + Requests.reason(failure));

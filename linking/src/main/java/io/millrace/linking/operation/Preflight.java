@@ -18,6 +18,7 @@ import io.millrace.linking.sync.GroupPermissions;
 import io.millrace.linking.sync.QuotaSync;
 import io.millrace.linking.sync.SourceGroups;
 import io.millrace.linking.sync.SourceRole;
+import io.millrace.linking.sync.SyncReview;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
 import io.millrace.network.request.ErrorResponses;
@@ -158,6 +159,10 @@ record Preflight(LinkHost host, LinkSpec spec) {
                 .thenAccept(warnings::addAll),
             host.sourceInfo(link)
                 .thenAccept(info -> checkRole(new SourceRole(link, info, topics), warnings)),
+            new SyncReview(host, link)
+                .beforeCreation(source)
+                .thenAccept(
+                    risks -> risks.forEach(risk -> warnings.add(access.message(risk.describe())))),
             new TierStoreCheck(host, link).run(source).thenAccept(warnings::addAll),
             acls ? new AclSync(host, link).check() : completedFuture(null),
             Boolean.TRUE.equals(spec.quotas())

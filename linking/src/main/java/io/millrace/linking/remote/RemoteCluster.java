@@ -1,5 +1,6 @@
 package io.millrace.linking.remote;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.millrace.admin.api.KafkaTransport;
@@ -46,6 +47,7 @@ public final class RemoteCluster {
 
   private final RemoteSettings settings;
   private final RemoteSecurity security;
+  private final boolean ownsSecurity;
   private final EventLoop loop;
   private final EventLoop connectionLoop;
 
@@ -63,8 +65,18 @@ public final class RemoteCluster {
   private boolean closed;
 
   public RemoteCluster(World world, EventLoop loop, RemoteSettings settings) {
+    this(world, loop, settings, new RemoteSecurity(world, settings), true);
+  }
+
+  private RemoteCluster(
+      World world,
+      EventLoop loop,
+      RemoteSettings settings,
+      RemoteSecurity security,
+      boolean ownsSecurity) {
     this.settings = settings;
-    this.security = new RemoteSecurity(world, settings);
+    this.security = security;
+    this.ownsSecurity = ownsSecurity;
     this.loop = loop;
     this.connectionLoop = world.loops().getLast();
     this.candidates = settings.bootstrap();
@@ -73,7 +85,23 @@ public final class RemoteCluster {
 
   /// A client with its own connections, which the caller closes.
   public RemoteCluster duplicate(World world) {
-    return new RemoteCluster(world, loop, settings);
+    var client = new RemoteCluster(world, loop, settings, security, false);
+    client.candidates = candidates;
+    client.contact = contact;
+    return client;
+  }
+
+  /// Applies changed credentials. This client reconnects, so the status shows wrong ones at once.
+  public CompletableFuture<?> rotate(Map<String, String> properties) {
+    return completedFuture(properties)
+        .thenCompose(_ -> security.rotate(RemoteSettings.parse(name(), properties)))
+        .thenAcceptAsync(
+            changed -> {
+              if (changed) {
+                List.copyOf(connections.keySet()).forEach(this::disconnect);
+              }
+            },
+            connectionLoop);
   }
 
   public String name() {
@@ -243,7 +271,9 @@ public final class RemoteCluster {
   }
 
   public void close() {
-    security.close();
+    if (ownsSecurity) {
+      security.close();
+    }
     connectionLoop.execute(() -> {
       closed = true;
       List.copyOf(connections.keySet()).forEach(this::disconnect);

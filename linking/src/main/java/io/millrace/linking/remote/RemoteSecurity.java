@@ -1,10 +1,15 @@
 package io.millrace.linking.remote;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.millrace.metadata.peer.PeerCredentials;
 import io.millrace.metadata.peer.Peers;
+import io.millrace.metadata.peer.SaslTokens;
+import io.millrace.runtime.Entropy;
 import io.millrace.runtime.World;
 import io.millrace.security.LoginCredentials;
 import io.millrace.security.RenewableTls;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.KafkaException;
@@ -17,10 +22,12 @@ final class RemoteSecurity {
   private static final long RELOAD_NANOS = 10_000_000_000L;
 
   private final World world;
-  private final RemoteSettings settings;
-  private final @Nullable PeerCredentials credentials;
+  private volatile RemoteSettings settings;
+  private volatile @Nullable PeerCredentials credentials;
   private final Executor blocking;
   private @Nullable CompletableFuture<Peers> peers;
+  private CompletableFuture<Boolean> rotation = completedFuture(false);
+  private volatile boolean opened;
   private volatile boolean closed;
 
   RemoteSecurity(World world, RemoteSettings settings) {
@@ -41,6 +48,54 @@ final class RemoteSecurity {
     return peers;
   }
 
+  /// New connections use the credentials in these settings, also those of existing [Peers]. Key
+  /// stores follow at their next reload.
+  ///
+  /// @return whether anything has changed
+  synchronized CompletableFuture<Boolean> rotate(RemoteSettings next) {
+    rotation = rotation.handleAsync((_, _) -> replaceCredentials(next), blocking);
+    return rotation;
+  }
+
+  private boolean replaceCredentials(RemoteSettings next) {
+    if (closed || next.equals(settings)) {
+      return false;
+    }
+    PeerCredentials former = credentials;
+    PeerCredentials replacement = next.credentials();
+    if (opened && replacement instanceof LoginCredentials login) {
+      login.logIn(blocking);
+    }
+    credentials = replacement;
+    settings = next;
+    if (former instanceof LoginCredentials login) {
+      login.close();
+    }
+    return true;
+  }
+
+  private final class CurrentCredentials implements PeerCredentials {
+    @Override
+    public String mechanism() {
+      return Objects.requireNonNull(credentials).mechanism();
+    }
+
+    @Override
+    public SaslTokens tokens(Entropy entropy, String host) {
+      return Objects.requireNonNull(credentials).tokens(entropy, host);
+    }
+
+    @Override
+    public @Nullable Executor tokenMaker() {
+      return Objects.requireNonNull(credentials).tokenMaker();
+    }
+
+    @Override
+    public String toString() {
+      return String.valueOf(credentials);
+    }
+  }
+
   private Peers open() {
     String name = RemoteSettings.PREFIX + settings.name();
     try {
@@ -52,7 +107,8 @@ final class RemoteSecurity {
       if (tls != null) {
         scheduleReload(tls);
       }
-      return new Peers(world, name, tls, credentials);
+      opened = true;
+      return new Peers(world, name, tls, credentials == null ? null : new CurrentCredentials());
     } catch (KafkaException | IllegalArgumentException e) {
       throw new InvalidConfigurationException(
           "The broker cannot use " + name + ".*: " + RenewableTls.reason(e));

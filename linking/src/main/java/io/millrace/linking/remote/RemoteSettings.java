@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
@@ -24,6 +26,32 @@ public record RemoteSettings(
 
   private static final String SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
   private static final String PROTOCOL = CommonClientConfigs.SECURITY_PROTOCOL_CONFIG;
+
+  /// Addresses, protocols and trust stores are static, so a change cannot redirect the credentials.
+  private static final Pattern CREDENTIAL =
+      Pattern.compile(
+          "link\\.remote\\.[^.]+\\.(sasl\\.jaas\\.config|sasl\\.oauthbearer\\.client\\.credentials\\..+|ssl\\.keystore\\..+|ssl\\.key\\.password)");
+
+  /// Whether a broker setting is a credential of a remote, which can change without a restart.
+  public static boolean isCredential(String key) {
+    return CREDENTIAL.matcher(key).matches();
+  }
+
+  /// The remotes in a broker's current configuration.
+  ///
+  /// @throws ConfigException for an unknown, missing or invalid setting
+  public static List<RemoteSettings> all(AbstractConfig broker) {
+    Map<String, String> properties = properties(broker);
+    return names(properties).stream().map(name -> parse(name, properties)).toList();
+  }
+
+  public static Map<String, String> properties(AbstractConfig broker) {
+    Map<String, String> properties = new TreeMap<>();
+    broker
+        .originalsWithPrefix(PREFIX, false)
+        .forEach((key, value) -> properties.put(key, String.valueOf(value)));
+    return properties;
+  }
 
   public static SortedSet<String> names(Map<String, String> properties) {
     SortedSet<String> names = new TreeSet<>();

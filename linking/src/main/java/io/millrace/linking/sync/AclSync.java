@@ -1,5 +1,8 @@
 package io.millrace.linking.sync;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.api.ApiJson;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
@@ -64,6 +67,45 @@ public record AclSync(LinkHost host, Link link) {
     }
   }
 
+  private record LocalAcls(AclSync sync, Set<Acl> existing, Set<String> topics)
+      implements CopiedItems.Target<Acl> {
+    @Override
+    public boolean has(Acl acl) {
+      return existing.contains(acl);
+    }
+
+    @Override
+    public boolean isSelected(Acl acl) {
+      return sync.applies(acl, topics);
+    }
+
+    @Override
+    public boolean grants(Acl acl) {
+      return acl.permission == AclPermissionType.ALLOW;
+    }
+
+    @Override
+    public CompletableFuture<?> add(List<Acl> acls) {
+      return sync.create(acls);
+    }
+
+    @Override
+    public CompletableFuture<?> remove(List<Acl> acls) {
+      return acls.isEmpty() ? completedFuture(null) : sync.delete(acls);
+    }
+  }
+
+  /// The source's ACLs that are not copied, because they were revoked in this cluster.
+  public List<String> describeRevoked() {
+    return CopiedTables.uncopied(host, link, CopiedTables.ACLS).all().entrySet().stream()
+        .filter(row -> row.getValue().equals(CopiedTables.REVOKED))
+        .map(row -> ApiJson.read(Acl.class, row.getKey()))
+        .map(acl ->
+            "The source still allows %s to %s %s %s, which was revoked here during an outage. Delete that ACL there, or create it here."
+                .formatted(acl.principal, acl.operation, acl.type, acl.name))
+        .toList();
+  }
+
   /// Fails unless both clusters have an authorizer, and the link may read the source's ACLs.
   public CompletableFuture<?> check() {
     return source().thenCompose(_ -> local());
@@ -75,17 +117,19 @@ public record AclSync(LinkHost host, Link link) {
         .thenCompose(source ->
             local()
                 .thenCompose(local ->
-                    new CopiedItems<>(host, link, Acl.class, CopiedTables.ACLS)
+                    new CopiedItems<>(
+                            host,
+                            link,
+                            Acl.class,
+                            CopiedTables.ACLS,
+                            new LocalAcls(this, new HashSet<>(local), topics))
                         .sync(
                             // Denials first, so that no principal has more rights than at the
                             // source in between.
                             source.stream()
                                 .filter(acl -> applies(acl, topics))
                                 .sorted(Comparator.comparing(Acl::permission))
-                                .toList(),
-                            new HashSet<>(local)::contains,
-                            this::create,
-                            this::delete)));
+                                .toList())));
   }
 
   /// The principals that the source denies writes to the link's topics.
@@ -114,7 +158,7 @@ public record AclSync(LinkHost host, Link link) {
     };
   }
 
-  private CompletableFuture<List<Acl>> source() {
+  CompletableFuture<List<Acl>> source() {
     return describe(
         host.remote(link)::send, "read the source's ACLs, which needs DESCRIBE on its cluster");
   }

@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.atomicity.OffsetGate;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.owner.GroupOwners;
+import io.millrace.linking.owner.Ownership.Owner;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations;
@@ -44,7 +46,10 @@ public final class GroupSync {
 
   private final LinkHost host;
   private final ShareGroupSync shares;
+
+  /// A cache that avoids repeated writes. [GroupOwners] decides which groups may be written.
   private final Map<Key, Copied> copied = new HashMap<>();
+
   private final SortedSet<String> skipped = new TreeSet<>();
   private final GroupPermissions permissions = new GroupPermissions();
   private Set<String> denied = Set.of();
@@ -57,6 +62,10 @@ public final class GroupSync {
   /// @param drained whether the mirror has all records
   public CompletableFuture<?> syncShareGroups(Link link, RemoteMetadata source, boolean drained) {
     return shares.sync(new SourceGroups(host, link, source), drained);
+  }
+
+  public List<GroupOffset> copiedShareStarts() {
+    return shares.copiedStarts();
   }
 
   /// The offsets in this cluster have been lowered to these limits.
@@ -87,7 +96,7 @@ public final class GroupSync {
         .map(group ->
             "Group "
                 + group
-                + " is not copied: it has consumed in this cluster. Delete it here to copy it again.")
+                + " is not copied: it has consumed or was reset in this cluster. Delete it here to copy it again.")
         .forEach(lines::add);
     return lines;
   }
@@ -97,12 +106,22 @@ public final class GroupSync {
     return fetch(link, source, false)
         .thenCompose(
             offsets -> gate.pass(link, source, offsets.stream().filter(this::isDue).toList()))
-        .thenCompose(offsets -> commit(link, offsets));
+        .thenCompose(offsets -> store(link, offsets));
   }
 
   /// Before a planned switch: every offset must be final and stored.
   public CompletableFuture<Boolean> syncLast(Link link, RemoteMetadata source) {
-    return fetch(link, source, true).thenCompose(offsets -> commit(link, offsets));
+    return new DeadLetterTopics(host, link)
+        .createMissing()
+        .thenCompose(_ -> fetch(link, source, true))
+        .thenCompose(offsets -> store(link, offsets));
+  }
+
+  /// The last step of a failover, with the offsets of its closed cut.
+  public CompletableFuture<Boolean> commit(Link link, List<GroupOffset> offsets) {
+    return CompletableFuture.allOf(
+            new GroupOwners(host, link).refresh(), new DeadLetterTopics(host, link).createMissing())
+        .thenCompose(_ -> store(link, offsets));
   }
 
   private CompletableFuture<List<GroupOffset>> fetch(
@@ -110,11 +129,21 @@ public final class GroupSync {
     Set<String> unauthorized = new TreeSet<>();
     return new SourceGroups(host, link, source)
         .fetch(last, unauthorized)
-        .thenApply(offsets -> {
+        .thenCompose(offsets -> {
           denied = unauthorized;
-          copied.keySet().retainAll(offsets.stream().map(Key::new).collect(Collectors.toSet()));
-          skipped.retainAll(offsets.stream().map(GroupOffset::group).collect(Collectors.toSet()));
-          return offsets;
+          var owners = new GroupOwners(host, link);
+          Set<String> groups = offsets.stream().map(GroupOffset::group).collect(Collectors.toSet());
+          return owners
+              .refresh()
+              .thenCompose(survey -> owners.maybeAdopt(survey, groups))
+              .thenApply(_ -> {
+                skipped.clear();
+                owners.localGroups().stream().filter(groups::contains).forEach(skipped::add);
+                List<GroupOffset> owned =
+                    offsets.stream().filter(it -> !skipped.contains(it.group())).toList();
+                copied.keySet().retainAll(owned.stream().map(Key::new).collect(Collectors.toSet()));
+                return owned;
+              });
         });
   }
 
@@ -125,8 +154,11 @@ public final class GroupSync {
         || (host.nanos() - last.nanos) / 1_000_000 > host.settings().offsetRetentionMs() / 4;
   }
 
-  /// @return false if some offsets must be sent again, because a partition was not ready
-  public CompletableFuture<Boolean> commit(Link link, List<GroupOffset> offsets) {
+  /// @return whether the offsets of all groups that the link owns were stored
+  private CompletableFuture<Boolean> store(Link link, List<GroupOffset> all) {
+    var owners = new GroupOwners(host, link);
+    List<GroupOffset> offsets =
+        all.stream().filter(it -> owners.get(it.group()).isCopied()).toList();
     if (offsets.isEmpty()) {
       return completedFuture(true);
     }
@@ -160,8 +192,9 @@ public final class GroupSync {
                               OFFSETS_PER_REQUEST,
                               chunk -> send(shards, new OffsetImport(link, shard.getKey(), chunk)))
                           .thenApply(_ -> shard.getValue().size()))
-              .thenApply(
-                  counts -> counts.stream().mapToInt(Integer::intValue).sum() == offsets.size());
+              .thenApply(counts ->
+                  counts.stream().mapToInt(Integer::intValue).sum() == offsets.size()
+                      && offsets.stream().allMatch(it -> owners.get(it.group()).isCopied()));
         });
   }
 
@@ -181,16 +214,27 @@ public final class GroupSync {
         .call(leader, BrokerOperations.IMPORT_OFFSETS, request)
         .whenComplete((refused, failure) -> {
           for (GroupOffset offset : request.offsets()) {
-            if (failure != null) {
+            if (failure != null || refused.contains(offset.group())) {
               copied.remove(new Key(offset));
-            } else if (refused.contains(offset.group())) {
-              skipped.add(offset.group());
             } else {
-              skipped.remove(offset.group());
               copied.put(
                   new Key(offset), new Copied(offset.offset(), offset.metadata(), host.nanos()));
             }
           }
-        });
+        })
+        .thenCompose(refused -> recordOwners(request, refused));
+  }
+
+  /// The next survey finds out whether a refused group also consumes here.
+  private CompletableFuture<?> recordOwners(OffsetImport request, List<String> refused) {
+    var owners = new GroupOwners(host, request.link());
+    List<String> advanced =
+        request.offsets().stream()
+            .filter(it -> it.previous() >= 0 && it.previous() != it.offset())
+            .map(GroupOffset::group)
+            .distinct()
+            .toList();
+    return Requests.forAll(refused, group -> owners.put(group, owners.get(group).to(Owner.RESET)))
+        .thenCompose(_ -> owners.onMoved(advanced));
   }
 }

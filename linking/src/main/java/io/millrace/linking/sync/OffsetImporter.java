@@ -1,8 +1,10 @@
 package io.millrace.linking.sync;
 
-import io.millrace.coordination.group.GroupView;
+import io.millrace.coordination.group.GroupActivity;
 import io.millrace.coordination.group.ImportedOffset;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.owner.GroupOwners;
+import io.millrace.linking.owner.GroupOwners.Adoption;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.BrokerOperations.OffsetImport;
 import io.millrace.metadata.link.LinkedTopic;
@@ -11,69 +13,85 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.image.MetadataImage;
 
-/// Stores copied offsets at a group coordinator, unless the group consumes in this cluster.
-///
-/// In a former primary every group has consumed, and may still have members that have moved away.
-/// There, each offset that changes at the source is stored.
+/// Stores copied offsets at a group coordinator. The owner is checked in the same event, so no
+/// client's commit is overwritten.
 public record OffsetImporter(LinkHost host) {
 
-  /// @return the groups that were skipped
+  /// @return the groups that were refused
   public CompletableFuture<List<String>> handle(OffsetImport request) {
-    SortedSet<String> skipped = new TreeSet<>();
+    SortedSet<String> refused = new TreeSet<>();
     return host.broker()
         .groups()
-        .importOffsets(request.shard(), groups -> decide(request, groups, skipped))
-        .thenApply(_ -> List.copyOf(skipped));
+        .copyOffsets(request.shard(), groups -> decide(request, groups, refused))
+        .thenApply(_ -> List.copyOf(refused));
+  }
+
+  public CompletableFuture<Void> adopt(Adoption request) {
+    Set<String> ids = Set.copyOf(request.groups());
+    Set<String> topics = request.link().topics(host.image()).keySet();
+    return host.broker()
+        .groups()
+        .copyOffsets(
+            request.shard(),
+            groups -> {
+              request.link().requireCurrent(host.image());
+              return groups.stream()
+                  .filter(group -> ids.contains(group.id()))
+                  .flatMap(group ->
+                      group.within(topics).commits().stream()
+                          .map(it ->
+                              new ImportedOffset(
+                                  group.id(),
+                                  withId(it.partition()),
+                                  it.offset(),
+                                  it.leaderEpoch(),
+                                  it.metadata())))
+                  .toList();
+            });
   }
 
   private List<ImportedOffset> decide(
-      OffsetImport request, List<GroupView> groups, Set<String> skipped) {
-    MetadataImage image = host.image();
-    request.link().requireCurrent(image);
-    boolean formerPrimary = request.link().isFormerPrimary(image);
-    Map<String, GroupView> byId =
-        groups.stream().collect(Collectors.toMap(GroupView::id, group -> group));
-    List<ImportedOffset> imported = new ArrayList<>();
-    for (GroupOffset offset : request.offsets()) {
-      if (!(LinkedTopic.of(image, offset.partition().topic()) instanceof LinkedTopic topic)) {
-        throw new UnknownTopicOrPartitionException(
-            "The group coordinator does not know " + offset.partition() + ".");
+      OffsetImport request, List<GroupActivity> groups, Set<String> refused) {
+    request.link().requireCurrent(host.image());
+    var observer = new GroupOwners(host, request.link()).observer();
+    Set<String> topics = request.link().topics(host.image()).keySet();
+    Map<String, List<GroupOffset>> byGroup =
+        request.offsets().stream()
+            .collect(
+                Collectors.groupingBy(
+                    GroupOffset::group, TreeMap::new, Collectors.toCollection(ArrayList::new)));
+    for (GroupActivity group : groups) {
+      if (byGroup.get(group.id()) instanceof List<GroupOffset> offsets) {
+        if (group.protocol().equals(GroupActivity.SHARE)
+            || !observer.apply(group.within(topics)).isCopied()) {
+          refused.add(group.id());
+          offsets.clear();
+        } else if (!group.within(topics).commits().isEmpty()) {
+          // Consumers that have not moved yet keep their progress while the source has none.
+          offsets.removeIf(offset -> offset.previous() == offset.offset());
+        }
       }
-      if (byId.get(offset.group()) instanceof GroupView group
-          && consumesHere(group, formerPrimary, offset)) {
-        skipped.add(offset.group());
-      }
-      imported.add(
-          new ImportedOffset(
-              offset.group(),
-              new TopicIdPartition(topic.topicId(), offset.partition()),
-              offset.offset(),
-              offset.leaderEpoch(),
-              offset.metadata()));
     }
-    imported.removeIf(offset -> skipped.contains(offset.group()));
-    return imported;
+    return byGroup.values().stream()
+        .flatMap(List::stream)
+        .map(it ->
+            new ImportedOffset(
+                it.group(), withId(it.partition()), it.offset(), it.leaderEpoch(), it.metadata()))
+        .toList();
   }
 
-  private static boolean consumesHere(GroupView group, boolean formerPrimary, GroupOffset offset) {
-
-    // Consumers with manual assignment never join, so only their commits show them.
-    boolean committed =
-        offset.previous() >= 0
-            && group.offsets().get(offset.partition()) instanceof Long local
-            && local != offset.previous()
-            && local != offset.offset();
-    if (formerPrimary) {
-      return (committed && offset.previous() == offset.offset())
-          || group.protocol().equals("share");
+  private TopicIdPartition withId(TopicPartition id) {
+    if (LinkedTopic.of(host.image(), id.topic()) instanceof LinkedTopic topic) {
+      return new TopicIdPartition(topic.topicId(), id);
     }
-    return committed || !group.protocol().isEmpty();
+    throw new UnknownTopicOrPartitionException("The group coordinator does not know " + id + ".");
   }
 }

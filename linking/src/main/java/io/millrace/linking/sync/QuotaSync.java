@@ -26,6 +26,28 @@ public record QuotaSync(LinkHost host, Link link) {
 
   record Quota(List<Component> entity, String key, double value) {}
 
+  private record LocalQuotas(QuotaSync sync) implements CopiedItems.Target<Quota> {
+    @Override
+    public boolean has(Quota quota) {
+      return Objects.equals(sync.localValue(quota), quota.value);
+    }
+
+    @Override
+    public boolean isSet(Quota quota) {
+      return sync.localValue(quota) != null;
+    }
+
+    @Override
+    public CompletableFuture<?> add(List<Quota> quotas) {
+      return sync.alter(quotas, false);
+    }
+
+    @Override
+    public CompletableFuture<?> remove(List<Quota> quotas) {
+      return sync.alter(quotas, true);
+    }
+  }
+
   /// Fails unless the link may read the source's quotas.
   public CompletableFuture<?> check() {
     return source();
@@ -33,18 +55,9 @@ public record QuotaSync(LinkHost host, Link link) {
 
   public CompletableFuture<?> run() {
     return source()
-        .thenCompose(source ->
-            new CopiedItems<>(host, link, Quota.class, CopiedTables.QUOTAS)
-                .sync(
-                    source,
-                    quota -> localValue(quota) != null,
-                    added -> alter(added, false),
-                    removed ->
-                        alter(
-                            removed.stream()
-                                .filter(quota -> Objects.equals(localValue(quota), quota.value))
-                                .toList(),
-                            true)));
+        .thenCompose(
+            new CopiedItems<>(host, link, Quota.class, CopiedTables.QUOTAS, new LocalQuotas(this))
+                ::sync);
   }
 
   private @Nullable Double localValue(Quota quota) {

@@ -3,10 +3,13 @@ package io.millrace.linking.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkedTopic;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,13 +36,14 @@ import org.apache.kafka.metadata.PartitionRegistration;
 /// Copies the start offsets of share groups, up to the mirror's last stable offset. Records above a
 /// start offset are delivered again after a switch, even if they were acknowledged.
 final class ShareGroupSync {
-  /// Only a member's heartbeat raises a group's assignment epoch above this.
-  private static final int INITIAL_ASSIGNMENT_EPOCH = 1;
 
   private final LinkHost host;
 
   /// By group. Only changes are sent, because each one resets the group's delivery state here.
   private final Map<String, Map<TopicPartition, Long>> copied = new TreeMap<>();
+
+  /// Like `copied`, but includes requests without a response, which may have taken effect.
+  private final Map<String, Map<TopicPartition, Long>> sent = new TreeMap<>();
 
   private final SortedSet<String> skipped = new TreeSet<>();
   private Set<String> denied = Set.of();
@@ -57,6 +61,13 @@ final class ShareGroupSync {
     return denied;
   }
 
+  List<GroupOffset> copiedStarts() {
+    List<GroupOffset> all = new ArrayList<>();
+    sent.forEach((group, starts) ->
+        starts.forEach((id, start) -> all.add(new GroupOffset(group, id, start, -1, "", -1))));
+    return all;
+  }
+
   void onRewind(Map<TopicPartition, Long> limits) {
     copied
         .values()
@@ -67,8 +78,10 @@ final class ShareGroupSync {
   /// @param drained whether the mirror has all records, and none will be truncated
   CompletableFuture<?> sync(SourceGroups source, boolean drained) {
     Set<String> unauthorized = new TreeSet<>();
+    var owners = new GroupOwners(host, source.link());
     return source
         .shareStartOffsets(unauthorized)
+        .thenCombine(owners.maybeRecordRegional(), (groups, _) -> groups)
         .thenCompose(groups ->
             drained || groups.isEmpty()
                 ? completedFuture(groups)
@@ -79,6 +92,7 @@ final class ShareGroupSync {
           // A switch also replaces offsets that were reset in this cluster.
           copied.keySet().removeIf(group -> drained || !groups.containsKey(group));
           skipped.retainAll(groups.keySet());
+          sent.keySet().retainAll(groups.keySet());
           List<TopicPartition> partitions =
               groups.values().stream()
                   .flatMap(starts -> starts.keySet().stream())
@@ -160,8 +174,14 @@ final class ShareGroupSync {
                 } else {
                   Requests.check(local.errorCode(), "describe the share group " + group);
                 }
-                if (local.assignmentEpoch() > INITIAL_ASSIGNMENT_EPOCH
-                    && starts.keySet().stream().noneMatch(this::isFormerPrimary)) {
+                var activity =
+                    new GroupActivity(
+                        group,
+                        GroupActivity.SHARE,
+                        local.members().size(),
+                        local.assignmentEpoch(),
+                        List.of());
+                if (!new GroupOwners(host, link).observer().apply(activity).isCopied()) {
                   skipped.add(group);
                   return completedFuture(null);
                 }
@@ -169,12 +189,6 @@ final class ShareGroupSync {
                 return send(coordinator.nodeId(), group, starts);
               });
         });
-  }
-
-  /// In a former primary, every group has had members.
-  private boolean isFormerPrimary(TopicPartition id) {
-    return LinkedTopic.of(host.image(), id.topic()) instanceof LinkedTopic topic
-        && topic.isFormerPrimary();
   }
 
   private CompletableFuture<Void> send(
@@ -185,6 +199,7 @@ final class ShareGroupSync {
     if (changes.isEmpty()) {
       return completedFuture(null);
     }
+    sent.put(group, starts);
     String action = "copy the share group " + group;
     return host.brokers()
         .send(coordinator, alter(group, changes))

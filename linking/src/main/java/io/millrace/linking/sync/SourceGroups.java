@@ -1,5 +1,6 @@
 package io.millrace.linking.sync;
 
+import io.millrace.admin.plan.Risk;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
@@ -14,8 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -131,14 +134,55 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
 
   /// The selected groups that this broker coordinates.
   public CompletableFuture<List<String>> listAllTypes(Node broker) {
-    return list(broker, _ -> true);
+    return list(broker, _ -> true, link::selectsGroup);
   }
 
-  private CompletableFuture<List<String>> list(Node broker, boolean share) {
-    return list(broker, type -> type.equals("share") == share);
+  CompletableFuture<List<String>> list(Node broker, boolean share) {
+    return list(broker, type -> type.equals("share") == share, link::selectsGroup);
   }
 
-  private CompletableFuture<List<String>> list(Node broker, Predicate<String> protocolType) {
+  /// The groups that the link does not copy: those that it may not describe, and those outside its
+  /// filters that have offsets of its topics.
+  CompletableFuture<List<Risk>> missing() {
+    Map<String, String> localNames = localNames();
+    List<GroupOffset> offsets = new ArrayList<>();
+    Set<String> denied = new TreeSet<>();
+    return Requests.forAll(
+            source.brokers().values(),
+            broker ->
+                list(broker, _ -> true, _ -> true)
+                    .thenCompose(groups ->
+                        Requests.inChunks(
+                                groups,
+                                GROUPS_PER_REQUEST,
+                                chunk ->
+                                    offsets(broker, chunk, false)
+                                        .thenAccept(response ->
+                                            response.forEach(group ->
+                                                collect(group, localNames, offsets, denied))))
+                            .thenApply(_ -> broker)))
+        .thenApply(_ ->
+            Stream.concat(
+                    denied.stream()
+                        .filter(link::selectsGroup)
+                        .map(
+                            group -> missing(group, "the link lacks DESCRIBE on it at the source")),
+                    offsets.stream()
+                        .map(GroupOffset::group)
+                        .filter(group -> !link.selectsGroup(group))
+                        .distinct()
+                        .sorted()
+                        .map(group -> missing(group, "the link's filters exclude it")))
+                .toList());
+  }
+
+  private static Risk missing(String group, String reason) {
+    return Risk.of(
+        Risk.Kind.LOSES_OFFSETS, "group " + group, "Its offsets are missing here: " + reason + ".");
+  }
+
+  private CompletableFuture<List<String>> list(
+      Node broker, Predicate<String> protocolType, Predicate<String> selected) {
     return host.remote(link)
         .send(broker, new ListGroupsRequestData())
         .thenApply(message -> {
@@ -147,7 +191,7 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
           return response.groups().stream()
               .filter(group -> protocolType.test(group.protocolType()))
               .map(ListGroupsResponseData.ListedGroup::groupId)
-              .filter(link::selectsGroup)
+              .filter(selected)
               .sorted()
               .toList();
         });

@@ -6,8 +6,10 @@ import io.millrace.admin.link.LinkReport;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
 import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkUpdate.TopicDefinition;
+import io.millrace.metadata.link.SideTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -110,7 +112,8 @@ record SideTopic(LinkHost host, TopicPartition origin) {
                 partitions,
                 0,
                 false,
-                new TopicDefinition(name(), replicas, SETTINGS))));
+                new TopicDefinition(name(), replicas, SETTINGS)),
+            Put.of(image, SideTopics.TABLE, id.toString(), name())));
   }
 
   CompletableFuture<End> end() {

@@ -29,9 +29,13 @@ public record RebootstrapRule(Set<String> listeners, Set<String> principals) {
 
   public boolean appliesTo(Caller caller) {
     return !HANDSHAKE.contains(caller.api())
-        && !caller.software().softwareName().equals(OWN_SOFTWARE)
         && (listeners.contains(caller.listener().value())
             || principals.contains(caller.principal().toString()))
-        && !OWN_CLIENT_IDS.matcher(String.valueOf(caller.clientId())).matches();
+        && !isOwnClient(caller);
+  }
+
+  public static boolean isOwnClient(Caller caller) {
+    return caller.software().softwareName().equals(OWN_SOFTWARE)
+        || OWN_CLIENT_IDS.matcher(String.valueOf(caller.clientId())).matches();
   }
 }

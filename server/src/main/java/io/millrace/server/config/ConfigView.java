@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.linking.remote.RemoteSettings;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.image.ImageListener;
 import java.util.ArrayList;
@@ -136,6 +137,7 @@ public final class ConfigView implements ImageListener {
     } catch (NumberFormatException e) {
       throw new ConfigException("A limit of connections is no number: " + e.getMessage());
     }
+    RemoteSettings.all(result.values());
     checks.forEach(check -> check.check(result));
   }
 

@@ -4,7 +4,6 @@ import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Topology;
-// aborted record. A copier processes each exactly once, unless a failover's plan said otherwise.
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,6 +11,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// A group gets every record that the primary keeps, unless its offsets were reset there, and no
+/// aborted record. A copier processes each exactly once, unless a failover's plan said otherwise.
 final class GroupsSkipNothing {
   private final FinalState end;
   private final Program.Client group;
@@ -42,9 +42,7 @@ final class GroupsSkipNothing {
     for (ClusterView view : end.views()) {
       for (String value : end.clients.deliveredTo(group, view.name())) {
         if (end.clients.item(value).write().aborted) {
-          fail(
-              lacksSettings(view) ? KnownFailure.SHARE_SETTINGS_NOT_COPIED : null,
-              "got the aborted " + end.clients.item(value));
+          fail(null, "got the aborted " + end.clients.item(value));
         }
       }
     }
@@ -64,10 +62,6 @@ final class GroupsSkipNothing {
           .findFirst()
           .ifPresent(item -> fail(KnownFailure.EXPIRED_JOBS_NOT_REPORTED, "never got " + item));
     }
-  }
-
-  private boolean lacksSettings(ClusterView view) {
-    return group.kind() == ClientKind.SHARE_CONSUMER && !view.name().equals(Topology.ORIGIN);
   }
 
   private void checkDeliveries(ClusterView primary) {

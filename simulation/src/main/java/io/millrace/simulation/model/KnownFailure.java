@@ -22,16 +22,10 @@ public enum KnownFailure {
   PAUSED_LINK_HIDES_LAG,
   /// Records are deleted before they are mirrored, and the link reports no gap.
   GAP_NOT_REPORTED,
-  /// An ACL that was revoked at the primary returns after a switch.
-  REVOKED_ACL_RETURNS,
   /// A source that returns empty makes its mirror delete the copied ACLs.
   EMPTY_SOURCE_DELETES_ACLS,
   /// Retention deletes records that a share group has not received, and `health` shows nothing.
   EXPIRED_JOBS_NOT_REPORTED,
-  /// A subscription pattern that matches a topic's prefix also matches its side topic.
-  PATTERN_MATCHES_SIDE_TOPIC,
-  /// A share group loses its settings in a switch, so it gets aborted records.
-  SHARE_SETTINGS_NOT_COPIED,
   /// Partitions stay with a leader whose disk is full. This and the next two end the run.
   FULL_DISK_STOPS_WRITES,
   SLOW_DISK_STOPS_WRITES,

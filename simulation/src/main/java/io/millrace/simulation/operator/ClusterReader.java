@@ -17,12 +17,14 @@ import io.millrace.simulation.link.Site;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.program.Program;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -30,6 +32,7 @@ import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
@@ -50,20 +53,27 @@ public record ClusterReader(Program program, LinkedClusters clusters, Site site)
             site.read(LinkOperations.REPORT, new LinkName(link.link().name()))));
     Map<TopicPartition, ClusterView.Contents> logs = new TreeMap<>(Requests.BY_NAME);
     Set<String> listed = new TreeSet<>();
-    for (var topic :
-        ((MetadataResponseData) site.send(MetadataRequest.Builder.allTopics().build().data()))
-            .topics()) {
-      if (program.topicNames().contains(topic.name().replace(LinkReport.SIDE_TOPIC_SUFFIX, ""))) {
-        if (!topic.isInternal()) {
-          listed.add(topic.name());
-        }
-        for (int index = 0; index < topic.partitions().size(); index++) {
-          var partition = new TopicPartition(topic.name(), index);
-          logs.put(partition, read(partition));
-        }
+    for (var topic : topics(MetadataRequest.Builder.allTopics())) {
+      if (!topic.isInternal()) {
+        listed.add(topic.name());
+      }
+    }
+    List<String> names =
+        program.topicNames().stream()
+            .flatMap(name -> Stream.of(name, LinkReport.sideTopicOf(name)))
+            .toList();
+    listed.retainAll(names);
+    for (var topic : topics(new MetadataRequest.Builder(names, false))) {
+      for (int index = 0; index < topic.partitions().size(); index++) {
+        var partition = new TopicPartition(topic.name(), index);
+        logs.put(partition, read(partition));
       }
     }
     return new ClusterView(site.name, health, links, reports, logs, acls(), listed);
+  }
+
+  private Collection<MetadataResponseTopic> topics(MetadataRequest.Builder request) {
+    return ((MetadataResponseData) site.send(request.build().data())).topics();
   }
 
   private ClusterView.Contents read(TopicPartition partition) {

@@ -122,7 +122,7 @@ final class LinkMutants {
         scene(
             "group offsets overwrite a live group",
             OFFSETS,
-            in("linking.sync.OffsetImporter", "consumesHere").returns(false)),
+            in("linking.owner.Ownership", "isCopied").returns(true)),
         scene(
             "a cluster mirrors a copy of its own topic",
             "MirrorScenes.operatorMistakesAreRefusedWithTheirReason",

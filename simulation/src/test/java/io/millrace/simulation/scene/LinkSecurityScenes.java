@@ -53,7 +53,7 @@ import org.apache.kafka.metadata.authorizer.StandardAcl;
 
 /// Links that authenticate to a source with an authorizer.
 public final class LinkSecurityScenes {
-  private static final String USER = RightsClients.VISITOR;
+  static final String USER = RightsClients.VISITOR;
 
   private LinkSecurityScenes() {}
 
@@ -334,11 +334,11 @@ public final class LinkSecurityScenes {
     return responses.getFirst();
   }
 
-  private static LinkPair secured() {
+  static LinkPair secured() {
     return secured(0);
   }
 
-  private static LinkPair secured(int sessionMs) {
+  static LinkPair secured(int sessionMs) {
     Map<String, String> remote =
         Map.of(
             "connections.max.reauth.ms",
@@ -363,18 +363,18 @@ public final class LinkSecurityScenes {
     return pair;
   }
 
-  private static void create(LinkPair pair, String options) {
+  static void create(LinkPair pair, String options) {
     pair.west.apply(
         LinkOperations.CREATE,
         RequestParser.parse(LinkSpec.class, "name=dr&remote=east&" + options));
   }
 
-  private static AclBinding grant(
+  static AclBinding grant(
       Site site, String user, ResourceType type, String name, AclOperation operation) {
     return addAcl(site, user, type, name, operation, AclPermissionType.ALLOW);
   }
 
-  private static AclBinding addAcl(
+  static AclBinding addAcl(
       Site site,
       String user,
       ResourceType type,
@@ -390,23 +390,23 @@ public final class LinkSecurityScenes {
     return acl;
   }
 
-  private static void revoke(Site site, AclBinding acl) {
+  static void revoke(Site site, AclBinding acl) {
     site.send(
         new DeleteAclsRequestData()
             .setFilters(List.of(DeleteAclsRequest.deleteAclsFilter(acl.toFilter()))));
   }
 
-  private static List<String> principals(Site site) {
+  static List<String> principals(Site site) {
     return site.cluster.image().acls().acls().values().stream()
         .map(StandardAcl::principal)
         .toList();
   }
 
-  private static void setQuota(Site site, double rate) {
+  static void setQuota(Site site, double rate) {
     setQuota(site, null, "producer_byte_rate", rate);
   }
 
-  private static void setQuota(Site site, String user, String key, double rate) {
+  static void setQuota(Site site, String user, String key, double rate) {
     site.send(
         new AlterClientQuotasRequestData()
             .setEntries(

@@ -45,9 +45,13 @@ final class EncodedTopics {
 
   /// Adds a topic with all its partitions.
   void add(TopicImage topic, PartitionEncoder encoder, int operations) {
+    add(topic, Topic.isInternal(topic.name()), encoder, operations);
+  }
+
+  void add(TopicImage topic, boolean internal, PartitionEncoder encoder, int operations) {
     byte[] name = topic.name().getBytes(StandardCharsets.UTF_8);
     begin(Errors.NONE, name.length).put(name);
-    afterName(topic.id(), Topic.isInternal(topic.name()), topic.partitions().size());
+    afterName(topic.id(), internal, topic.partitions().size());
     IntFunction<ByteBuffer> room = this::take;
     topic.partitions().forEach((index, partition) -> encoder.encode(index, partition, room));
     end(operations);

@@ -1,6 +1,8 @@
 package io.millrace.server.api.metadata;
 
+import io.millrace.metadata.link.SideTopics;
 import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.security.Authorization;
@@ -40,6 +42,7 @@ public final class MetadataHandler implements ApiHandler<MetadataQuestion> {
   /// What a loop can answer in half a millisecond.
   private static final int SOME_TOPICS = 500;
 
+  private static final String JAVA_CLIENT = "apache-kafka-java";
   private static final int FIRST_WITH_OPERATIONS = 8;
   private static final int LAST_WITH_CLUSTER_OPERATIONS = 10;
   private static final int FIRST_WITH_IDS_IN_REQUEST = 12;
@@ -225,10 +228,21 @@ public final class MetadataHandler implements ApiHandler<MetadataQuestion> {
         new PartitionEncoder(image.cluster(), request.listenerName().value(), request.version());
     for (String name : names) {
       TopicImage topic = image.topics().getTopic(name);
-      if (topic != null && !topic.partitions().isEmpty()) {
+      if (topic == null || topic.partitions().isEmpty()) {
+        continue;
+      }
+      if (!SideTopics.contains(image, name) || !mayMatchPatterns(request, question)) {
         answers.add(topic, encoder, topicOperations(request, question, name));
+      } else if (request.caller().software().softwareName().equals(JAVA_CLIENT)) {
+        answers.add(topic, /* internal= */ true, encoder, topicOperations(request, question, name));
       }
     }
+  }
+
+  /// A pattern must not match a side topic. The Java consumer skips internal topics; librdkafka
+  /// does not, so other clients get a side topic only by its name.
+  private static boolean mayMatchPatterns(Request request, MetadataQuestion question) {
+    return asked(request, question) == null && !RebootstrapRule.isOwnClient(request.caller());
   }
 
   private void addMissing(

@@ -63,11 +63,13 @@ public final class LinkingFeature implements Feature {
             broker.transactions(),
             () -> broker.settings().get().topicDefaults(),
             broker.localApis());
-    return new Running(
+    var links =
         new Links(
             local,
             LinkSettings.of(broker.properties(), broker.settings().get().values()),
-            broker.dutyLoop()));
+            broker.dutyLoop());
+    broker.onSettingsChange().accept(settings -> links.onSettings(settings.values()));
+    return new Running(links);
   }
 
   private record Running(Links links) implements FeatureInstance {

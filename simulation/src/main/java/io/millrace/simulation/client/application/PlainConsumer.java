@@ -22,6 +22,8 @@ final class PlainConsumer extends GroupReader {
         (values, next, done) -> {
           var request =
               Requests.commit(cluster, name, new TopicPartition(topic, kind().input()), next);
+          // Unlike a reset, a consumer commits a leader epoch.
+          request.topics().getFirst().partitions().getFirst().setCommittedLeaderEpoch(0);
           coordinator.send(ApiKeys.OFFSET_COMMIT, request, 3_000_000_000L, _ -> done.run());
         });
   }

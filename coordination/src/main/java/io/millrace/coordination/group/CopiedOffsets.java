@@ -1,0 +1,74 @@
+package io.millrace.coordination.group;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
+import org.jspecify.annotations.Nullable;
+
+/// Distinguishes the offsets that a link has copied from those that clients have committed.
+///
+/// The record of a copy has an empty tagged field, which Kafka ignores, so an offset and its origin
+/// are stored atomically. Kafka's shard drops the field; this serde therefore tracks it in all
+/// records that are written or loaded. Thread-safe.
+final class CopiedOffsets extends GroupCoordinatorRecordSerde {
+  static final int TAG = 10_001;
+
+  private record Key(String group, String topic, int partition) {}
+
+  /// @param laterCommit the last offset that a client has sent since; null for none
+  private record Copy(long offset, @Nullable Long laterCommit) {}
+
+  private final Map<Key, Copy> copies = new ConcurrentHashMap<>();
+
+  /// @param current the group's committed offset
+  boolean isCopy(String group, TopicPartition id, long current) {
+    // A later commit may have failed, or belong to a transaction that has not committed.
+    return copies.get(new Key(group, id.topic(), id.partition())) instanceof Copy copy
+        && (copy.laterCommit == null || (copy.laterCommit != current && copy.offset == current));
+  }
+
+  /// -1 if there was none, or if compaction has removed it.
+  long lastCopy(String group, TopicPartition id) {
+    return copies.get(new Key(group, id.topic(), id.partition())) instanceof Copy copy
+        ? copy.offset
+        : -1;
+  }
+
+  @Override
+  public byte[] serializeKey(CoordinatorRecord record) {
+    track(record);
+    return super.serializeKey(record);
+  }
+
+  @Override
+  public CoordinatorRecord deserialize(ByteBuffer key, @Nullable ByteBuffer value) {
+    CoordinatorRecord record = super.deserialize(key, value);
+    track(record);
+    return record;
+  }
+
+  private void track(CoordinatorRecord record) {
+    if (!(record.key() instanceof OffsetCommitKey stored)) {
+      return;
+    }
+    var key = new Key(stored.group(), stored.topic(), stored.partition());
+    if (record.value() == null) {
+      copies.remove(key);
+      return;
+    }
+    var value = (OffsetCommitValue) record.value().message();
+    List<RawTaggedField> fields = value.unknownTaggedFields();
+    if (!fields.isEmpty() && fields.getLast().tag() == TAG) {
+      copies.put(key, new Copy(value.offset(), null));
+    } else if (copies.get(key) instanceof Copy copy) {
+      copies.put(key, new Copy(copy.offset, value.offset()));
+    }
+  }
+}

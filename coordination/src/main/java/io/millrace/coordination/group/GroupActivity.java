@@ -1,0 +1,82 @@
+package io.millrace.coordination.group;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
+import org.apache.kafka.coordinator.group.OffsetAndMetadata;
+import org.apache.kafka.coordinator.group.StoredOffsetBridge;
+
+/// The use of a group by this cluster's clients, as opposed to links.
+///
+/// @param protocol empty unless the group has had members, or is a share group
+/// @param assignmentEpoch of a share group; 0 for other groups
+/// @param commits the committed offsets that are not copies
+public record GroupActivity(
+    String id, String protocol, int members, int assignmentEpoch, List<ClientCommit> commits) {
+  public static final String SHARE = "share";
+
+  /// @param leaderEpoch -1 if the client sent none, as in a reset
+  /// @param lastCopy the offset that a link had copied before; -1 if unknown
+  public record ClientCommit(
+      TopicPartition partition, long offset, int leaderEpoch, String metadata, long lastCopy) {}
+
+  /// With only the commits of these topics.
+  public GroupActivity within(Set<String> topics) {
+    return new GroupActivity(
+        id,
+        protocol,
+        members,
+        assignmentEpoch,
+        commits.stream().filter(it -> topics.contains(it.partition.topic())).toList());
+  }
+
+  /// On the shard's loop. Includes changes that are not replicated yet.
+  static List<GroupActivity> of(GroupCoordinatorShard shard, CopiedOffsets copies) {
+    List<GroupActivity> groups = new ArrayList<>();
+    for (ListedGroup group : shard.listGroups(List.of(), List.of(), Long.MAX_VALUE)) {
+      String id = group.groupId();
+      boolean share = GroupType.parse(group.groupType()) == GroupType.SHARE;
+      groups.add(
+          new GroupActivity(
+              id,
+              group.protocolType(),
+              Assignments.of(shard, group, Long.MAX_VALUE).size(),
+              share
+                  ? shard
+                      .shareGroupDescribe(List.of(id), Long.MAX_VALUE)
+                      .getFirst()
+                      .assignmentEpoch()
+                  : 0,
+              share ? List.of() : commits(shard, id, copies)));
+    }
+    return groups;
+  }
+
+  private static List<ClientCommit> commits(
+      GroupCoordinatorShard shard, String group, CopiedOffsets copies) {
+    List<ClientCommit> commits = new ArrayList<>();
+    var all = new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
+    for (var topic : shard.fetchOffsets(all, Long.MAX_VALUE).topics()) {
+      for (var partition : topic.partitions()) {
+        var id = new TopicPartition(topic.name(), partition.partitionIndex());
+        if (StoredOffsetBridge.get(shard, group, id) instanceof OffsetAndMetadata stored
+            && stored.committedOffset >= 0
+            && !copies.isCopy(group, id, stored.committedOffset)) {
+          commits.add(
+              new ClientCommit(
+                  id,
+                  stored.committedOffset,
+                  stored.leaderEpoch.orElse(-1),
+                  stored.metadata,
+                  copies.lastCopy(group, id)));
+        }
+      }
+    }
+    return commits;
+  }
+}

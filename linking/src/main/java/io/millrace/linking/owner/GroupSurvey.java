@@ -1,0 +1,85 @@
+package io.millrace.linking.owner;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.coordination.group.GroupActivity;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+
+/// The selected groups that this cluster's clients have used, with their commits on a link's
+/// topics.
+///
+/// @param shards the partitions of the offsets topic that were read
+public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
+  public static final Operation<LinkName, GroupSurvey> READ =
+      Operation.internal("links/broker/groups", LinkName.class, new TypeReference<>() {});
+
+  public static CompletableFuture<GroupSurvey> collect(LinkHost host, Link link) {
+    return host.brokers()
+        .collect(READ, new LinkName(link.name()))
+        .thenApply(report -> merge(report.brokers().values()));
+  }
+
+  /// This broker's part.
+  public static CompletableFuture<GroupSurvey> read(LinkHost host, LinkName request) {
+    Link link = Link.require(host.image(), request.name());
+    Set<String> topics = link.topics(host.image()).keySet();
+    Map<Integer, Integer> led = leaders(host.image());
+    led.values().removeIf(leader -> leader != host.broker().nodeId());
+    return Requests.forAll(
+            led.keySet(),
+            shard ->
+                host.broker()
+                    .groups()
+                    .activity(shard)
+                    .thenApplyAsync(
+                        groups ->
+                            new GroupSurvey(
+                                List.of(shard),
+                                groups.stream()
+                                    .filter(group -> link.selectsGroup(group.id()))
+                                    .map(group -> group.within(topics))
+                                    .filter(group ->
+                                        !group.protocol().isEmpty() || !group.commits().isEmpty())
+                                    .toList()),
+                        host.loop())
+                    .exceptionally(_ -> merge(List.of())))
+        .thenApply(GroupSurvey::merge);
+  }
+
+  /// False while a coordinator is unavailable, or runs an earlier release.
+  public boolean coversAll(MetadataImage image) {
+    return shards.equals(List.copyOf(leaders(image).keySet()));
+  }
+
+  /// By partition of the offsets topic.
+  static SortedMap<Integer, Integer> leaders(MetadataImage image) {
+    SortedMap<Integer, Integer> leaders = new TreeMap<>();
+    if (image.topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME) instanceof TopicImage topic) {
+      topic.partitions().forEach((index, partition) -> leaders.put(index, partition.leader));
+    }
+    return leaders;
+  }
+
+  private static GroupSurvey merge(Collection<GroupSurvey> parts) {
+    return new GroupSurvey(
+        parts.stream().flatMap(part -> part.shards.stream()).sorted().toList(),
+        parts.stream()
+            .flatMap(part -> part.groups.stream())
+            .sorted(Comparator.comparing(GroupActivity::id))
+            .toList());
+  }
+}

@@ -1,0 +1,140 @@
+package io.millrace.linking.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.plan.Risk;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.owner.LedgerRows;
+import io.millrace.linking.remote.RemoteCluster;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Repeats the checks that need the source, and keeps their findings in the ledger for the plan of
+/// a failover. A check that fails leaves its last findings in place.
+public final class SourceChecks {
+  /// A risk's JSON by `CHECK RESOURCE`. The key `CHECK` shows that the check has run.
+  static final String TABLE = "source-checks";
+
+  static final String GROUP_SETTINGS = "settings";
+  private static final String TOPICS = "topics";
+  private static final String GROUPS = "groups";
+  private static final String USERS = "users";
+  private static final String WAY_BACK = "way-back";
+
+  /// After a finding, because the source logs each denial.
+  private static final long BACKOFF_NANOS = 60_000_000_000L;
+
+  private final LinkHost host;
+  private final Link link;
+  private final Map<String, Long> dueNanos = new HashMap<>();
+
+  public SourceChecks(LinkHost host, Link link) {
+    this.host = host;
+    this.link = link;
+  }
+
+  public CompletableFuture<?> run(RemoteMetadata source) {
+    // The round does not wait: a firewall can delay this check until its timeout.
+    var _ = maybeRun(WAY_BACK, BACKOFF_NANOS, () -> wayBack(host, link));
+    return CompletableFuture.allOf(
+        maybeRun(TOPICS, 0, new TopicVisibility(host, link)::check),
+        maybeRun(USERS, 0, new SourceUsers(host, link)::refresh),
+        maybeRun(GROUPS, 0, new SourceGroups(host, link, source)::missing));
+  }
+
+  private CompletableFuture<?> maybeRun(
+      String name, long intervalNanos, Supplier<CompletableFuture<List<Risk>>> check) {
+    if (host.nanos() < dueNanos.getOrDefault(name, Long.MIN_VALUE)) {
+      return completedFuture(null);
+    }
+    dueNanos.put(name, host.nanos() + intervalNanos);
+    return check
+        .get()
+        .thenCompose(risks ->
+            record(host, link, name, risks)
+                .thenRun(() -> {
+                  if (!risks.isEmpty()) {
+                    dueNanos.put(name, host.nanos() + BACKOFF_NANOS);
+                  }
+                }));
+  }
+
+  /// Asks the source whether it could mirror this cluster. The request has its own connection,
+  /// because responses arrive in order.
+  static CompletableFuture<List<Risk>> wayBack(LinkHost host, Link link) {
+    if (!link.controlsRemote()) {
+      return completedFuture(List.of());
+    }
+    var request =
+        new SyncOperations.WayBack(
+            link.spec(), host.clusterId(), List.copyOf(link.topics(host.image()).keySet()));
+    RemoteCluster client = host.remote(link).duplicate(host.broker().world());
+    return client
+        .metadata(Requests.clusterId(), link.remoteClusterId())
+        .thenCompose(_ ->
+            client
+                .call(SyncOperations.WAY_BACK, request)
+                .handle((_, failure) ->
+                    failure == null || Requests.isUnknownOperation(failure)
+                        ? List.<Risk>of()
+                        : List.of(
+                            Risk.of(
+                                Risk.Kind.WEAKENS_GUARANTEE,
+                                "link " + link.name(),
+                                "After a switch, the source could not mirror this cluster. "
+                                    + Requests.reason(failure)))))
+        .whenComplete((_, _) -> client.close());
+  }
+
+  static CompletableFuture<?> record(LinkHost host, Link link, String check, List<Risk> risks) {
+    var ledger = new LedgerRows(host, link, TABLE);
+    Map<String, String> rows = ledger.all();
+    rows.keySet().removeIf(key -> key.startsWith(check + " "));
+    risks.forEach(risk -> rows.put(check + " " + risk.resource(), ApiJson.write(risk)));
+    rows.put(check, "done");
+    return ledger.replaceAll(rows);
+  }
+
+  /// The last findings of all checks.
+  public List<Risk> findings() {
+    var ledger = new LedgerRows(host, link, TABLE);
+    return Stream.concat(
+            findings("").stream(),
+            Stream.of(TOPICS, GROUPS, USERS, GROUP_SETTINGS)
+                .filter(check -> ledger.get(check) == null)
+                .map(check ->
+                    Risk.of(
+                        Risk.Kind.UNKNOWN,
+                        check,
+                        "They have not been compared with the source's yet.")))
+        .toList();
+  }
+
+  /// The parts of the topic filters that the link is known not to see.
+  public List<Risk> hiddenTopics() {
+    return findings(TOPICS + " topic ");
+  }
+
+  /// The findings that are errors in the link's status.
+  public List<String> problems() {
+    return Stream.concat(hiddenTopics().stream(), findings(GROUP_SETTINGS).stream())
+        .map(Risk::describe)
+        .toList();
+  }
+
+  private List<Risk> findings(String keyPrefix) {
+    return new LedgerRows(host, link, TABLE)
+        .all().entrySet().stream()
+            .filter(row -> row.getKey().startsWith(keyPrefix) && row.getKey().contains(" "))
+            .map(row -> ApiJson.read(Risk.class, row.getValue()))
+            .toList();
+  }
+}

@@ -1,0 +1,109 @@
+package io.millrace.linking.sync;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.owner.GroupOwners;
+import io.millrace.linking.state.BrokerOperations.GroupOffset;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations;
+import io.millrace.network.management.OperationContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+
+/// The operations with which brokers and clusters compare the items that a link copies.
+public final class SyncOperations {
+  public record TableName(String link, String table) {}
+
+  /// @param clusterId of the caller
+  /// @param topics the caller's mirrors
+  public record WayBack(LinkSpec spec, String clusterId, List<String> topics) {}
+
+  /// @param current of the share groups that the broker coordinates
+  /// @param copied empty unless the broker drives the link
+  public record ShareStarts(List<GroupOffset> current, List<GroupOffset> copied) {}
+
+  /// The items that both clusters had when the receiver last mirrored.
+  public static final Operation<TableName, List<String>> BASELINE =
+      PeerOperations.peer("baseline", TableName.class, new TypeReference<>() {}, null);
+
+  /// Fails unless the receiver could mirror the caller. Returns true.
+  public static final Operation<WayBack, Boolean> WAY_BACK =
+      PeerOperations.peer("way-back", WayBack.class, new TypeReference<>() {}, AclOperation.ALTER);
+
+  public static final Operation<LinkName, ShareStarts> SHARE_STARTS =
+      Operation.internal("links/broker/share-starts", LinkName.class, new TypeReference<>() {});
+
+  private SyncOperations() {}
+
+  /// Needs the permission that reading the items themselves does.
+  public static List<String> baseline(LinkHost host, OperationContext context, TableName request) {
+    String table = request.table;
+    switch (table) {
+      case CopiedTables.ACLS, SourceUsers.TABLE ->
+          context.require(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+      case CopiedTables.QUOTAS ->
+          context.require(
+              AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+      case CopiedTables.GROUP_SETTINGS -> {}
+      default -> throw new InvalidRequestException("Unknown table.");
+    }
+    if (!(Link.find(host.image(), request.link) instanceof Link link)) {
+      return List.of();
+    }
+    return table.equals(SourceUsers.TABLE)
+        ? new SourceUsers(host, link).baseline()
+        : CopiedTables.baseline(host, link, table).stream()
+            .filter(json ->
+                !table.equals(CopiedTables.GROUP_SETTINGS)
+                    || context.may(
+                        AclOperation.DESCRIBE_CONFIGS,
+                        ResourceType.GROUP,
+                        ApiJson.read(GroupSettingsSync.Setting.class, json).group()))
+            .toList();
+  }
+
+  public static List<String> localGroups(
+      LinkHost host, OperationContext context, LinkName request) {
+    return Link.find(host.image(), request.name()) instanceof Link link
+        ? new GroupOwners(host, link)
+            .localGroups().stream()
+                .filter(group -> context.sees(ResourceType.GROUP, group))
+                .toList()
+        : List.of();
+  }
+
+  public static CompletableFuture<ShareStarts> shareStarts(
+      LinkHost host, List<GroupOffset> copied) {
+    return host.broker()
+        .groups()
+        .shareOffsets()
+        .thenApply(groups -> {
+          List<GroupOffset> current = new ArrayList<>();
+          for (var group : groups) {
+            for (var topic : group.topics()) {
+              for (var partition : topic.partitions()) {
+                current.add(
+                    new GroupOffset(
+                        group.groupId(),
+                        new TopicPartition(topic.topicName(), partition.partitionIndex()),
+                        partition.startOffset(),
+                        -1,
+                        "",
+                        -1));
+              }
+            }
+          }
+          return new ShareStarts(current, copied);
+        });
+  }
+}

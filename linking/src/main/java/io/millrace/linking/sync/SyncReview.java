@@ -1,0 +1,77 @@
+package io.millrace.linking.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.plan.Risk;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+
+/// The risks that concern a link's groups, users, settings and permissions.
+public record SyncReview(LinkHost host, Link link) {
+
+  public CompletableFuture<List<Risk>> beforeCreation(RemoteMetadata source) {
+    return all(
+        List.of(
+            new TopicVisibility(host, link).check(),
+            orUnknown(new GroupSettingsSync(new SourceGroups(host, link, source)).read()),
+            SourceChecks.wayBack(host, link)));
+  }
+
+  /// For `promote` and `reverse`.
+  public CompletableFuture<List<Risk>> beforeSwitch(RemoteMetadata source) {
+    var groups = new SourceGroups(host, link, source);
+    return all(
+        List.of(
+            new TopicVisibility(host, link).check(),
+            orUnknown(new GroupRisks(host, link).beforeSwitch(groups)),
+            orUnknown(groups.missing()),
+            orUnknown(new GroupSettingsSync(groups).read()),
+            new SourceUsers(host, link).currentRisks(),
+            completedFuture(deadLetters())));
+  }
+
+  /// Does not contact the source.
+  public CompletableFuture<List<Risk>> beforeFailover() {
+    var groups = new GroupRisks(host, link);
+    return all(
+        List.of(
+            groups.beforeFailover(),
+            groups.shareGroups(),
+            completedFuture(new SourceChecks(host, link).findings()),
+            completedFuture(new SourceUsers(host, link).recordedRisks()),
+            completedFuture(deadLetters())));
+  }
+
+  private List<Risk> deadLetters() {
+    return new DeadLetterTopics(host, link)
+        .missing().stream()
+            .map(topic ->
+                Risk.of(
+                    Risk.Kind.WEAKENS_GUARANTEE,
+                    "topic " + topic,
+                    "This dead-letter topic is missing here. It is created empty; earlier letters stay at the source."))
+            .toList();
+  }
+
+  /// A plan is possible while a coordinator of the source is loading. A running switch tries again.
+  private CompletableFuture<List<Risk>> orUnknown(CompletableFuture<List<Risk>> check) {
+    return link.state().isSwitching()
+        ? check
+        : check.exceptionally(failure ->
+            List.of(
+                Risk.of(
+                    Risk.Kind.UNKNOWN,
+                    "groups",
+                    "The check at the source has failed: " + Errors.forException(failure) + ".")));
+  }
+
+  private static CompletableFuture<List<Risk>> all(List<CompletableFuture<List<Risk>>> checks) {
+    return Requests.forAll(checks, check -> check)
+        .thenApply(found -> found.stream().flatMap(List::stream).distinct().toList());
+  }
+}

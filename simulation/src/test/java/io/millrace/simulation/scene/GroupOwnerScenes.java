@@ -1,0 +1,113 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.LinkPair.LINK;
+import static io.millrace.simulation.scene.LinkPair.ORDERS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkState;
+import io.millrace.metadata.config.DeadLetterSettings;
+import io.millrace.simulation.link.Site;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Groups that are used in both clusters of a link.
+public final class GroupOwnerScenes {
+  private final LinkPair pair = SwitchScenes.withShareGroups();
+  private final SiteAdmin east = new SiteAdmin(pair.clusters, pair.east);
+  private final SiteAdmin west = new SiteAdmin(pair.clusters, pair.west);
+
+  /// Both clusters have five records, and the group `billing` at offset 1.
+  private GroupOwnerScenes() {
+    pair.east.produce(ORDERS, "b", "c", "d", "e");
+    east.commit("billing", ORDERS, 1);
+    east.joinAndLeave("billing");
+    pair.await(() -> west.committed("billing") == 1);
+  }
+
+  public static void regionalGroupsKeepTheirOffsetsThroughSwitchesAndRestarts() {
+    var it = new GroupOwnerScenes();
+    it.east.setShareStart("jobs", ORDERS, 1);
+    it.east.joinAndLeaveShareGroup("jobs", "orders");
+    it.pair.await(() -> it.west.shareStart("jobs") == 1);
+    it.west.joinAndLeaveShareGroup("jobs", "orders");
+    it.west.setShareStart("jobs", ORDERS, 4);
+    it.west.joinAndLeave("billing");
+    it.west.commit("billing", ORDERS, 4);
+
+    for (Site primary : List.of(it.pair.west, it.pair.east)) {
+      it.pair.reverseTo(primary);
+      it.pair.restartLeader(it.pair.east);
+      it.pair.restartLeader(it.pair.west);
+      it.pair.runSeconds(5);
+      assertThat(List.of(it.east.committed("billing"), it.east.shareStart("jobs")))
+          .containsOnly(1L);
+      assertThat(List.of(it.west.committed("billing"), it.west.shareStart("jobs")))
+          .containsOnly(4L);
+    }
+  }
+
+  public static void aCommitAtAPausedFormerPrimaryIsNotOverwrittenAfterARestart() {
+    var it = new GroupOwnerScenes();
+    it.east.commit("copied", ORDERS, 1);
+    it.pair.reverseTo(it.pair.west);
+    it.pair.runSeconds(3);
+    it.pair.east.apply(LinkOperations.PAUSE, LINK);
+    it.east.commit("billing", ORDERS, 2);
+    List.of("billing", "copied").forEach(group -> it.west.commit(group, ORDERS, 5));
+    it.pair.restartLeader(it.pair.east);
+
+    it.pair.east.apply(LinkOperations.RESUME, LINK);
+
+    it.pair.await(() -> it.east.committed("copied") == 5);
+    assertThat(it.east.committed("billing")).isEqualTo(2);
+    it.east.deleteGroup("billing");
+    it.pair.await(() -> it.east.committed("billing") == 5);
+  }
+
+  public static void aGroupThatMovesLateStillFollowsThePrimary() {
+    var it = new GroupOwnerScenes();
+    SiteMember member = SiteMember.join(it.pair.east, "billing", 2);
+    it.pair.west.apply(LinkOperations.REVERSE, LINK);
+    for (int second = 0; second < 6; second++) {
+      it.pair.runSeconds(1);
+      member = SiteMember.join(it.pair.east, "billing", 2);
+    }
+    it.pair.await(it.pair.east, LinkState.MIRRORING);
+    assertThat(member.commit()).isEqualTo(Errors.NONE);
+    it.pair.runSeconds(3);
+    assertThat(it.east.committed("billing")).isEqualTo(2);
+
+    for (int offset : List.of(3, 5)) {
+      it.west.commit("billing", ORDERS, offset);
+      it.pair.await(() -> it.east.committed("billing") == offset);
+    }
+  }
+
+  public static void shareGroupSettingsFollowInBothDirections() {
+    var it = new GroupOwnerScenes();
+    it.east.set(ConfigResource.Type.GROUP, "jobs", "share.isolation.level", "read_committed");
+    it.east.set(ConfigResource.Type.GROUP, "jobs", DeadLetterSettings.TOPIC, "dlq.jobs");
+    it.pair.await(() -> settings(it.pair.west).size() == 2);
+    it.pair.clusters.isolate(it.pair.east);
+    it.pair.failOver();
+    assertThat(it.west.settings("dlq.jobs"))
+        .containsEntry("errors.deadletterqueue.group.enable", "true");
+
+    it.west.set(ConfigResource.Type.GROUP, "jobs", DeadLetterSettings.TOPIC, "");
+    it.pair.heal();
+    it.pair.reverseTo(it.pair.east);
+
+    assertThat(settings(it.pair.east))
+        .isEqualTo(Map.of("share.isolation.level", "read_committed", DeadLetterSettings.TOPIC, ""));
+  }
+
+  private static Map<String, String> settings(Site site) {
+    return site.cluster
+        .image()
+        .configs()
+        .configMapForResource(new ConfigResource(ConfigResource.Type.GROUP, "jobs"));
+  }
+}

@@ -1,0 +1,125 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.LinkPair.ORDERS;
+import static io.millrace.simulation.scene.LinkPair.SPEC;
+import static io.millrace.simulation.scene.LinkSecurityScenes.USER;
+import static io.millrace.simulation.scene.LinkSecurityScenes.addAcl;
+import static io.millrace.simulation.scene.LinkSecurityScenes.create;
+import static io.millrace.simulation.scene.LinkSecurityScenes.grant;
+import static io.millrace.simulation.scene.LinkSecurityScenes.principals;
+import static io.millrace.simulation.scene.LinkSecurityScenes.revoke;
+import static io.millrace.simulation.scene.LinkSecurityScenes.secured;
+import static io.millrace.simulation.scene.LinkSecurityScenes.setQuota;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.simulation.link.Site;
+import java.util.List;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+
+/// Permissions and credentials that change while a link exists.
+public final class LinkPermissionScenes {
+  private LinkPermissionScenes() {}
+
+  public static void revocationsInEitherClusterSurviveAnOutage() {
+    LinkPair pair = trusted();
+    AclBinding copied = grant(pair.east, "copied", ResourceType.TOPIC, "orders", AclOperation.READ);
+    AclBinding old = grant(pair.east, "old", ResourceType.TOPIC, "orders", AclOperation.READ);
+    AclBinding both = grant(pair.east, "both", ResourceType.TOPIC, "orders", AclOperation.READ);
+    grant(pair.west, "both", ResourceType.TOPIC, "orders", AclOperation.READ);
+    setQuota(pair.east, 1e6);
+    create(pair, "acls=true&quotas=true");
+    pair.runSeconds(3);
+    pair.clusters.isolate(pair.east);
+    grant(pair.east, "late", ResourceType.TOPIC, "orders", AclOperation.READ);
+    revoke(pair.east, old);
+    pair.failOver();
+    revoke(pair.west, copied);
+    revoke(pair.west, both);
+    setQuota(pair.west, 2e6);
+    var quotas = pair.west.cluster.image().clientQuotas();
+
+    pair.heal();
+    pair.await(() -> pair.status(pair.east).problems().toString().contains("User:old"));
+    pair.reverseTo(pair.east);
+    pair.runSeconds(7);
+
+    for (Site site : pair.clusters.sites()) {
+      assertThat(principals(site)).containsOnly("User:" + USER, "User:late");
+      assertThat(site.cluster.image().clientQuotas()).isEqualTo(quotas);
+    }
+  }
+
+  public static void topicsThatTheLinkCannotSeeAreReported() {
+    LinkPair pair = secured();
+    grant(pair.east, USER, ResourceType.TOPIC, "orders", AclOperation.ALL);
+    assertThat(pair.west.read(LinkOperations.CREATE, SPEC).toString())
+        .contains("cannot see the whole filter");
+    assertThat(
+            pair.west
+                .read(LinkOperations.CREATE, LinkSpec.of("dr", "east", List.of("orders")))
+                .toString())
+        .doesNotContain("whole filter");
+
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    assertThat(pair.west.read(LinkOperations.CREATE, SPEC).toString()).contains("cannot verify");
+
+    grant(pair.east, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE);
+    addAcl(
+        pair.east, "other", ResourceType.TOPIC, "orders", AclOperation.ALL, AclPermissionType.DENY);
+    assertThat(pair.west.read(LinkOperations.CREATE, SPEC).toString())
+        .doesNotContain("whole filter");
+
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    addAcl(
+        pair.east, USER, ResourceType.TOPIC, "payroll", AclOperation.ALL, AclPermissionType.DENY);
+    pair.await(() -> pair.status(pair.west).problems().toString().contains("topic payroll"));
+  }
+
+  public static void credentialsChangeWithoutARestartAndTheWayBackIsChecked() {
+    LinkPair pair = trusted();
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    pair.awaitEqual(ORDERS);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    for (String key :
+        List.of("east.bootstrap.servers", "east.sasl.jaas.config", "north.sasl.jaas.config")) {
+      assertThat(west.set(ConfigResource.Type.BROKER, "", "link.remote." + key, "west1:9092"))
+          .isNotEqualTo(Errors.NONE);
+    }
+
+    setPassword(west, "wrong");
+    pair.await(() -> pair.status(pair.west).problems().toString().contains("Cannot reach"));
+    assertThat(
+            pair.east
+                .read(LinkOperations.CREATE, LinkSpec.of("back", "west", List.of("none-*")))
+                .toString())
+        .contains("could not mirror this cluster");
+
+    pair.restartLeader(pair.east);
+    setPassword(west, USER);
+    pair.write(pair.east, "a");
+    pair.awaitEqual(ORDERS);
+  }
+
+  private static void setPassword(SiteAdmin site, String password) {
+    String jaas =
+        "%s required username=%s password=%s;"
+            .formatted(PlainLoginModule.class.getName(), USER, password);
+    assertThat(site.set(ConfigResource.Type.BROKER, "", "link.remote.east.sasl.jaas.config", jaas))
+        .isEqualTo(Errors.NONE);
+  }
+
+  private static LinkPair trusted() {
+    LinkPair pair = secured();
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    grant(pair.east, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.ALL);
+    return pair;
+  }
+}
