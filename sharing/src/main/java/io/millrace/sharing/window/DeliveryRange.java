@@ -66,10 +66,25 @@ public record DeliveryRange(
         first, last, RecordState.ARCHIVING, deliveries, "", NO_DEADLINE, byRejection);
   }
 
-  /// Whether `next` follows directly and has the same state.
+  /// Whether `next` follows directly, and has the same state or is finished like this range.
   boolean mergesWith(DeliveryRange next) {
-    return last + 1 == next.first
-        && state == next.state
+    return last + 1 == next.first && (isFinished() ? next.isFinished() : hasStateOf(next));
+  }
+
+  /// Finished ranges take the higher state and delivery count, so that the coordinator replaces
+  /// both with the result.
+  DeliveryRange mergedWith(DeliveryRange next) {
+    return isFinished()
+        ? of(
+            first,
+            next.last,
+            state == next.state ? state : RecordState.ARCHIVED,
+            Math.max(deliveries, next.deliveries))
+        : withOffsets(first, next.last);
+  }
+
+  private boolean hasStateOf(DeliveryRange next) {
+    return state == next.state
         && deliveries == next.deliveries
         && deadlineNanos == next.deadlineNanos
         && rejected == next.rejected
@@ -79,6 +94,6 @@ public record DeliveryRange(
   /// Adds this range to `ranges`, merged with the last one if possible.
   void appendTo(List<DeliveryRange> ranges) {
     boolean merges = !ranges.isEmpty() && ranges.getLast().mergesWith(this);
-    ranges.add(merges ? withOffsets(ranges.removeLast().first, last) : this);
+    ranges.add(merges ? ranges.removeLast().mergedWith(this) : this);
   }
 }

@@ -59,6 +59,10 @@ public final class DeliveryWindow {
                   range.toArchiving(range.deliveries() < settings.get().deliveryLimit());
               case ACKNOWLEDGED, ARCHIVED -> range;
             });
+        if (range.isFinished() && ranges.at(range.last()).first() < range.first()) {
+          // Kafka and earlier releases store finished ranges unmerged.
+          range.appendTo(changes);
+        }
       }
     }
   }
@@ -279,7 +283,8 @@ public final class DeliveryWindow {
   /// the coordinator keeps the higher delivery count, then the later state.
   public List<DeliveryRange> takeChanges() {
     changes.removeIf(range -> range.last() < ranges.start());
-    List<DeliveryRange> taken = List.copyOf(changes);
+    List<DeliveryRange> taken =
+        changes.stream().map(it -> it.isFinished() ? ranges.at(it.last()) : it).distinct().toList();
     changes.clear();
     return taken;
   }

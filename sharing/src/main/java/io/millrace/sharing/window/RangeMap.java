@@ -17,7 +17,7 @@ import org.apache.kafka.server.share.fetch.RecordState;
 /// Invariants:
 /// 1. The ranges cover `[start, end)` without gaps or overlaps.
 /// 2. The range at `start` is unfinished.
-/// 3. A finished offset never changes, and a delivery count never falls.
+/// 3. A finished offset stays finished, and a delivery count never falls.
 public final class RangeMap {
   private final TreeMap<Long, DeliveryRange> byLast = new TreeMap<>();
   private final TreeMap<Long, DeliveryRange> deliverable = new TreeMap<>();
@@ -106,15 +106,16 @@ public final class RangeMap {
     }
     long first = range.first();
     long last = range.last();
+    DeliveryRange merged = range;
     if (first > start
         && at(first - 1) instanceof DeliveryRange before
         && before.mergesWith(range)) {
-      first = remove(before).first();
+      merged = remove(before).mergedWith(merged);
     }
     if (last + 1 < end && at(last + 1) instanceof DeliveryRange after && range.mergesWith(after)) {
-      last = remove(after).last();
+      merged = merged.mergedWith(remove(after));
     }
-    add(range.withOffsets(first, last));
+    add(merged);
     while (at(start).isFinished()) {
       start = remove(at(start)).last() + 1;
     }

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.coordinator.share.PersisterStateBatchCombiner;
 import org.apache.kafka.server.share.fetch.RecordState;
+import org.apache.kafka.server.share.persister.PersisterStateBatch;
 import org.junit.jupiter.api.Test;
 
 class DeliveryWindowTest {
@@ -93,6 +95,50 @@ class DeliveryWindowTest {
     }
     assertThat(window.ranges().inBackoff()).isGreaterThan(13_000);
     assertThat(window.ranges().size()).isLessThanOrEqualTo(DeliveryWindow.MAX_RANGES);
+  }
+
+  @Test
+  void aMillionRecordsWithMixedOutcomesPassOneInBackoff() {
+    backoffMs = 1_000;
+    acquire("a", 0);
+    acknowledge("a", 0, 0, RELEASE);
+    List<PersisterStateBatch> stored = List.of();
+    for (long offset = 1; offset < 1_500_000; offset += 3) {
+      acquire("a", offset + 1);
+      acknowledge("a", offset, offset + 1, REJECT, ACCEPT);
+      // A transaction marker.
+      window.skip(offset + 2, offset + 2);
+      window.archive(window.ranges().at(offset), true);
+      stored = store(stored);
+    }
+    assertThat(window.totals().delivered()).isEqualTo(1_000_001);
+    assertThat(window.ranges().size()).isEqualTo(2);
+    assertThat(stored).hasSize(2);
+  }
+
+  @Test
+  void finishedRangesThatWereStoredSeparatelyAreMerged() {
+    List<DeliveryRange> old =
+        List.of(
+            DeliveryRange.of(1, 1, RecordState.ACKNOWLEDGED, 3),
+            DeliveryRange.of(2, 2, RecordState.ARCHIVED, 0),
+            DeliveryRange.of(3, 4, RecordState.ACKNOWLEDGED, 1));
+    window = new DeliveryWindow(this::settings, 0, old, 0);
+    assertThat(store(batches(old)))
+        .containsExactly(new PersisterStateBatch(1, 4, RecordState.ARCHIVED.id, (short) 3));
+  }
+
+  /// Applies the changes as the coordinator does.
+  private List<PersisterStateBatch> store(List<PersisterStateBatch> stored) {
+    return new PersisterStateBatchCombiner(stored, batches(window.takeChanges()), 0)
+        .combineStateBatches();
+  }
+
+  private static List<PersisterStateBatch> batches(List<DeliveryRange> ranges) {
+    return ranges.stream()
+        .map(it ->
+            new PersisterStateBatch(it.first(), it.last(), it.state().id, (short) it.deliveries()))
+        .toList();
   }
 
   @Test
