@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -98,6 +99,21 @@ class ConsumeResumeTest {
             .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(10)))
             .all());
     assertThat(consume("-e")).hasSize(290);
+  }
+
+  @Test
+  void afterAPartitionWasAdded() {
+    consume("-e");
+    Clients.get(
+        broker
+            .clients()
+            .admin()
+            .createPartitions(Map.of(topic, NewPartitions.increaseTo(4)))
+            .all());
+    try (var producer = broker.clients().producer()) {
+      Clients.get(producer.send(new ProducerRecord<>(topic, 3, null, "added")));
+    }
+    assertThat(consume("-e")).containsExactly("added");
   }
 
   @Test

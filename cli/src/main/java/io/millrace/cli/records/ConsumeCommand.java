@@ -88,6 +88,14 @@ public final class ConsumeCommand implements Callable<Integer> {
       description = "Consume as a member of this share group, and accept the printed records.")
   @Nullable String shareGroup;
 
+  @Option(
+      names = "--exec",
+      paramLabel = "CMD",
+      description =
+          "With --share-group, run this shell command for each record, with the record"
+              + " as its input. Exit status 0 accepts the record, and any other releases it.")
+  @Nullable String exec;
+
   @Mixin Extent extent = new Extent();
   @Mixin Selection selection = new Selection();
 
@@ -162,7 +170,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     Thread onSignal = wakeOnSignal(consumer::wakeup, closed);
     RecordPrinter printer = printer(RecordOutput.of(console, out, nullText));
     var run = new ConsumeRun(console, consumer, warnings, extent, topics);
-    var commits = new GroupCommits(consumer, out, groupStartsAtEnd);
+    var commits = new GroupCommits(console, consumer, out, groupStartsAtEnd);
     Deadline deadline = Deadline.current();
     deadline.renew();
     deadline.explain(() -> timedOut(warnings, group != null && !commits.hasJoined()));
@@ -195,17 +203,13 @@ public final class ConsumeCommand implements Callable<Integer> {
         var warnings = ClientWarnings.listen(client.bootstrap());
         var consumer =
             new KafkaShareConsumer<>(
-                ShareConsumeRun.configure(
-                    client.connect(), id, out.isPipe() || extent.maxMessages != null),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer())) {
+                shareConfig(id, out), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        var jobs = new JobRunner(console, consumer, jobHandler(out))) {
       Deadline.current().explain(() -> timedOut(warnings, false));
       Deadline.current().extend(client.hasTimeout() ? Duration.ZERO : SHARE_JOIN_ALLOWANCE);
-      Thread onSignal = wakeOnSignal(consumer::wakeup, closed);
+      Thread onSignal = wakeOnSignal(jobs::wakeUp, closed);
       consumer.subscribe(topics);
-      long printed =
-          new ShareConsumeRun(console, consumer, extent, out)
-              .print(printer(RecordOutput.of(console, out, nullText)));
+      long printed = new ShareConsumeRun(consumer, extent, out).consume(jobs);
       Runtime.getRuntime().removeShutdownHook(onSignal);
       return end(printed);
     } catch (WakeupException _) {
@@ -216,6 +220,21 @@ public final class ConsumeCommand implements Callable<Integer> {
       console.flush();
       closed.countDown();
     }
+  }
+
+  private Map<String, Object> shareConfig(String id, ConsumeOutput out) {
+    Map<String, Object> config = client.connect();
+    if (exec != null) {
+      config.put("max.poll.records", 1);
+    }
+    return ShareConsumeRun.configure(config, id, out.isPipe() || extent.maxMessages != null);
+  }
+
+  private JobHandler jobHandler(ConsumeOutput out) {
+    return exec == null
+        ? new JobHandler.Print(console, out, printer(RecordOutput.of(console, out, nullText)))
+        : new JobHandler.Exec(
+            console, exec, input -> printer(new RecordOutput(input, false, nullText)));
   }
 
   private void requireShareOptions() {
@@ -248,6 +267,9 @@ public final class ConsumeCommand implements Callable<Integer> {
   }
 
   private void requireOptions() {
+    if (exec != null && (shareGroup == null || exec.isBlank())) {
+      throw CommandFailure.usage("--exec needs a command and --share-group", "");
+    }
     if (shareGroup != null) {
       requireShareOptions();
     }

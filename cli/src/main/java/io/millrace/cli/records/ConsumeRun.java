@@ -59,6 +59,7 @@ final class ConsumeRun {
     if (extent.fromBeginning) {
       listener.commitBeginnings(partitions);
     }
+    listener.noteDeleted(partitions);
     deadline.extend(joinAllowance);
     consumer.subscribe(topics, listener);
   }

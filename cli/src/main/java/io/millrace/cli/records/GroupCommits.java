@@ -1,11 +1,16 @@
 package io.millrace.cli.records;
 
+import io.millrace.admin.text.Counts;
+import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -13,6 +18,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +41,7 @@ final class GroupCommits implements ConsumerRebalanceListener {
   /// Offsets that are safe once the output has been read up to `bytes`.
   private record Checkpoint(Map<TopicPartition, OffsetAndMetadata> offsets, long bytes) {}
 
+  private final Console console;
   private final Consumer<?, ?> consumer;
   private final ConsumeOutput out;
   private final boolean startsAtEnd;
@@ -45,7 +52,8 @@ final class GroupCommits implements ConsumerRebalanceListener {
   private volatile boolean joined;
 
   /// @param startsAtEnd for partitions without a committed offset; else `auto.offset.reset` applies
-  GroupCommits(Consumer<?, ?> consumer, ConsumeOutput out, boolean startsAtEnd) {
+  GroupCommits(Console console, Consumer<?, ?> consumer, ConsumeOutput out, boolean startsAtEnd) {
+    this.console = console;
     this.consumer = consumer;
     this.out = out;
     this.startsAtEnd = startsAtEnd;
@@ -86,13 +94,49 @@ final class GroupCommits implements ConsumerRebalanceListener {
 
   private void commitStartPositions(Collection<TopicPartition> partitions) {
     List<TopicPartition> fresh = withoutCommit(partitions);
-    if (startsAtEnd && !fresh.isEmpty()) {
-      consumer.seekToEnd(fresh);
+    if (startsAtEnd) {
+      fresh.stream()
+          .collect(Collectors.groupingBy(TopicPartition::topic))
+          .forEach(this::seekToEndUnlessAdded);
     }
     Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
     fresh.forEach(each -> starts.put(each, new OffsetAndMetadata(consumer.position(each))));
     uncommitted.putAll(starts);
     commit(starts);
+  }
+
+  /// A partition above all committed ones was added later, so the group must read all of it.
+  private void seekToEndUnlessAdded(String topic, List<TopicPartition> fresh) {
+    List<TopicPartition> committed = new ArrayList<>();
+    consumer
+        .partitionsFor(topic)
+        .forEach(it -> committed.add(new TopicPartition(topic, it.partition())));
+    committed.removeAll(Set.copyOf(withoutCommit(committed)));
+    int last =
+        committed.stream().mapToInt(TopicPartition::partition).max().orElse(Integer.MAX_VALUE);
+    fresh.stream()
+        .filter(it -> it.partition() < last)
+        .forEach(it -> consumer.seekToEnd(List.of(it)));
+  }
+
+  /// Reports the records that were deleted before the group read them.
+  void noteDeleted(List<TopicPartition> partitions) {
+    Map<TopicPartition, Long> starts;
+    try {
+      starts = consumer.beginningOffsets(partitions, Duration.ofSeconds(1));
+    } catch (TimeoutException _) {
+      // An offline partition must not hold up the others.
+      return;
+    }
+    consumer
+        .committed(Set.copyOf(partitions))
+        .forEach((partition, committed) -> {
+          long deleted =
+              committed == null ? 0 : starts.getOrDefault(partition, 0L) - committed.offset();
+          if (deleted > 0) {
+            console.note(partition + ": " + Counts.of(deleted, "unread offset") + " deleted");
+          }
+        });
   }
 
   @Override

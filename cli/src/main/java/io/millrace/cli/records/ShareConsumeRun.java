@@ -1,8 +1,6 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Deadline;
-import io.millrace.cli.records.text.RecordPrinter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,12 +10,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.errors.InterruptException;
 
-/// One call of `consume --share-group`. A record is accepted only after it has been written, and
-/// taken by the reader of a pipe.
-record ShareConsumeRun(
-    Console console, ShareConsumer<byte[], byte[]> consumer, Extent extent, ConsumeOutput out) {
+/// One call of `consume --share-group`. Polls until a limit is reached.
+record ShareConsumeRun(ShareConsumer<byte[], byte[]> consumer, Extent extent, ConsumeOutput out) {
   private static final Duration POLL = Duration.ofMillis(200);
-  private static final int DEFAULT_LOCK_MS = 30_000;
 
   /// Each record that is acquired and not printed loses a delivery attempt. So a command that may
   /// end at any record acquires them one by one.
@@ -31,37 +26,36 @@ record ShareConsumeRun(
     return config;
   }
 
-  /// Returns the number of printed records.
-  long print(RecordPrinter printer) throws IOException {
+  /// Returns the number of handled records.
+  long consume(JobRunner jobs) throws IOException {
     long limit = extent.maxMessages == null ? Long.MAX_VALUE : extent.maxMessages;
-    long printed = 0;
+    long handled = 0;
     long activeNs = System.nanoTime();
     double fetches = 0;
-    while (printed < limit && !out.isBroken(0)) {
-      List<ConsumerRecord<byte[], byte[]>> written = new ArrayList<>();
+    while (handled < limit && !out.isBroken(0)) {
+      List<ConsumerRecord<byte[], byte[]>> taken = new ArrayList<>();
       for (ConsumerRecord<byte[], byte[]> record : poll()) {
-        if (printed < limit) {
-          printer.print(record);
-          written.add(record);
-          printed++;
+        if (handled < limit) {
+          taken.add(record);
+          handled++;
         }
       }
       double fetchesBefore = fetches;
-      fetches = written.isEmpty() ? completedFetches() : fetches + 1;
+      fetches = taken.isEmpty() ? completedFetches() : fetches + 1;
       if (fetches != fetchesBefore) {
         onProgress();
       }
-      if (!written.isEmpty() && reachesReader()) {
-        accept(written);
+      if (!taken.isEmpty()) {
+        jobs.run(taken);
       }
-      if (!written.isEmpty() || fetches == 0) {
+      if (!taken.isEmpty() || fetches == 0) {
         activeNs = System.nanoTime();
       } else if (extent.idleSeconds != null
           && (System.nanoTime() - activeNs) / 1e9 > extent.idleSeconds) {
         break;
       }
     }
-    return printed;
+    return handled;
   }
 
   /// The deadline interrupts this thread. Closing would then log stack traces, and it must not wait
@@ -90,32 +84,5 @@ record ShareConsumeRun(
         .filter(it -> it.getKey().name().equals("fetch-total"))
         .mapToDouble(it -> ((Number) it.getValue().metricValue()).doubleValue())
         .sum();
-  }
-
-  /// Waits for a slow reader for half of the lock duration. After that, an open pipe is enough.
-  private boolean reachesReader() throws IOException {
-    try (var _ = Deadline.current().pause()) {
-      out.flush();
-      int maxWaitMs = consumer.acquisitionLockTimeoutMs().orElse(DEFAULT_LOCK_MS) / 2;
-      for (int ms = 0; ms < maxWaitMs && out.readBytes() < out.writtenBytes(); ms++) {
-        if (out.isBroken(1) && out.readBytes() < out.writtenBytes()) {
-          return false;
-        }
-      }
-      return !console.out().checkError();
-    }
-  }
-
-  private void accept(List<ConsumerRecord<byte[], byte[]>> records) {
-    records.forEach(consumer::acknowledge);
-    consumer
-        .commitSync()
-        .forEach((partition, failure) ->
-            failure.ifPresent(e ->
-                console.note(
-                    "records of "
-                        + partition.topicPartition()
-                        + " may be delivered again: "
-                        + e.getMessage())));
   }
 }

@@ -1,0 +1,104 @@
+package io.millrace.cli.records;
+
+import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.Console;
+import io.millrace.cli.records.text.RecordPrinter;
+import io.millrace.runtime.Invariant;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/// The destination of the records of `consume --share-group`.
+interface JobHandler {
+  /// Returns whether the records are finished. Blocks until that is known, or until interrupted.
+  boolean handle(List<ConsumerRecord<byte[], byte[]>> records)
+      throws IOException, InterruptedException;
+
+  /// A record is finished once it is written, and taken by the reader of a pipe.
+  record Print(Console console, ConsumeOutput out, RecordPrinter printer) implements JobHandler {
+    private static final int MAX_WAIT_MS = 100;
+
+    @Override
+    public boolean handle(List<ConsumerRecord<byte[], byte[]>> records) throws IOException {
+      for (ConsumerRecord<byte[], byte[]> record : records) {
+        printer.print(record);
+      }
+      out.flush();
+      int waitMs = 1;
+      while (hasUnread() && !Thread.interrupted() && !out.isBroken(waitMs)) {
+        waitMs = Math.min(waitMs + 1, MAX_WAIT_MS);
+      }
+      return !hasUnread() && !console.out().checkError();
+    }
+
+    private boolean hasUnread() {
+      return out.readBytes() < out.writtenBytes();
+    }
+  }
+
+  /// Runs a shell command for a single record, which is finished if the exit status is 0.
+  ///
+  /// @param printer formats the record for the command's standard input
+  record Exec(Console console, String command, Function<OutputStream, RecordPrinter> printer)
+      implements JobHandler {
+    private static final int NOT_EXECUTABLE = 126;
+    private static final int NOT_FOUND = 127;
+
+    @Override
+    public boolean handle(List<ConsumerRecord<byte[], byte[]>> records)
+        throws IOException, InterruptedException {
+      Invariant.check(records.size() == 1, "--exec acquires records one by one");
+      ConsumerRecord<byte[], byte[]> record = records.getFirst();
+      int status = run(record);
+      if (status == NOT_EXECUTABLE || status == NOT_FOUND) {
+        // Continuing would use up the deliveries of every record.
+        throw CommandFailure.usage(
+            "the shell cannot run the --exec command (exit status " + status + ")",
+            "correct the command; the record was released");
+      }
+      if (status != 0) {
+        console.note(
+            "released %s-%s offset %s: exit status %s"
+                .formatted(record.topic(), record.partition(), record.offset(), status));
+      }
+      return status == 0;
+    }
+
+    private int run(ConsumerRecord<byte[], byte[]> record)
+        throws IOException, InterruptedException {
+      var input = new ByteArrayOutputStream();
+      printer.apply(input).print(record);
+      var builder =
+          new ProcessBuilder("/bin/sh", "-c", command)
+              .inheritIO()
+              .redirectInput(ProcessBuilder.Redirect.PIPE);
+      Map<String, String> variables = builder.environment();
+      variables.put("JOB_TOPIC", record.topic());
+      variables.put("JOB_PARTITION", Integer.toString(record.partition()));
+      variables.put("JOB_OFFSET", Long.toString(record.offset()));
+      record.deliveryCount().ifPresent(count -> variables.put("JOB_DELIVERY", count.toString()));
+      Process process = builder.start();
+      Thread.ofPlatform().daemon().start(() -> write(input, process));
+      try {
+        return process.waitFor();
+      } catch (InterruptedException e) {
+        List<ProcessHandle> descendants = process.descendants().toList();
+        process.toHandle().destroy();
+        descendants.forEach(ProcessHandle::destroy);
+        throw e;
+      }
+    }
+
+    private static void write(ByteArrayOutputStream input, Process process) {
+      try (OutputStream stdin = process.getOutputStream()) {
+        input.writeTo(stdin);
+      } catch (IOException _) {
+        // The command need not read its input: only its exit status counts.
+      }
+    }
+  }
+}
