@@ -9,6 +9,7 @@ import io.millrace.admin.report.ConnectReport;
 import io.millrace.admin.report.MetadataStatus;
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.admin.report.ShareRetention;
 import io.millrace.admin.report.UnreadableShard;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.peer.ClusterPeers;
@@ -135,6 +136,7 @@ final class ManagementAssembly {
     registry.remote(BrokerReports.GROUPS);
     registry.remote(SharePartitionStatus.OPERATION);
     registry.remote(ShareLimitUsage.OPERATION);
+    registry.forwarded(ShareRetention.OPERATION);
     registry.remote(ClockStatus.OPERATION);
     registry.remote(UnreadableShard.OPERATION);
     Features.ALL.forEach(feature -> feature.registerRemoteOperations(registry));

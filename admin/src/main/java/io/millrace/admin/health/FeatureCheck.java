@@ -24,6 +24,7 @@ public record FeatureCheck<Q, R>(
           LinkHealth.check(),
           QueueHealth.check(),
           QueueHealth.limitCheck(),
+          QueueHealth.retentionCheck(),
           ConnectHealth.check(),
           ClockHealth.check(),
           CoordinatorHealth.check());

@@ -5,10 +5,17 @@ import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.admin.report.ShareRetention;
+import io.millrace.admin.text.Counts;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// Finds share-partitions that cannot make progress, and brokers at a limit on share groups.
+/// Finds share-partitions that cannot make progress or lose records to retention, and brokers at a
+/// limit on share groups.
 public final class QueueHealth {
   /// A busy queue has a full window, too, but its start offset keeps moving.
   private static final long STALLED_MS = 20_000;
@@ -31,6 +38,60 @@ public final class QueueHealth {
         ShareLimitUsage.OPERATION,
         new Operation.NoParameters(),
         QueueHealth::reachedLimits);
+  }
+
+  static FeatureCheck<?, ?> retentionCheck() {
+    return new FeatureCheck<>(
+        "share retention",
+        ShareRetention.OPERATION,
+        new SharePartitionStatus.Request(List.of()),
+        QueueHealth::retentionProblems);
+  }
+
+  private static List<Problem> retentionProblems(ClusterReport<List<ShareRetention>> report) {
+    List<ShareRetention> rows = report.brokers().values().stream().flatMap(List::stream).toList();
+    return Stream.concat(
+            byQueue(
+                rows,
+                it -> it.recent() ? it.deleted() : 0,
+                ProblemKind.SHARE_RECORDS_DELETED,
+                "has lost %s to retention or a trim",
+                "Look for them with: millrace trash list. "
+                    + "This warning ends 24 hours after the group has passed them."),
+            byQueue(
+                rows,
+                ShareRetention::expiring,
+                ProblemKind.SHARE_RECORDS_EXPIRING,
+                "has %s that retention will delete soon",
+                "Start more workers, or raise the topic's retention.ms or retention.bytes."))
+        .toList();
+  }
+
+  /// One problem for each group and topic with a count above zero.
+  private static Stream<Problem> byQueue(
+      List<ShareRetention> rows,
+      ToLongFunction<ShareRetention> count,
+      ProblemKind kind,
+      String text,
+      String remedy) {
+    return rows.stream()
+        .filter(it -> count.applyAsLong(it) > 0)
+        .collect(
+            Collectors.groupingBy(
+                it -> List.of(it.group(), it.topic()), LinkedHashMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .limit(MAX_PROBLEMS)
+        .map(queue -> {
+          String group = queue.getFirst().group();
+          String records = Counts.of(queue.stream().mapToLong(count).sum(), "unfinished record");
+          return Problem.of(
+                  kind,
+                  "share group " + RequestParser.quote(group) + " " + text.formatted(records),
+                  remedy)
+              .on(queue.stream().map(ShareRetention::id).toList())
+              .inGroup(group);
+        });
   }
 
   private static List<Problem> reachedLimits(ClusterReport<List<ShareLimitUsage>> report) {

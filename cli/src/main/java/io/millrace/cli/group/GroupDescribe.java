@@ -1,13 +1,17 @@
 package io.millrace.cli.group;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.api.Operation;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.GroupReader;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.PartitionLag;
 import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.admin.report.ShareRetention;
+import io.millrace.admin.text.Counts;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
@@ -46,32 +50,41 @@ public final class GroupDescribe extends AdminCommand {
           describe(
               group,
               group.progress(LogRange.read(admin, GroupSnapshot.partitions(List.of(group)))),
-              group.type() == GroupType.SHARE ? windows(admin, name) : List.of());
+              shareReport(admin, group, SharePartitionStatus.OPERATION, "locks"),
+              shareReport(admin, group, ShareRetention.OPERATION, "expiring records"));
         });
   }
 
-  /// Only Millrace's brokers report them, for the partitions that members have fetched from.
-  private List<SharePartitionStatus> windows(Admin admin, String group) {
+  /// Only Millrace's brokers report them.
+  private <T> List<T> shareReport(
+      Admin admin,
+      GroupSnapshot group,
+      Operation<SharePartitionStatus.Request, ClusterReport<List<T>>> operation,
+      String subject) {
+    if (group.type() != GroupType.SHARE) {
+      return List.of();
+    }
     try {
       var report =
           Futures.get(
               new ManagementClient(admin, client.timeoutSeconds() * 1_000)
-                  .read(
-                      SharePartitionStatus.OPERATION,
-                      new SharePartitionStatus.Request(List.of(group))));
+                  .read(operation, new SharePartitionStatus.Request(List.of(group.id()))));
       report
           .unavailable()
-          .forEach(
-              (id, reason) -> console.note("locks on broker " + id + " are unknown: " + reason));
+          .forEach((id, reason) ->
+              console.note(subject + " on broker " + id + " are unknown: " + reason));
       return report.brokers().values().stream().flatMap(List::stream).toList();
     } catch (ApiException e) {
-      console.note("locks are unknown: " + e.getMessage());
+      console.note(subject + " are unknown: " + e.getMessage());
       return List.of();
     }
   }
 
   private void describe(
-      GroupSnapshot group, GroupProgress progress, List<SharePartitionStatus> windows) {
+      GroupSnapshot group,
+      GroupProgress progress,
+      List<SharePartitionStatus> windows,
+      List<ShareRetention> retention) {
     List<Map<String, Object>> members = group.members().stream().map(this::describe).toList();
     if (json.wanted()) {
       Map<String, Object> described =
@@ -84,10 +97,11 @@ public final class GroupDescribe extends AdminCommand {
               "offsets", LagOutput.json(progress));
       if (group.type() == GroupType.SHARE) {
         described.put("share_partitions", windows.stream().map(ApiJson::toMap).toList());
+        described.put("share_retention", retention.stream().map(ApiJson::toMap).toList());
       }
       console.json(described);
     } else {
-      print(group, members, progress, windows);
+      print(group, members, progress, windows, retention);
     }
   }
 
@@ -107,7 +121,8 @@ public final class GroupDescribe extends AdminCommand {
       GroupSnapshot group,
       List<Map<String, Object>> members,
       GroupProgress progress,
-      List<SharePartitionStatus> windows) {
+      List<SharePartitionStatus> windows,
+      List<ShareRetention> retention) {
     console.line(
         TerminalText.oneLine(group.id())
             + "  "
@@ -131,6 +146,21 @@ public final class GroupDescribe extends AdminCommand {
               Objects.toString(lag.lag(), "unknown"),
               LagOutput.expired(lag.expired())));
       windows.stream().filter(it -> it.id().equals(lag.partition())).forEach(this::print);
+      retention.stream().filter(it -> it.id().equals(lag.partition())).forEach(this::print);
+    }
+  }
+
+  private void print(ShareRetention retention) {
+    if (retention.deleted() > 0) {
+      console.line(
+          "    warning: "
+              + Counts.of(retention.deleted(), "unfinished record")
+              + " deleted by retention or a trim");
+    }
+    if (retention.expiring() > 0) {
+      console.line(
+          "    warning: retention will soon delete "
+              + Counts.of(retention.expiring(), "unfinished record"));
     }
   }
 

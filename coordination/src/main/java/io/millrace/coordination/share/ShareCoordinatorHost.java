@@ -2,6 +2,7 @@ package io.millrace.coordination.share;
 
 import io.millrace.coordination.log.CoordinatorLogs;
 import io.millrace.runtime.World;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -46,10 +47,16 @@ public final class ShareCoordinatorHost {
   /// Handles a request of one of the five state APIs. Any thread.
   public CompletableFuture<? extends ApiMessage> handle(ApiMessage request) {
     ShareShards running = shards;
-    return running == null
+    return running == null || closed
         ? CompletableFuture.completedFuture(
             StateMessages.error(request, Errors.COORDINATOR_NOT_AVAILABLE))
         : running.handle(request);
+  }
+
+  /// The share-partitions whose state this broker coordinates. Any thread.
+  public CompletableFuture<List<SharePosition>> positions() {
+    ShareShards running = shards;
+    return running == null ? CompletableFuture.completedFuture(List.of()) : running.positions();
   }
 
   /// Called on the metadata loop, after the partitions have applied the image.

@@ -6,10 +6,12 @@ import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
 import io.millrace.runtime.World;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -20,10 +22,13 @@ import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
+import org.apache.kafka.common.requests.WriteShareGroupStateResponse;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
@@ -35,9 +40,12 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.server.share.SharePartitionKey;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Kafka's share coordinator on this node's loops and partitions.
 final class ShareShards {
+  private static final Logger LOG = LoggerFactory.getLogger(ShareShards.class);
 
   private final ShardLeadership leadership;
   private final CoordinatorRuntime<ShareCoordinatorShard, CoordinatorRecord> runtime;
@@ -64,7 +72,11 @@ final class ShareShards {
     leadership = new ShardLeadership(Topic.SHARE_GROUP_STATE_TOPIC_NAME, nodeId);
     runtime =
         hosting.runtime(
-            settings, () -> new ShareCoordinatorShard.Builder(config), records, records, metrics);
+            settings,
+            () -> new HistoryShard.Builder(config, metrics, hosting.time()),
+            records,
+            records,
+            metrics);
     service =
         new ShareCoordinatorService(
             settings.logContext(),
@@ -80,13 +92,47 @@ final class ShareShards {
   /// The service does not use its request context.
   CompletableFuture<? extends ApiMessage> handle(ApiMessage request) {
     return switch (request) {
-      case WriteShareGroupStateRequestData write -> service.writeState(null, write);
+      case WriteShareGroupStateRequestData write -> write(write);
       case ReadShareGroupStateRequestData read -> service.readState(null, read);
       case ReadShareGroupStateSummaryRequestData read -> service.readStateSummary(null, read);
       case InitializeShareGroupStateRequestData initial -> initialize(initial);
       case DeleteShareGroupStateRequestData delete -> service.deleteState(null, delete);
       default -> throw new IllegalArgumentException("not a share state request: " + request);
     };
+  }
+
+  /// Kafka's service would drop the [ShareHistory] when it splits a request by partition.
+  private CompletableFuture<WriteShareGroupStateResponseData> write(
+      WriteShareGroupStateRequestData request) {
+    if (request.groupId().isEmpty()
+        || request.topics().size() != 1
+        || request.topics().getFirst().partitions().size() != 1) {
+      return service.writeState(null, request);
+    }
+    var topic = request.topics().getFirst();
+    var key =
+        SharePartitionKey.getInstance(
+            request.groupId(), topic.topicId(), topic.partitions().getFirst().partition());
+    var partition =
+        new TopicPartition(Topic.SHARE_GROUP_STATE_TOPIC_NAME, service.partitionFor(key));
+    String name = "write-share-group-state";
+    return runtime
+        .scheduleWriteOperation(name, partition, shard -> shard.writeState(request))
+        .exceptionally(failure ->
+            CoordinatorOperationExceptionHelper.handleOperationException(
+                name,
+                key,
+                failure,
+                (error, _) -> WriteShareGroupStateResponse.toGlobalErrorResponse(request, error),
+                LOG));
+  }
+
+  CompletableFuture<List<SharePosition>> positions() {
+    var parts =
+        runtime.scheduleReadAllOperation(
+            "list-positions", (shard, _) -> ((HistoryShard) shard).positions());
+    return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> parts.stream().flatMap(part -> part.resultNow().stream()).toList());
   }
 
   /// An attempt that timed out may arrive after its retry has succeeded. Kafka's shard would apply

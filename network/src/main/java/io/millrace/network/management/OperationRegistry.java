@@ -47,17 +47,24 @@ public final class OperationRegistry {
       Operation<Q, ClusterReport<T>> operation,
       Function<Q, CompletionStage<T>> local,
       BiFunction<OperationContext, T, T> visible) {
-    read(operation.local(), (_, request) -> local.apply(request).thenApply(brokers::ownReport));
+    var collector = collector(operation.local(), local);
     read(
         operation,
         (context, request) ->
-            brokers
-                .collect(operation.local(), request, local)
+            collector
+                .apply(request)
                 .thenApply(all ->
                     all.map(report -> visible.apply(context, report)).mapReasons(context::redact)));
   }
 
-  /// The same for a report whose rows each belong to a topic.
+  /// Adds an internal read, and returns a function that calls it on all brokers.
+  public <Q, T> Function<Q, CompletableFuture<ClusterReport<T>>> collector(
+      Operation<Q, ClusterReport<T>> internal, Function<Q, CompletionStage<T>> local) {
+    read(internal, (_, request) -> local.apply(request).thenApply(brokers::ownReport));
+    return request -> brokers.collect(internal, request, local);
+  }
+
+  /// Like [#perBroker], for a report whose rows each belong to a topic.
   public <Q, T> void perBrokerRows(
       Operation<Q, ClusterReport<List<T>>> operation,
       Function<Q, CompletionStage<List<T>>> local,

@@ -2,6 +2,7 @@ package io.millrace.sharing.partition;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.millrace.coordination.share.ShareHistory;
 import io.millrace.coordination.share.StateMessages;
 import io.millrace.runtime.Invariant;
 import io.millrace.sharing.window.DeliveryRange;
@@ -16,12 +17,15 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.share.fetch.RecordState;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Loads a share-partition's window from the coordinator, and stores its changes.
 ///
 /// At most one request is in flight, and changes made meanwhile share the next write. A write with
 /// an unknown outcome is repeated. The first read fences former leaders.
 final class StoredState {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredState.class);
   private static final long ACKNOWLEDGE_TIMEOUT_NANOS = SECONDS.toNanos(10);
   private static final long OFFSET_RETRY_MS = 50;
 
@@ -31,6 +35,9 @@ final class StoredState {
   private int stateEpoch;
   private long storedStart;
   private long storedFinished;
+  private ShareHistory history = ShareHistory.UNKNOWN;
+  private long deletedBeforeLoad;
+  private boolean lacksLogEpoch;
 
   private boolean readWanted = true;
   private boolean lastWasRead;
@@ -94,7 +101,7 @@ final class StoredState {
   }
 
   private boolean needsWrite() {
-    return window != null && (window.hasChanges() || storedStart < 0);
+    return window != null && (window.hasChanges() || storedStart < 0 || lacksLogEpoch);
   }
 
   private void send() {
@@ -117,13 +124,13 @@ final class StoredState {
   private void write(DeliveryWindow changed) {
     long start = changed.ranges().start();
     long finished = changed.ranges().finished();
-    PartitionData state =
-        new PartitionData()
-            .setPartition(owner.key().partition())
-            .setStateEpoch(stateEpoch)
-            .setLeaderEpoch(owner.leaderEpoch())
-            .setStartOffset(start)
-            .setDeliveryCompleteCount(Math.clamp(finished, 0, Integer.MAX_VALUE));
+    PartitionData state = newWrite(start, finished);
+    history =
+        history.withDeleted(
+            deletedBeforeLoad + changed.totals().removed(),
+            loop.context().world().clock().wallMs());
+    history.addTo(state);
+    lacksLogEpoch = false;
     for (DeliveryRange range : changed.takeChanges()) {
       state
           .stateBatches()
@@ -143,6 +150,15 @@ final class StoredState {
           storedFinished = finished;
           complete();
         });
+  }
+
+  private PartitionData newWrite(long start, long finished) {
+    return new PartitionData()
+        .setPartition(owner.key().partition())
+        .setStateEpoch(stateEpoch)
+        .setLeaderEpoch(owner.leaderEpoch())
+        .setStartOffset(start)
+        .setDeliveryCompleteCount(Math.clamp(finished, 0, Integer.MAX_VALUE));
   }
 
   private void call(ApiMessage request, Consumer<ApiMessage> onSuccess) {
@@ -203,8 +219,33 @@ final class StoredState {
     if (window != null) {
       complete();
     } else {
-      open(storedStart, ranges);
+      load(ShareHistory.of(stored), ranges);
     }
+  }
+
+  private void load(ShareHistory stored, List<DeliveryRange> ranges) {
+    LogDivergence divergence = LogDivergence.find(owner.partition(), owner.leaderEpoch(), stored);
+    if (divergence == null) {
+      owner.close(Errors.NOT_LEADER_OR_FOLLOWER);
+      return;
+    }
+    history = stored.withLogEpoch(divergence.logEpoch());
+    deletedBeforeLoad = stored.deleted();
+    long end = ranges.isEmpty() ? storedStart : ranges.getLast().last() + 1;
+    if (end <= divergence.offset()) {
+      // A reset to a future offset refers to no log.
+      lacksLogEpoch = stored.logEpoch() < 0 && end <= owner.partition().logEndOffset();
+      open(storedStart, ranges);
+      return;
+    }
+    LOG.warn(
+        "{}: the log has lost the offsets {} to {}; records that replace them are delivered",
+        owner,
+        divergence.offset(),
+        end - 1);
+    PartitionData truncation = newWrite(Math.min(storedStart, divergence.offset()), 0);
+    history.addWithTruncation(truncation, divergence.offset());
+    call(StateMessages.write(owner.key(), truncation), _ -> owner.close(Errors.FENCED_STATE_EPOCH));
   }
 
   private void open(long startOffset, List<DeliveryRange> ranges) {

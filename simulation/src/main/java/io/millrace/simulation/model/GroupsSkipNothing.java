@@ -60,7 +60,7 @@ final class GroupsSkipNothing {
                   && !view.keeps(item)
                   && end.isCleanedUp(item, view))
           .findFirst()
-          .ifPresent(item -> fail(KnownFailure.EXPIRED_JOBS_NOT_REPORTED, "never got " + item));
+          .ifPresent(item -> fail(null, "never got " + item));
     }
   }
 

@@ -24,8 +24,6 @@ public enum KnownFailure {
   GAP_NOT_REPORTED,
   /// A source that returns empty makes its mirror delete the copied ACLs.
   EMPTY_SOURCE_DELETES_ACLS,
-  /// Retention deletes records that a share group has not received, and `health` shows nothing.
-  EXPIRED_JOBS_NOT_REPORTED,
   /// Partitions stay with a leader whose disk is full. This and the next two end the run.
   FULL_DISK_STOPS_WRITES,
   SLOW_DISK_STOPS_WRITES,

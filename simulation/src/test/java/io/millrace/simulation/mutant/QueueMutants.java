@@ -59,6 +59,14 @@ final class QueueMutants {
             "retentionPassesLockedRecords",
             in(WINDOW, "onLogStart").isEmpty()),
         scene(
+            "forgets deleted records at a leader change",
+            "retentionOfUnfinishedRecordsIsReportedBeforeAndAfter",
+            in("coordination.share.HistoryShard", "keepHistories").doesNotCall("forEach")),
+        scene(
+            "keeps the state of lost records",
+            "recordsThatReplaceLostOnesAreDelivered",
+            in(STATE, "load").takes("offset", Long.MAX_VALUE)),
+        scene(
             "ends a session with its old connection",
             "closingAnOldConnectionKeepsTheNewSession",
             in("sharing.session.SessionTable", "update").doesNotCall("unbind")),

@@ -12,7 +12,10 @@ import io.millrace.admin.group.LagReport;
 import io.millrace.admin.health.QueueHealth;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.coordination.share.StateMessages;
+import io.millrace.runtime.virtual.DiskSnapshot;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.queue.ShareRequests;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -113,6 +116,52 @@ public final class QueueScenes {
     assertThat(member.fetch(9)).containsExactly(5L);
     member.acknowledge(ACCEPT, 0, 5);
     assertThat(queue.lag()).isZero();
+  }
+
+  public static void retentionOfUnfinishedRecordsIsReportedBeforeAndAfter() {
+    QueueStage queue = new QueueStage().produce(6);
+    queue.configureJobs("retention.ms=40000");
+    var member = queue.member("a");
+    member.fetch(3);
+    member.acknowledge(ACCEPT, 0, 2);
+    member.crash();
+    assertThat(queue.health()).doesNotContain("share_records");
+    queue.pass(31);
+    assertThat(queue.health()).contains("has 4 unfinished records that retention will delete soon");
+    queue.pass(330);
+    assertThat(queue.health()).contains("has lost 4 unfinished records").doesNotContain("expiring");
+
+    assertThat(queue.member("b").fetch(9)).isEmpty();
+    queue.pass(1);
+    queue.restart();
+    assertThat(queue.member("c").fetch(9)).isEmpty();
+    assertThat(queue.health()).contains("has lost 4 unfinished records");
+    queue.reset(6);
+    assertThat(queue.health()).doesNotContain("share_records");
+    queue.produce(8).configureJobs("retention.bytes=100");
+    assertThat(queue.health()).contains("share_records_expiring");
+  }
+
+  public static void recordsThatReplaceLostOnesAreDelivered() {
+    // Without and with an unfinished record below the lost ones.
+    for (long firstAccepted : List.of(0L, 1L)) {
+      QueueStage queue = new QueueStage().produce(2);
+      SimulatedNode node = queue.stage.cluster.nodes().getFirst();
+      DiskSnapshot shorter = node.machine().disk().snapshot();
+      var member = queue.produce(4).member("a");
+      member.fetch(6);
+      member.acknowledge(ACCEPT, LongStream.range(firstAccepted, 6).toArray());
+      node.beforeNextStart(disk -> disk.restore(shorter, Path.of("/data", JOBS + "-0")));
+      queue.restart();
+      queue.produce(5).restart();
+
+      member = queue.member("b");
+      List<Long> offsets = member.fetch(9);
+      assertThat(offsets).endsWith(2L, 3L, 4L, 5L, 6L).hasSize(5 + (int) firstAccepted);
+      member.acknowledge(ACCEPT, 2, 3);
+      queue.restart();
+      assertThat(queue.member("c").fetch(9)).endsWith(4L, 5L, 6L).doesNotContain(1L, 2L, 3L);
+    }
   }
 
   public static void closingAnOldConnectionKeepsTheNewSession() {

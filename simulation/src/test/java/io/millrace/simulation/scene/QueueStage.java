@@ -146,6 +146,10 @@ final class QueueStage {
         .toString();
   }
 
+  void configureJobs(String setting) {
+    call(ShareRequests.configure(ConfigResource.Type.TOPIC, JOBS, setting));
+  }
+
   void configureLetters(String setting) {
     call(ShareRequests.configure(ConfigResource.Type.TOPIC, LETTERS, setting));
   }

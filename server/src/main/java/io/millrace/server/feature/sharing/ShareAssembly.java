@@ -2,6 +2,7 @@ package io.millrace.server.feature.sharing;
 
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.admin.report.ShareRetention;
 import io.millrace.coordination.share.StateMessages;
 import io.millrace.metadata.config.QueueSettings;
 import io.millrace.network.management.OperationRegistry;
@@ -95,6 +96,7 @@ final class ShareAssembly implements FeatureInstance {
 
   @Override
   public void registerOperations(OperationRegistry registry) {
+    registry.read(ShareRetention.OPERATION, new ShareRetentionHandler(broker, registry));
     registry.perBroker(
         ShareLimitUsage.OPERATION,
         _ ->

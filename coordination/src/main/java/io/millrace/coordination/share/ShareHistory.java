@@ -1,0 +1,68 @@
+package io.millrace.coordination.share;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/// Facts about a share-partition that Kafka's state lacks. They are a tagged field of state
+/// records, write requests and read responses. A record without the field, as from an offset reset
+/// or from Kafka, makes them [#UNKNOWN].
+///
+/// @param logEpoch the latest leader epoch of the log that the state refers to, or -1
+/// @param deleted the offsets that were deleted from the log before they were finished
+/// @param deletedAtMs when that count last grew
+public record ShareHistory(int logEpoch, long deleted, long deletedAtMs) {
+  public static final ShareHistory UNKNOWN = new ShareHistory(-1, 0, 0);
+
+  private static final int TAG = 10_000;
+  private static final int TRUNCATION_TAG = 10_001;
+  private static final int SIZE = Integer.BYTES + 2 * Long.BYTES;
+
+  public static ShareHistory of(Message message) {
+    return field(message, TAG, SIZE)
+        .map(it -> new ShareHistory(it.getInt(), it.getLong(), it.getLong()))
+        .orElse(UNKNOWN);
+  }
+
+  public void addTo(Message message) {
+    if (!equals(UNKNOWN)) {
+      ByteBuffer bytes =
+          ByteBuffer.allocate(SIZE).putInt(logEpoch).putLong(deleted).putLong(deletedAtMs);
+      message.unknownTaggedFields().add(new RawTaggedField(TAG, bytes.array()));
+    }
+  }
+
+  /// Like [#addTo], for a write that discards the state of all offsets from `offset` on.
+  public void addWithTruncation(Message write, long offset) {
+    addTo(write);
+    write
+        .unknownTaggedFields()
+        .add(
+            new RawTaggedField(
+                TRUNCATION_TAG, ByteBuffer.allocate(Long.BYTES).putLong(offset).array()));
+  }
+
+  /// The offset of [#addWithTruncation], or -1.
+  static long truncationOf(Message write) {
+    return field(write, TRUNCATION_TAG, Long.BYTES).map(ByteBuffer::getLong).orElse(-1L);
+  }
+
+  public ShareHistory withLogEpoch(int epoch) {
+    return new ShareHistory(epoch, deleted, deletedAtMs);
+  }
+
+  /// The count never falls, because a write that timed out may arrive after later ones.
+  public ShareHistory withDeleted(long count, long atMs) {
+    return count > deleted ? new ShareHistory(logEpoch, count, atMs) : this;
+  }
+
+  private static Optional<ByteBuffer> field(Message message, int tag, int size) {
+    for (RawTaggedField field : message.unknownTaggedFields()) {
+      if (field.tag() == tag && field.size() >= size) {
+        return Optional.of(ByteBuffer.wrap(field.data()));
+      }
+    }
+    return Optional.empty();
+  }
+}
