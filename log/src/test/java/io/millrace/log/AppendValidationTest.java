@@ -108,6 +108,14 @@ class AppendValidationTest {
   }
 
   @Test
+  void storesAMarkerDespiteTheSizeLimit() {
+    on.with("max.message.bytes", 0);
+    refuses(Batches.marker(7, 0, true, 0), Errors.INVALID_RECORD);
+    assertThat(on.append(Batches.marker(7, 0, true, 0), AppendOrigin.COORDINATOR))
+        .isInstanceOf(AppendOutcome.Appended.class);
+  }
+
+  @Test
   void refusesTooLargeBatches() {
     on.with("max.message.bytes", 1000);
     refuses(batch().values(1000).of(1), Errors.MESSAGE_TOO_LARGE);

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderValidator {
 
   /// The newest codec came with produce version 7.
+  private static final int MARKER_BYTES = BatchHeader.SIZE + 17;
+
   private static final short FIRST_VERSION_WITH_ZSTD = 7;
 
   private final long mostAtOnce;
@@ -206,7 +208,9 @@ public final class LeaderValidator {
   }
 
   private boolean soundSize(ByteBuffer given, int at, int size, LogConfig config) {
-    if (size > config.maxMessageBytes()) {
+    // A refused marker would leave its transaction committed in only some partitions.
+    boolean isMarker = size == MARKER_BYTES && BatchHeader.isControl(given, at);
+    if (size > config.maxMessageBytes() && !isMarker) {
       return refuse(
           Errors.MESSAGE_TOO_LARGE,
           "The record batch size is "
