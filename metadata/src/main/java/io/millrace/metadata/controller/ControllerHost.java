@@ -92,6 +92,7 @@ public final class ControllerHost implements AutoCloseable {
   private final long sessionTimeoutNanos;
   private final BrokerSessionLengths sessions;
   private final BrokerRestarts restarts;
+  private final InterruptedStarts interruptedStarts = new InterruptedStarts();
   private final MetricsRegistry metrics;
   private final DelegationTokenCache tokens;
   private final List<AutoCloseable> policies = new ArrayList<>();
@@ -328,7 +329,10 @@ public final class ControllerHost implements AutoCloseable {
     BrokerSessions.endFormerProcess(
         controller,
         request,
-        former -> restarts.replaces(request, former),
+        former -> {
+          interruptedStarts.onRegistration(request, former, controller.curClaimEpoch());
+          return restarts.replaces(request, former);
+        },
         time,
         sessionTimeoutNanos);
     return controller.registerBroker(context, request);
@@ -340,6 +344,7 @@ public final class ControllerHost implements AutoCloseable {
     CompletableFuture<BrokerHeartbeatReply> reply =
         controller.processBrokerHeartbeat(context, request);
     if (!request.wantFence()) {
+      interruptedStarts.onUnfenceRequest(request.brokerId());
       restarts.onHeartbeat(request.brokerId());
       sessions.onHeartbeat(request.brokerId(), request.brokerEpoch());
     }
