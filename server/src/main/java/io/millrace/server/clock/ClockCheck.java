@@ -18,6 +18,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -73,9 +75,20 @@ public final class ClockCheck implements ImageListener {
     }
   }
 
-  /// Adds this machine's time to the responses of a listener.
+  /// Adds this machine's time to the responses of a listener. Clients must retry a commit that
+  /// could get too early a time, because it would expire too early.
   public ApiTable serve(ApiTable table) {
-    return ClockTag.serve(table, clock, this::onPeerTime);
+    return ClockTag.serve(table, clock, this::onPeerTime)
+        .around(
+            Set.of(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT),
+            regular ->
+                (request, body, out) -> {
+                  if (clock.mayBeBehind()) {
+                    out.fail(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
+                  } else {
+                    regular.handle(request, body, out);
+                  }
+                });
   }
 
   /// A dedicated controller cannot connect to brokers, so it uses the time in their requests. Those

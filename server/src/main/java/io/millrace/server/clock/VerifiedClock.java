@@ -2,6 +2,7 @@ package io.millrace.server.clock;
 
 import static io.millrace.server.clock.ClockVote.agree;
 
+import io.millrace.admin.report.ClockStatus;
 import io.millrace.runtime.Clock;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,9 @@ public final class VerifiedClock implements Clock {
 
   /// This machine's origin when it was last contradicted, unless a majority has agreed since.
   private @Nullable Long disputed;
+
+  /// This machine's origin in the last comparison.
+  private volatile long compared;
 
   private volatile long vetoedUntilMs = Long.MIN_VALUE;
 
@@ -111,16 +115,29 @@ public final class VerifiedClock implements Clock {
     return now == null || agree(machineOrigin(), now.accepted) ? 0 : machineOrigin() - now.accepted;
   }
 
+  /// Whether the machine's clock has jumped ahead since its last comparison with others. If theirs
+  /// have too, as after a suspend, [#wallMs] is too early until the next one.
+  boolean mayBeBehind() {
+    State now = state;
+    return now != null
+        && !now.alone
+        && machineOrigin() - Math.max(compared, now.current) > ClockStatus.TOLERANCE_MS;
+  }
+
   /// Pauses expiry for a minute, unless this node can read other clocks itself. Any thread.
   void veto() {
     vetoedUntilMs = monotonicMs() + CONFIRMATION_MS;
   }
 
   void onVote(ClockVote vote) {
-    State before = state;
-    if (vote.isAlone() && !mayDecideAlone(vote)) {
-      return;
+    if (!vote.isAlone() || mayDecideAlone(vote)) {
+      apply(vote);
+      compared = vote.own();
     }
+  }
+
+  private void apply(ClockVote vote) {
+    State before = state;
     if (!vote.isAlone()) {
       boolean unchanged = witnessed && jumpMs() == 0 && vote.majority().isEmpty();
       disputed = vote.hasSupport() || unchanged ? null : vote.own();

@@ -11,6 +11,7 @@ import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// Nodes with a wrong wall clock.
@@ -129,6 +130,17 @@ public final class ClockScenes {
     node.machine().jumpClock(YEAR_MS);
     cluster.commit("recent", 2);
     cluster.restart(node);
+    assertThat(cluster.committed("idle")).isEqualTo("none");
+    assertThat(cluster.committed("recent")).isEqualTo("2");
+  }
+
+  public static void aCommitAfterASuspendOfAllNodesWaitsForTheirComparison() {
+    var cluster = filled(3, FREQUENT_EXPIRY);
+    cluster.nodes().forEach(node -> node.machine().jumpClock(YEAR_MS));
+    assertThat(cluster.tryCommit("recent", 2)).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    cluster.pass(2);
+    cluster.commit("recent", 2);
+    cluster.pass(8);
     assertThat(cluster.committed("idle")).isEqualTo("none");
     assertThat(cluster.committed("recent")).isEqualTo("2");
   }

@@ -149,6 +149,10 @@ final class CoordinatorCluster {
   }
 
   void commit(String group, long offset) {
+    assertThat(tryCommit(group, offset)).isEqualTo(Errors.NONE);
+  }
+
+  Errors tryCommit(String group, long offset) {
     var topic =
         new OffsetCommitRequestTopic()
             .setName(DATA.topic())
@@ -159,7 +163,7 @@ final class CoordinatorCluster {
             call(
                 leader(OFFSETS),
                 new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic)));
-    assertThat(response.topics().getFirst().partitions().getFirst().errorCode()).isZero();
+    return Errors.forCode(response.topics().getFirst().partitions().getFirst().errorCode());
   }
 
   /// The group's offset, "none", or the name of an error.
