@@ -1,6 +1,7 @@
 package io.millrace.linking;
 
 import io.millrace.linking.mirror.LinkMirror;
+import io.millrace.linking.state.BrokerOperations;
 import io.millrace.runtime.metrics.Labels;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSource;
@@ -36,7 +37,7 @@ final class LinkMetrics implements MetricSource {
             "millrace_link_rpo_ms",
             MetricSink.Kind.GAUGE,
             "Time since this broker's mirror partitions were last known to be complete."),
-        row -> Math.max(row.mirror.rpoMs(), row.cutDelayMs));
+        row -> BrokerOperations.LinkProgress.rpoMs(row.mirror.rpoMs(), row.cutDelayMs));
     samples(
         out.family(
             "millrace_link_problems",

@@ -74,9 +74,17 @@ public final class CutTracker {
     }
   }
 
-  /// How long mirrored commits have been waiting for the cut.
+  /// How long mirrored commits may have been waiting for the cut, including the time until a scan
+  /// finds them.
   public long delayMs() {
-    return input.cut.blockedMs(host.nanos() / 1_000_000);
+    boolean hasTransactions =
+        input.cut.position(new TopicPartition(Topic.TRANSACTION_STATE_TOPIC_NAME, 0)) >= 0;
+    long blockedMs = input.cut.blockedMs(host.nanos() / 1_000_000);
+    return hasTransactions || blockedMs > 0 ? blockedMs + (IDLE_TICKS_PER_SCAN + 1L) * tickMs() : 0;
+  }
+
+  private int tickMs() {
+    return TICK_MS + checkpoints.durable().partitions().size() / PARTITIONS_PER_MS;
   }
 
   CutSnapshot latest() {
@@ -94,7 +102,7 @@ public final class CutTracker {
     if (closed) {
       return;
     }
-    host.after(TICK_MS + checkpoints.durable().partitions().size() / PARTITIONS_PER_MS, this::tick);
+    host.after(tickMs(), this::tick);
     if (link.state() == LinkState.FAILING_OVER) {
       return;
     }

@@ -158,7 +158,7 @@ public record StatusReader(LinkHost host) {
         writable,
         combine(topics, LinkedTopicStatus::lag, Long::sum),
         combine(topics, LinkedTopicStatus::rpoMs, Math::max) instanceof Long rpoMs
-            ? Long.valueOf(Math.max(rpoMs, progress.cutDelayMs()))
+            ? Long.valueOf(LinkProgress.rpoMs(rpoMs, progress.cutDelayMs()))
             : null,
         Atomicity.describe(image, link, context::sees),
         progress.waitingFor() instanceof String condition ? access.message(condition) : null,

@@ -22,7 +22,15 @@ public final class BrokerOperations {
       List<String> problems,
       List<String> skipped,
       Map<String, String> failures,
-      long cutDelayMs) {}
+      long cutDelayMs) {
+    /// Keeps an outage, in which both delays grow, from counting twice.
+    private static final long MAX_TRANSIT_MS = 5_000;
+
+    /// A commit that waits for the cut had already taken some time to be mirrored.
+    public static long rpoMs(long mirrorRpoMs, long cutDelayMs) {
+      return Math.max(mirrorRpoMs, cutDelayMs + Math.min(mirrorRpoMs, MAX_TRANSIT_MS));
+    }
+  }
 
   /// @param partitions that the broker leads
   /// @param progress null unless the broker is the coordinator
