@@ -77,8 +77,9 @@ final class ClusterRun {
   private final Timeline timeline;
   private final Agenda agenda;
   private final Program program;
+  private final List<String> sharedTopics;
   final SimulatedCluster cluster;
-  private final QuorumOperator quorum;
+  final QuorumOperator quorum;
   private final ElectionOperator elections;
   final FaultInjector injector;
   private final ReplicaProbe probe;
@@ -112,6 +113,8 @@ final class ClusterRun {
     boolean first = name.equals(Topology.ORIGIN);
     boolean shared = !program.topics().isEmpty();
     this.program = program;
+    this.sharedTopics =
+        program.topicNames().stream().map(it -> program.topology().localName(name, it)).toList();
     this.world = world;
     this.scenario =
         first || program.scenario().hasDefaultTimers()
@@ -181,7 +184,7 @@ final class ClusterRun {
   /// Links and unclean elections remove committed records. The model checks those topics.
   private boolean mayBeTruncated(String topic) {
     return (scenario.clusters() > 1 || program.has("elect-leaders"))
-        && program.topicNames().contains(topic);
+        && sharedTopics.contains(topic);
   }
 
   private boolean mayFail(SimulatedNode node) {
@@ -309,8 +312,8 @@ final class ClusterRun {
     queue.ifPresent(work -> work.audit(this::eventually));
     within(HEALING_NANOS, cluster::isWhole, "the cluster stays whole");
     // Groups are members still: one may have committed just now, and a follower is a fetch behind.
-    until(QUIET_NANOS, () -> LogMatching.endsAreEqual(cluster.nodes(), program.topicNames()));
-    LogMatching.check(cluster.nodes(), program.topicNames());
+    until(QUIET_NANOS, () -> LogMatching.endsAreEqual(cluster.nodes(), sharedTopics));
+    LogMatching.check(cluster.nodes(), sharedTopics);
     LeaderWasInSync.check(
         cluster.nodes(),
         (topic, index) -> elections.hasAskedFor(topic, index) || program.has("elect-leaders"));
@@ -364,7 +367,7 @@ final class ClusterRun {
       }
       probe.look(cluster.nodes(), image, world.nanos());
       if (!chaos && cluster.allReady() && !cluster.isLed()) {
-        elections.look(image);
+        elections.look(image, cluster.nodes().getFirst().rollbacks() > 0);
       }
     }
     clocks.look(cluster.nodes());

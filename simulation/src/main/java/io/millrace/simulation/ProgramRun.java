@@ -1,7 +1,6 @@
 package io.millrace.simulation;
 
 import static io.millrace.simulation.program.Step.SECOND;
-// clusters recover in bounded virtual time, and all data is read back.
 
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Ledger;
@@ -30,6 +29,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a [Program]: the clusters form, clients work during its steps, the faults end, the
+/// clusters recover in bounded virtual time, and all data is read back.
 ///
 /// A run is a function of its program and the code. It needs the class loader to itself.
 final class ProgramRun {
@@ -150,8 +150,12 @@ final class ProgramRun {
     if (shared.isPresent()) {
       figures.values().removeIf(count -> count == 0);
       figures.put("commands", (long) model.operator.acceptedActions().size());
-      effects.addAll(Features.of(program, history));
+      effects.addAll(
+          Features.of(
+              program,
+              client -> clusters.keySet().stream().anyMatch(it -> history.hasWorked(client, it))));
       effects.addAll(model.operator.acceptedActions());
+      each(it -> it.quorum.acceptedRequests().forEach(api -> effects.add(Words.of(api.name()))));
       faults.keySet().forEach(kind -> effects.add(Words.of(kind)));
     }
     return new RunReport(

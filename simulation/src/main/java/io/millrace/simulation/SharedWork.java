@@ -1,7 +1,6 @@
 package io.millrace.simulation;
 
 import static io.millrace.simulation.program.Step.MS;
-// [Model].
 import static io.millrace.simulation.program.Step.SECOND;
 
 import io.millrace.admin.health.HealthReport;
@@ -11,6 +10,7 @@ import io.millrace.simulation.audit.Progress;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.bucket.StoreWeather;
 import io.millrace.simulation.bucket.VirtualObjectStore;
+import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.application.Application;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.link.LinkedClusters;
@@ -37,10 +37,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 
 /// The part of a run that uses the shared topics: clients in each cluster, the operator, and the
+/// [Model].
 final class SharedWork {
   /// The clusters have about twice this time to converge.
   private static final long MAX_RETRY_NANOS = 64 * SECOND;
@@ -52,6 +54,7 @@ final class SharedWork {
   private final Operator operator;
   private final List<Application> applications = new ArrayList<>();
   private final StoreWeather storeFaults;
+  private final Map<String, ClusterView> views = new LinkedHashMap<>();
   final Map<String, Integer> wanFaults = new TreeMap<>();
 
   SharedWork(Program program, LinkedClusters clusters, Model model) {
@@ -99,6 +102,9 @@ final class SharedWork {
     if (isTiered(program)) {
       settings.put("tier.store", "file:/" + cluster);
     }
+    if (Operator.authenticates(program)) {
+      settings.put(SignIn.TOKEN_SECRET, cluster);
+    }
     if (Operator.managesAcls(program)) {
       settings.put("authorizer.class.name", StandardAuthorizer.class.getName());
       settings.put("super.users", "User:ANONYMOUS");
@@ -121,7 +127,8 @@ final class SharedWork {
               name,
               site.cluster.bootstrap(),
               model.clients,
-              pauseNanos);
+              pauseNanos,
+              program.topology());
       List<Application> local =
           program.clients().stream().map(client -> Application.of(client, context)).toList();
       applications.addAll(local);
@@ -129,7 +136,7 @@ final class SharedWork {
           () ->
               local.forEach(it ->
                   it.setRunning(
-                      it.kind().isProducer()
+                      !it.kind().hasGroup()
                           || it.kind() == ClientKind.REGIONAL_CONSUMER
                           || model.operator.isPrimary(name)));
       follow.run();
@@ -172,11 +179,12 @@ final class SharedWork {
   void audit(LongSupplier clockErrorNanos) {
     clusters.await("the operator's commands end", operator::isIdle);
     if (program.scenario().hasDefaultTimers()) {
-      List<ClusterView> views = new ArrayList<>();
-      eventually(() -> views.addAll(read().values()));
-      views.forEach(view ->
-          BackgroundKeepsUp.check(
-              model, view, world.clock().wallMs() - clockErrorNanos.getAsLong() / MS));
+      eventually(this::read);
+      views
+          .values()
+          .forEach(view ->
+              BackgroundKeepsUp.check(
+                  model, view, world.clock().wallMs() - clockErrorNanos.getAsLong() / MS));
     }
     long healedNanos = world.nanos();
     eventually(() -> requireWrites(healedNanos));
@@ -200,7 +208,7 @@ final class SharedWork {
   }
 
   private Map<String, ClusterView> read() {
-    Map<String, ClusterView> views = new LinkedHashMap<>();
+
     for (Site site : clusters.sites()) {
       ClusterView view = new ClusterReader(program, clusters, site).read();
       List<HealthReport.Entry> treated = operator.applyRemedies(site.name, view.health());
@@ -221,10 +229,27 @@ final class SharedWork {
         return;
       } catch (InvariantBroken | ApiException e) {
         if (waitNanos >= MAX_RETRY_NANOS) {
+          logRecords(e);
           throw e;
         }
         clusters.timeline.tell("run", "not yet: " + e.getMessage());
       }
+    }
+  }
+
+  /// Adds the records of the partition in question, and of its side topic, to the timeline.
+  private void logRecords(Throwable failure) {
+    if (failure instanceof InvariantBroken broken
+        && broken.partition() instanceof TopicPartition about) {
+      views.forEach((cluster, view) ->
+          view.logs()
+              .forEach((partition, log) -> {
+                if (partition.topic().startsWith(about.topic())
+                    && partition.partition() == about.partition()) {
+                  clusters.timeline.tell(
+                      "records", cluster + " " + partition + " " + log.offsets());
+                }
+              }));
     }
   }
 }

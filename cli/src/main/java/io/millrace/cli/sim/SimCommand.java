@@ -120,7 +120,7 @@ final class SimCommand implements Callable<Integer> {
       names = "--topology",
       paramLabel = "T",
       description =
-          "single, pair, lease, chain or mirrors (explored: all, in runs with shared topics).")
+          "single, pair, lease, chain, mirrors or prefixed (explored: all, in runs with shared topics).")
   @Nullable String topology;
 
   @Option(

@@ -20,6 +20,12 @@ public final class SignIn {
   /// Whom a client signs in as that does not say: may do everything, by its ACLs.
   public static final String MEMBER = "member";
 
+  /// The subject of the operator's ACLs and delegation tokens.
+  public static final String CONTRACTOR = "contractor";
+
+  /// A cluster with this setting gets the listener at [#PORT].
+  public static final String TOKEN_SECRET = "delegation.token.secret.key";
+
   private static final String MECHANISM = "PLAIN";
 
   private SignIn() {}

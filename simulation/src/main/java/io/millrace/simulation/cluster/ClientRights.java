@@ -30,7 +30,9 @@ record ClientRights(List<SimulatedNode> nodes, String client) implements Applied
         "listener.name.clients.sasl.enabled.mechanisms",
         "PLAIN",
         "listener.name.clients.plain.sasl.jaas.config",
-        SignIn.jaas(List.of(SignIn.MEMBER, RightsClients.VISITOR, RightsClients.STRANGER)),
+        SignIn.jaas(
+            List.of(
+                SignIn.MEMBER, SignIn.CONTRACTOR, RightsClients.VISITOR, RightsClients.STRANGER)),
         "authorizer.class.name",
         StandardAuthorizer.class.getName(),
         "super.users",

@@ -139,7 +139,7 @@ public final class SimulatedCluster {
     properties.put("process.roles", "broker");
     properties.put("listeners", "PLAINTEXT://" + name(lastId) + ":" + BROKER_PORT);
     properties.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
-    if (scenario.hasRights()) {
+    if (authenticates()) {
       properties.putAll(ClientRights.settings(name(lastId), false));
     }
     return add(properties, new FormatOptions(clusterId(), null, true, Map.of(), null));
@@ -154,6 +154,15 @@ public final class SimulatedCluster {
   public boolean hasQuickDisks() {
     return scenario.durability() == Durability.PAGE_CACHE
         || Math.floorMod(world.seed() / 2, 2) == 0;
+  }
+
+  /// Whether it is part of a program with shared topics, or of a scene with links.
+  public boolean hasSharedTopics() {
+    return !clusterName.isEmpty();
+  }
+
+  private boolean authenticates() {
+    return scenario.hasRights() || more.containsKey(SignIn.TOKEN_SECRET);
   }
 
   /// The machine of a broker.
@@ -277,7 +286,7 @@ public final class SimulatedCluster {
       int kib = journalKib[Math.floorMod(world.seed(), journalKib.length)];
       properties.put("log.journal.bytes", Integer.toString(kib << 10));
     }
-    if (scenario.hasRights()) {
+    if (authenticates()) {
       properties.putAll(ClientRights.settings(host, true));
     }
     return properties;

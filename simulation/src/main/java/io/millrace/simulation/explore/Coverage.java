@@ -28,7 +28,7 @@ final class Coverage {
 
   private final Map<String, Sum> rows = new TreeMap<>();
 
-  private final PairCoverage pairs = new PairCoverage();
+  final PairCoverage pairs = new PairCoverage();
 
   private static final class Sum {
     private int seeds;

@@ -1,12 +1,14 @@
 package io.millrace.simulation.explore;
 
 import io.millrace.simulation.RunResult;
+import io.millrace.simulation.generator.Programs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// Runs seed after seed on several threads, each with a loader of its own.
 public final class Explorer {
@@ -14,6 +16,8 @@ public final class Explorer {
   /// A loader is thrown away after so many runs: what borrowed statics may have gathered goes with
   /// it. A new one costs half a minute of CPU, since its classes are compiled anew.
   private static final int RUNS_A_LOADER = 4_000;
+
+  private static final int VARIANTS = 8;
 
   private final ScenarioMatrix matrix;
   private final Supplier<SeedRunner> runners;
@@ -86,11 +90,23 @@ public final class Explorer {
 
   /// A run that the simulator cannot even end counts as failed, so that the others go on.
   private RunResult run(SeedRunner runner, long seed) {
-    String scenario = matrix.of(seed).toString();
+    String scenario = select(seed);
     try {
       return runner.run(seed, scenario);
     } catch (IllegalStateException e) {
       return RunResult.broken(seed, scenario, e);
     }
+  }
+
+  /// Prefers the variant of a seed whose pairs have not taken effect yet.
+  private String select(long seed) {
+    List<String> variants =
+        IntStream.range(0, VARIANTS)
+            .mapToObj(it -> matrix.of(seed, it).toString())
+            .distinct()
+            .toList();
+    return variants.size() == 1
+        ? variants.getFirst()
+        : variants.get(totals.select(variants.stream().map(it -> Programs.of(seed, it)).toList()));
   }
 }

@@ -8,6 +8,7 @@ import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Workload;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /// Draws the scenario of each explored seed. Options that the caller has given are kept.
@@ -18,6 +19,9 @@ import java.util.SplittableRandom;
 public final class ScenarioMatrix {
   private static final int SEEDS_PER_BACKGROUND_RUN = 100;
   private static final int SEEDS_PER_WORKLOAD_RUN = 4;
+
+  /// By the number of clusters.
+  private static final List<Integer> REPLICATED_OF_EIGHT = List.of(7, 2, 1);
 
   /// Every scenario without shared topics.
   public static final ScenarioMatrix WHOLE = new ScenarioMatrix("clusters=1");
@@ -43,6 +47,11 @@ public final class ScenarioMatrix {
   }
 
   public Scenario of(long seed) {
+    return of(seed, 0);
+  }
+
+  /// @param variant selects another subset of faults for a program with shared topics
+  Scenario of(long seed, int variant) {
     // All are drawn whether they count or not: what the caller chooses changes nothing else.
     SplittableRandom random = new SplittableRandom(spread(seed));
     int nodes =
@@ -60,7 +69,8 @@ public final class ScenarioMatrix {
     if (base.hasSharedTopics()) {
       return withSharedTopics(
           durabilityVaries && random.nextBoolean() ? base.withDurability(durability) : base,
-          random);
+          random,
+          variant);
     }
     if (topologyVaries
         && workloadsVary
@@ -70,7 +80,8 @@ public final class ScenarioMatrix {
           base.equals(Scenario.DEFAULT) && random.nextInt(SEEDS_PER_BACKGROUND_RUN) == 0
               ? Scenario.parse("workloads=background,mixed")
               : base.withWorkloads(EnumSet.of(Workload.MIXED, Workload.OPERATOR));
-      return withSharedTopics(durabilityVaries ? mixed.withDurability(durability) : mixed, random);
+      return withSharedTopics(
+          durabilityVaries ? mixed.withDurability(durability) : mixed, random, variant);
     }
     Scenario scenario = nodesVary ? base.withNodes(nodes) : base;
     scenario = nodesVary && spansRegions ? scenario.withRegions(3) : scenario;
@@ -88,23 +99,41 @@ public final class ScenarioMatrix {
   }
 
   /// Most of these runs are small. Their generator selects the features.
-  private Scenario withSharedTopics(Scenario chosen, SplittableRandom random) {
+  private Scenario withSharedTopics(Scenario chosen, SplittableRandom random, int variant) {
     List<Topology> topologies = List.of(Topology.values());
     Topology topology =
         pick(List.of(Topology.SINGLE, Topology.PAIR, pick(topologies, random)), random);
     Scenario scenario =
         topologyVaries && !chosen.hasDefaultTimers() ? chosen.withTopology(topology) : chosen;
     boolean replicated =
-        random.nextInt(scenario.hasDefaultTimers() ? 4 : scenario.clusters() * scenario.clusters())
-            == 0;
+        scenario.hasDefaultTimers()
+            ? random.nextInt(4) == 0
+            : random.nextInt(8) < REPLICATED_OF_EIGHT.get(scenario.clusters() - 1);
     int seconds = pick(List.of(8, 8, 10, 10, 12, 16, 24), random);
     scenario =
         secondsVary && !scenario.hasDefaultTimers() ? scenario.withSeconds(seconds) : scenario;
     int regions = random.nextInt(6) == 0 && replicated ? 3 : 1;
     scenario = nodesVary ? scenario.withNodes(replicated ? 3 : 1).withRegions(regions) : scenario;
-    return faultsVary && random.nextBoolean() && !scenario.hasDefaultTimers()
-        ? scenario.withFaults(FaultKind.general())
+    return faultsVary && !scenario.hasDefaultTimers()
+        ? scenario.withFaults(
+            mixedFaults(scenario, new SplittableRandom(spread(random.nextLong() + variant))))
         : scenario;
+  }
+
+  /// A few ordinary faults, and up to two incidents. Single nodes survive only incidents of the
+  /// whole cluster, after which the model can check less, so they get few.
+  private static Set<FaultKind> mixedFaults(Scenario scenario, SplittableRandom random) {
+    Set<FaultKind> possible = scenario.withFaults(EnumSet.allOf(FaultKind.class)).possibleFaults();
+    List<FaultKind> incidents = possible.stream().filter(FaultKind::isIncident).toList();
+    List<FaultKind> ordinary = possible.stream().filter(it -> !it.isIncident()).toList();
+    int count = scenario.nodes() > 1 ? random.nextInt(3) : random.nextInt(8) == 0 ? 1 : 0;
+    Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
+    random
+        .ints(random.nextInt(2, 7), 0, ordinary.size())
+        .mapToObj(ordinary::get)
+        .forEach(kinds::add);
+    random.ints(count, 0, incidents.size()).mapToObj(incidents::get).forEach(kinds::add);
+    return kinds;
   }
 
   /// An incident needs a whole cluster, which many other faults would seldom leave.

@@ -8,8 +8,6 @@ import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
-// time, for as long as the same rule fails.
-// also gets other seeds.
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,8 +16,10 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /// Makes a failing program short. It removes steps, clients, topics, settings, clusters, nodes and
+/// time, for as long as the same rule fails.
 ///
 /// Any removal changes the order of events. So when nothing more can be removed, each candidate
+/// also gets other seeds.
 public final class Shrinker {
   private static final int MAX_SCHEDULES = 3;
 

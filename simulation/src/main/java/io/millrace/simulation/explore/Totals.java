@@ -3,6 +3,7 @@ package io.millrace.simulation.explore;
 import com.sun.management.OperatingSystemMXBean;
 import io.millrace.simulation.RunResult;
 import io.millrace.simulation.link.WanFault;
+import io.millrace.simulation.program.Program;
 import io.millrace.simulation.rewrite.CoverageMark;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
@@ -38,6 +39,11 @@ public final class Totals {
     requests += result.requests();
     result.figures().forEach((what, count) -> figures.merge(what, count, Long::sum));
     result.faults().forEach((kind, count) -> faults.merge(kind, count, Integer::sum));
+  }
+
+  /// As [PairCoverage#select].
+  synchronized int select(List<Program> candidates) {
+    return coverage.pairs.select(candidates);
   }
 
   public synchronized int failed() {

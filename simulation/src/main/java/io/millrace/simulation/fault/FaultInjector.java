@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - One [Incident] runs at a time, and begins while every partition is whole.
 ///
-/// What is refused is tried again for three seconds.
+/// What is refused is tried again for three seconds. Programs with shared topics have few faults,
+/// so theirs are tried until the faults end.
 public final class FaultInjector {
 
   private static final int ATTEMPTS = 6;
@@ -167,7 +168,7 @@ public final class FaultInjector {
     }
     String refused = refusal(fault);
     if (refused != null) {
-      if (attempts > 1) {
+      if (attempts > 1 || cluster.hasSharedTopics()) {
         agenda.after(RETRY_NANOS, () -> inject(fault, attempts - 1));
       } else {
         timeline.tell("fault", fault + " is refused: " + refused);

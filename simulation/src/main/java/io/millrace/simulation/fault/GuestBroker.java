@@ -10,6 +10,7 @@ import io.millrace.simulation.scenario.Fault;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -215,8 +216,9 @@ final class GuestBroker {
                   List<Integer> now = wanted(partition);
                   if (comes != now.contains(node.id())) {
                     int from = comes ? now.get((choice + index) % now.size()) : node.id();
-                    int to = comes ? node.id() : host(now, index);
-                    now.set(now.indexOf(from), to);
+                    OptionalInt to = comes ? OptionalInt.of(node.id()) : host(now, index);
+                    int place = now.indexOf(from);
+                    to.ifPresentOrElse(id -> now.set(place, id), () -> now.remove(place));
                     moves.add(new Move(new TopicPartition(name, index), now));
                   }
                 }));
@@ -235,11 +237,10 @@ final class GuestBroker {
   }
 
   /// One of those that were here before, which has no replica yet.
-  private int host(List<Integer> replicas, int turn) {
+  private OptionalInt host(List<Integer> replicas, int turn) {
     return IntStream.range(0, hosts.size())
         .map(i -> hosts.get((turn + i) % hosts.size()))
         .filter(id -> !replicas.contains(id))
-        .findFirst()
-        .orElseThrow();
+        .findFirst();
   }
 }

@@ -178,6 +178,6 @@ final class IdleGroup extends Incident {
 
   @Override
   boolean excludes(FaultKind kind) {
-    return true;
+    return !kind.onlyDelays();
   }
 }

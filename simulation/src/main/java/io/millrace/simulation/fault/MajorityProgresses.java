@@ -87,7 +87,8 @@ final class MajorityProgresses {
           return restartPeriod(
               id + " has leader " + state.leader + " and ISR " + Arrays.toString(state.isr));
         }
-        if (partition.isLeader()) {
+        // The operator may have raised min.insync.replicas to all replicas.
+        if (partition.isLeader() && !partition.status().isUnderMinIsr()) {
           committed &=
               reaches(
                   partition.id().toString(), partition.highWatermark(), partition.logEndOffset());

@@ -26,7 +26,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 
 /// Restores metadata from before a change to a topic, and then follows docs/recovery.md. The
-/// operator recovers only the logs that the brokers report. No other fault begins meanwhile.
+/// operator recovers only the logs that the brokers report. Other faults may only delay it.
 final class OutdatedMetadata extends ClusterRestore {
   private static final Map<String, String> TIERED =
       Map.of("remote.storage.enable", "true", "local.retention.ms", "500");
@@ -64,6 +64,8 @@ final class OutdatedMetadata extends ClusterRestore {
     return change == Change.NONE
             || context.scenario().nodes() == 1
             || context.scenario().clusters() > 1
+            // Those changes bring their own object store.
+            || (context.cluster().hasSharedTopics() && change.compareTo(Change.TIERING) >= 0)
             || context.cluster().nodes().getFirst().rollbacks() > 0
         ? new ClusterRestore(context, fault)
         : new OutdatedMetadata(context, fault, change);
@@ -272,6 +274,6 @@ final class OutdatedMetadata extends ClusterRestore {
 
   @Override
   boolean excludes(FaultKind kind) {
-    return true;
+    return !kind.onlyDelays();
   }
 }

@@ -24,7 +24,7 @@ abstract class TopicIncident extends Incident {
   final String topic;
   final Ledger ledger;
 
-  /// Whether all other faults are refused for now.
+  /// Whether other faults may only cause delays for now.
   boolean exclusive;
 
   TopicIncident(Context context, Fault fault, String prefix) {
@@ -109,6 +109,6 @@ abstract class TopicIncident extends Incident {
 
   @Override
   boolean excludes(FaultKind kind) {
-    return exclusive || super.excludes(kind);
+    return (exclusive && !kind.onlyDelays()) || super.excludes(kind);
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.simulation.generator;
 
+import io.millrace.simulation.scenario.Scenario;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -8,9 +9,13 @@ import java.util.SplittableRandom;
 final class Choices {
   private final SplittableRandom random;
 
-  Choices(long seed, String concern) {
+  /// Scenarios with different faults get unrelated streams, so an exploration has several programs
+  /// per seed to choose from.
+  Choices(long seed, Scenario scenario, String concern) {
     random =
-        new SplittableRandom(new SplittableRandom(seed).nextLong() ^ concern.hashCode()).split();
+        new SplittableRandom(
+                new SplittableRandom(seed).nextLong() ^ (concern + scenario.faults()).hashCode())
+            .split();
   }
 
   boolean oneIn(int count) {

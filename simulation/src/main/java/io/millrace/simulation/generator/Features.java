@@ -1,6 +1,5 @@
 package io.millrace.simulation.generator;
 
-import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Durability;
@@ -42,17 +41,13 @@ public final class Features {
     return Stream.concat(TESTS.keySet().stream(), Words.all(ClientKind.class).stream()).toList();
   }
 
-  /// A client counts only if it has written or read a record.
-  public static List<String> of(Program program, ClientHistory history) {
+  /// @param counts selects the clients
+  public static List<String> of(Program program, Predicate<Program.Client> counts) {
     return Stream.concat(
             TESTS.entrySet().stream()
                 .filter(test -> test.getValue().test(program))
                 .map(Map.Entry::getKey),
-            program.clients().stream()
-                .filter(client ->
-                    program.topology().clusters().stream()
-                        .anyMatch(cluster -> history.hasWorked(client, cluster)))
-                .map(client -> Words.of(client.kind())))
+            program.clients().stream().filter(counts).map(client -> Words.of(client.kind())))
         .toList();
   }
 }

@@ -1,7 +1,6 @@
 package io.millrace.simulation.generator;
 
 import static io.millrace.simulation.program.Step.SECOND;
-// topics; with `mixed`, the seed adds a random subset of the others (swarm testing).
 
 import io.millrace.simulation.link.WanFault;
 import io.millrace.simulation.operator.Command;
@@ -18,10 +17,10 @@ import io.millrace.simulation.scenario.Workload;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Generates and reads programs. A workload that the scenario names is also used on the shared
+/// topics; with `mixed`, the seed adds a random subset of the others (swarm testing).
 public final class Programs {
   /// From 4 ms on, a mirror sends 16 fetches per round trip. At 30 ms they are most of a run's
   /// events.
@@ -73,19 +72,18 @@ public final class Programs {
               .toList();
       return new Program(seed, loops(2), 0, scenario, List.of(), List.of(), faults);
     }
-    var random = new Choices(seed, "layout");
+    var random = new Choices(seed, scenario, "layout");
     List<String> names =
         scenario.hasDefaultTimers() || random.oneIn(8)
             ? List.of("events", "payments")
             : List.of("events");
-    Set<Workload> separate = new TreeSet<>(scenario.workloads());
-    separate.removeAll(List.of(Workload.TIERED, Workload.MIXED, Workload.OPERATOR));
+
     var program =
         new Program(
             seed,
             loops(random.of(List.of(1, 1, 2, 2, 3, 4))),
             random.of(ROUND_TRIPS_MS),
-            scenario.withWorkloads(separate),
+            scenario.withWorkloads(scenario.separateWorkloads()),
             names.stream().map(this::topic).toList(),
             names.stream().flatMap(this::clients).toList(),
             List.of());
@@ -103,7 +101,7 @@ public final class Programs {
   }
 
   private Program.SharedTopic topic(String name) {
-    var random = new Choices(seed, "topic " + name);
+    var random = new Choices(seed, scenario, "topic " + name);
     boolean slow = scenario.hasDefaultTimers();
     boolean compacted = slow ? name.equals("events") : selects(random, 3);
     boolean expires = slow ? !compacted : selects(random, 6);
@@ -111,6 +109,10 @@ public final class Programs {
     if (compacted) {
       settings +=
           " min.cleanable.dirty.ratio=0 cleanup.policy=compact" + (expires ? ",delete" : "");
+    }
+    // As in Kafka, a follower that lags for longer than this would miss tombstones and markers.
+    if (compacted && scenario.nodes() == 1 && selects(random, 3)) {
+      settings += " delete.retention.ms=2000";
     }
     if (expires) {
       settings += " retention.ms=" + (slow ? 600_000 : 15_000);
@@ -125,7 +127,7 @@ public final class Programs {
   }
 
   private Stream<Program.Client> clients(String topic) {
-    var random = new Choices(seed, "clients " + topic);
+    var random = new Choices(seed, scenario, "clients " + topic);
     Set<ClientKind> kinds = EnumSet.allOf(ClientKind.class);
     kinds.removeIf(kind ->
         !switch (kind) {
@@ -135,6 +137,9 @@ public final class Programs {
           case OLD_TRANSACTIONAL -> selects(random, 4, Workload.TRANSACTIONS);
           case CONSUMER -> selects(random, 2, Workload.CLASSIC_GROUP, Workload.CONSUMER_GROUP);
           case REGIONAL_CONSUMER -> selects(random, 5, Workload.READER);
+          case DELETER -> selects(random, topic(topic).isCompacted() ? 2 : 20);
+          case PATTERN_CONSUMER -> selects(random, 6, Workload.CONSUMER_GROUP);
+          case GUEST -> selects(random, 6, Workload.STRANGER);
           case SHARE_CONSUMER -> selects(random, 3, Workload.QUEUE);
         });
     if (!scenario.workloads().isEmpty() && kinds.stream().noneMatch(ClientKind::isProducer)) {

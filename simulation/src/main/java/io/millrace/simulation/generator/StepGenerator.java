@@ -1,7 +1,6 @@
 package io.millrace.simulation.generator;
 
 import static io.millrace.simulation.program.Step.MS;
-// and faults. Commands and faults often come just after another step.
 
 import io.millrace.simulation.link.WanFault;
 import io.millrace.simulation.operator.Command;
@@ -17,11 +16,10 @@ import io.millrace.simulation.scenario.Workload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Draws the steps of a program with shared topics: switches as in the runbooks, random commands,
+/// and faults. Commands and faults often come just after another step.
 final class StepGenerator {
   private static final int SWITCH_INTERVAL_MS = 9_000;
 
@@ -73,12 +71,13 @@ final class StepGenerator {
   }
 
   private Choices nextStream() {
-    return new Choices(program.seed(), "step " + steps.size());
+    return new Choices(program.seed(), scenario, "step " + steps.size());
   }
 
   private void addSwitches() {
     Topology.Edge link = topology.links().getFirst();
     String mirror = link.mirror();
+    String plannedSwitch = topology == Topology.PREFIXED ? "links/promote" : "links/reverse";
     for (int fromMs = 0;
         fromMs == 0 || fromMs + SWITCH_INTERVAL_MS / 2 < durationMs;
         fromMs += SWITCH_INTERVAL_MS) {
@@ -96,13 +95,16 @@ final class StepGenerator {
             Words.of(cut),
             "for=" + (random.between(2, 4) + (topology == Topology.LEASE ? 3 : 0)));
       }
-      add(atMs, mirror, planned ? "links/reverse" : "links/failover", "link=" + link.name());
+      add(atMs, mirror, planned ? plannedSwitch : "links/failover", "link=" + link.name());
+      if (topology == Topology.PREFIXED) {
+        return;
+      }
       mirror = link.peerOf(mirror);
     }
   }
 
   private void addCommands() {
-    var random = new Choices(program.seed(), "commands");
+    var random = new Choices(program.seed(), scenario, "commands");
     List<Command> weighted =
         Command.ALL.stream()
             .filter(it -> topology != Topology.SINGLE || !it.parameters().has("link"))
@@ -163,7 +165,7 @@ final class StepGenerator {
         List<String> groups =
             program.clients().stream()
                 .filter(it ->
-                    !it.kind().isProducer()
+                    it.kind().hasGroup()
                         && (it.kind() == ClientKind.SHARE_CONSUMER) == choice.equals("SHARE_GROUP"))
                 .map(Program.Client::name)
                 .toList();
@@ -174,19 +176,19 @@ final class StepGenerator {
   }
 
   private void addFaults() {
-    Set<FaultKind> kinds = new TreeSet<>(scenario.possibleFaults());
-    if (scenario.faults().contains(FaultKind.LOST_CATALOG)
-        && program.topics().stream().anyMatch(Program.SharedTopic::isTiered)) {
-      kinds.add(FaultKind.LOST_CATALOG);
+    List<FaultKind> kinds = new ArrayList<>(scenario.possibleFaults());
+    if (program.topics().stream().noneMatch(Program.SharedTopic::isTiered)) {
+      kinds.remove(FaultKind.LOST_CATALOG);
     }
-    if (!program.scenario().workloads().isEmpty()) {
-      kinds.removeIf(FaultKind::destroysCluster);
-    }
-    var random = new Choices(program.seed(), "faults");
-    for (int count = kinds.isEmpty() ? 0 : random.between(1, 1 + durationMs / 2_500);
+    var random = new Choices(program.seed(), scenario, "faults");
+    List<FaultKind> unused = new ArrayList<>();
+    for (int count = kinds.isEmpty() ? 0 : random.between(2, 3 + durationMs / 2_500);
         count > 0;
         count--) {
-      addFault(random.of(List.copyOf(kinds)));
+      if (unused.isEmpty()) {
+        unused.addAll(kinds);
+      }
+      addFault(unused.remove(random.between(0, unused.size() - 1)));
     }
   }
 
@@ -204,8 +206,9 @@ final class StepGenerator {
     } else {
       int node = random.between(1, nodes);
       int other = (node + random.between(0, nodes - 1)) % (nodes + 1) + 1;
+      // An incident may have to wait until the cluster has recovered from other faults.
       add(
-          time(random),
+          kind.isIncident() ? time(random) * 2 / 3 : time(random),
           cluster,
           Words.of(kind),
           duration + " node=" + node + " other=" + other + " detail=" + random.between(0, 999_999));

@@ -1,26 +1,38 @@
 package io.millrace.simulation.model;
 
 import io.millrace.simulation.audit.NothingInvented;
+import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Topology;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// The records that clients wrote and read.
 public final class ClientHistory {
+  static final String TOMBSTONE = "-deleted";
+
   final List<Write> writes = new ArrayList<>();
   final Map<String, Write.Item> items = new LinkedHashMap<>();
 
   /// The delivered values, by client name and cluster.
   private final Map<List<String>, Set<String>> deliveries = new LinkedHashMap<>();
+
+  /// By cluster and topic, when [ClusterView#PRINCIPAL] last received records.
+  final Map<List<String>, Long> guestReadNanos = new LinkedHashMap<>();
+
+  /// The topics that coordinators have assigned for a pattern.
+  final Set<String> matchedTopics = new TreeSet<>();
 
   private final LongSupplier nanos;
 
@@ -49,6 +61,19 @@ public final class ClientHistory {
     return new SimpleRecord(timestampMs, Utils.utf8(key), Utils.utf8(value));
   }
 
+  /// Adds a tombstone for the unique key of an earlier record.
+  public SimpleRecord delete(Write write, long timestampMs, String key) {
+    var item = new Write.Item(write, item(key).partition(), key, key + TOMBSTONE, null);
+    write.items.add(item);
+    items.put(item.value(), item);
+    return new SimpleRecord(timestampMs, Utils.utf8(key), (byte[]) null);
+  }
+
+  /// The value that identifies a record. That of a tombstone is derived from its key.
+  public static String valueOf(Record record) {
+    return record.hasValue() ? Utils.utf8(record.value()) : Utils.utf8(record.key()) + TOMBSTONE;
+  }
+
   /// The partitions have acknowledged all records of this write.
   public void stored(Write write, long offset) {
     write.storedNanos = nanos.getAsLong();
@@ -67,9 +92,21 @@ public final class ClientHistory {
     deliveredTo(consumer, cluster).add(item(value).value());
   }
 
+  public void readByGuest(String cluster, String topic) {
+    guestReadNanos.put(List.of(cluster, Topology.sharedName(topic)), nanos.getAsLong());
+  }
+
+  public void matched(String topic) {
+    matchedTopics.add(Topology.sharedName(topic));
+  }
+
   Set<String> deliveredTo(Program.Client consumer, String cluster) {
     return deliveries.computeIfAbsent(
         List.of(consumer.name(), cluster), _ -> new LinkedHashSet<>());
+  }
+
+  Write.Item item(Record record) {
+    return item(valueOf(record));
   }
 
   Write.Item item(String value) {
@@ -91,7 +128,10 @@ public final class ClientHistory {
   }
 
   public boolean hasWorked(Program.Client client, String cluster) {
-    return hasWritten(client, cluster, 0) || !deliveredTo(client, cluster).isEmpty();
+    return hasWritten(client, cluster, 0)
+        || !deliveredTo(client, cluster).isEmpty()
+        || (client.kind() == ClientKind.GUEST
+            && guestReadNanos.containsKey(List.of(cluster, client.topic())));
   }
 
   public long writeCount() {

@@ -3,13 +3,13 @@ package io.millrace.simulation.model;
 import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.client.SignIn;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.Utils;
 
 /// The responses of one cluster at the end of a run. Its statements were read before its records.
 ///
@@ -28,7 +28,7 @@ public record ClusterView(
     Set<String> listedTopics) {
 
   /// The subject of the operator's ACLs.
-  public static final String PRINCIPAL = "User:contractor";
+  public static final String PRINCIPAL = "User:" + SignIn.CONTRACTOR;
 
   /// A partition, read with `read_committed`.
   ///
@@ -38,7 +38,7 @@ public record ClusterView(
       long startOffset, boolean stable, List<Record> records, Map<String, Long> offsets) {
     public static Contents of(long startOffset, boolean stable, List<Record> records) {
       Map<String, Long> offsets = new LinkedHashMap<>();
-      records.forEach(record -> offsets.put(Utils.utf8(record.value()), record.offset()));
+      records.forEach(record -> offsets.put(ClientHistory.valueOf(record), record.offset()));
       return new Contents(startOffset, stable, records, offsets);
     }
   }

@@ -2,10 +2,10 @@ package io.millrace.simulation.model;
 
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
-// the operator followed the runbooks, every switch has ended, and its report is complete.
 import io.millrace.simulation.audit.InvariantBroken;
 
 /// After the faults and the remedies, every cluster is healthy and no transaction stays open. If
+/// the operator followed the runbooks, every switch has ended, and its report is complete.
 final class ClustersConverge {
   private ClustersConverge() {}
 

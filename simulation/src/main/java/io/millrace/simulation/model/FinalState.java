@@ -21,13 +21,15 @@ final class FinalState {
   final Map<KnownFailure, String> known = new EnumMap<>(KnownFailure.class);
   private final Map<String, ClusterView> views;
   private final long latestClockNanos;
+  final long nowNanos;
 
   FinalState(Model model, Map<String, ClusterView> views, long clockErrorNanos) {
     this.program = model.program;
     this.clients = model.clients;
     this.operator = model.operator;
     this.views = views;
-    this.latestClockNanos = model.nanos.getAsLong() + clockErrorNanos;
+    this.nowNanos = model.nanos.getAsLong();
+    this.latestClockNanos = nowNanos + clockErrorNanos;
   }
 
   List<ClusterView> views() {
@@ -135,9 +137,30 @@ final class FinalState {
                         && first.write().producer.kind() != ClientKind.PLAIN));
   }
 
+  /// A tombstone may disappear only after the value that it deletes.
+  boolean isExpiredTombstone(Write.Item item, ClusterView view) {
+    return item.value().endsWith(ClientHistory.TOMBSTONE)
+        && mayExpire(item)
+        && !view.keeps(clients.item(item.key()));
+  }
+
+  private boolean mayExpire(Write.Item tombstone) {
+    Options settings = topic(tombstone.write().topic()).settings();
+    return settings.has("delete.retention.ms")
+        && isExpired(tombstone, settings.number("delete.retention.ms"));
+  }
+
   private boolean isSuperseded(Write.Item item, ClusterView view) {
+    if (item.value().endsWith(ClientHistory.TOMBSTONE)) {
+      // Healing restores the value of a key whose tombstone has expired in the diverged tail.
+      return isExpiredTombstone(item, view)
+          || (mayExpire(item) && !operator.failoversAffecting(item.write()).isEmpty());
+    }
     if (item.key().equals(item.value())) {
-      return false;
+      Write.Item tombstone = clients.items.get(item.key() + ClientHistory.TOMBSTONE);
+      if (tombstone == null || mayExpire(tombstone)) {
+        return tombstone != null;
+      }
     }
     // A delayed retry of a plain producer can follow its later records.
     Predicate<Write.Item> supersedes =

@@ -25,7 +25,7 @@ final class GroupsSkipNothing {
 
   static void check(FinalState end) {
     for (Program.Client client : end.program.clients()) {
-      if (!client.kind().isProducer() && end.operator.leftUsable(client.topic())) {
+      if (client.kind().hasGroup() && end.operator.leftUsable(client.topic())) {
         var rule = new GroupsSkipNothing(end, client);
         rule.checkIsolation();
         if (client.kind() == ClientKind.SHARE_CONSUMER && end.operator.switches().isEmpty()) {

@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.Utils;
 
 /// The cluster that acknowledged a record has it once, unless it was superseded, expired or
 /// deleted. A failover may move it to a side topic instead, if the RPO did not cover it. A complete
@@ -36,7 +35,7 @@ final class KeptOrReported {
     Set<String> seen = new HashSet<>();
     long latestBeginNanos = 0;
     for (Record record : log.records()) {
-      Write.Item item = end.clients.item(Utils.utf8(record.value()));
+      Write.Item item = end.clients.item(record);
       if (item.write().producer.kind() != ClientKind.PLAIN) {
         require(seen.add(item.value()), item, "is stored twice");
         require(

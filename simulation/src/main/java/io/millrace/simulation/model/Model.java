@@ -57,6 +57,7 @@ public final class Model {
     status.check(end);
     GroupsSkipNothing.check(end);
     AccessStaysRevoked.check(end);
+    ReadsNeedAnAcl.check(end);
     end.known.forEach(this::report);
   }
 

@@ -1,7 +1,6 @@
 package io.millrace.simulation.model;
 
 import static io.millrace.simulation.program.Step.MS;
-// removed, so it excuses nothing.
 
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkReport;
@@ -23,6 +22,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /// The operator's commands, and the link states that the clusters reported. A refused command is
+/// removed, so it excuses nothing.
 public final class OperatorHistory {
   private final Topology topology;
   private final LongSupplier nanos;
@@ -127,7 +127,9 @@ public final class OperatorHistory {
           next.plan != null
               && (next.plan.from() == LinkState.MIRRORING || next.plan.from() == LinkState.PAUSED)
               && (previous == null || next.safeBeforeNanos > 0);
-      if (!next.isAccepted()
+      // A link with a prefix cannot stop the writes at its source.
+      if (topology == Topology.PREFIXED
+          || !next.isAccepted()
           || !(repeated || atMirror)
           || !next.has("link", topology.links().getFirst().name())) {
         return false;

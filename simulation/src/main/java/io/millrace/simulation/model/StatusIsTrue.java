@@ -1,11 +1,11 @@
 package io.millrace.simulation.model;
 
 import static io.millrace.simulation.program.Step.SECOND;
-// equals its source, and only one cluster is the primary.
 
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.scenario.Topology;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,6 +17,7 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.record.internal.Record;
 
 /// A mirror has the records that its RPO covers. If `health` has no warning at the end, a mirror
+/// equals its source, and only one cluster is the primary.
 final class StatusIsTrue {
   /// Time for a response in flight to arrive.
   private static final long GRACE_NANOS = 2 * SECOND;
@@ -37,9 +38,12 @@ final class StatusIsTrue {
     }
     Map<TopicPartition, Long> ends = new LinkedHashMap<>();
     link.topics().stream()
-        .filter(topic -> !model.operator.replaced(topic.topic()))
+        .filter(topic -> !model.operator.replaced(Topology.sharedName(topic.topic())))
         .flatMap(topic -> topic.partitions().stream())
-        .forEach(log -> ends.put(new TopicPartition(log.topic(), log.partition()), sourceEnd(log)));
+        .forEach(log ->
+            ends.put(
+                new TopicPartition(Topology.sharedName(log.topic()), log.partition()),
+                sourceEnd(log)));
     for (Write write : model.clients.writes) {
       if (write.offset >= 0
           && write.cluster.equals(link.link().remote())
@@ -96,8 +100,9 @@ final class StatusIsTrue {
           ClusterView source = end.view(link.link().remote());
           link.topics()
               .forEach(topic -> {
-                requireSubset(end, topic.topic(), source, view);
-                requireSubset(end, topic.topic(), view, source);
+                String name = Topology.sharedName(topic.topic());
+                requireSubset(end, name, source, view);
+                requireSubset(end, name, view, source);
               });
           if (gaps.get(view.name()) instanceof Attempt trim && end.operator.switches().isEmpty()) {
             end.report(KnownFailure.GAP_NOT_REPORTED, trim + " overtook " + view.name());
@@ -106,6 +111,7 @@ final class StatusIsTrue {
       }
     }
     if (end.primaries().size() > 1
+        && end.program.topology() != Topology.PREFIXED
         && end.views().stream().noneMatch(ClusterView::warnsOfLinks)
         && !end.operator.any(it -> it.is("links/delete"))) {
       throw broken(
@@ -128,7 +134,9 @@ final class StatusIsTrue {
             ClusterView.Contents copy = other.log(partition);
             Set<Record> actual = new HashSet<>(copy.records());
             for (Record record : expected.values()) {
-              if (record.offset() >= copy.startOffset() && !actual.contains(record)) {
+              if (record.offset() >= copy.startOffset()
+                  && !actual.contains(record)
+                  && !(compacted && end.isExpiredTombstone(end.clients.item(record), other))) {
                 throw broken(
                         "no warning, although "
                             + other.name()

@@ -51,6 +51,12 @@ public final class Write {
 
   @Override
   public String toString() {
-    return "sent to " + cluster + " at " + Step.seconds(beganNanos) + " s";
+    return "sent to "
+        + cluster
+        + " at "
+        + Step.seconds(beganNanos)
+        + " s"
+        + (isAcknowledged() ? ", acknowledged at " + Step.seconds(acknowledgedNanos) + " s" : "")
+        + (offset >= 0 ? ", offset " + offset : "");
   }
 }

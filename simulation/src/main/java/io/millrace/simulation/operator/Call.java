@@ -6,10 +6,12 @@ import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkPlan;
+import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.CoordinatorLink;
+import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.WireClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.link.LinkedClusters;
@@ -64,13 +66,13 @@ public final class Call {
     this.history = history;
     this.timeline = clusters.timeline;
     World machine = clusters.world.node(SimulatedCluster.CLIENTS);
+    SimulatedCluster cluster = clusters.site(step.cluster()).cluster;
+    EventLoop loop = machine.loops().getFirst();
     this.client =
-        new ClusterClient(
-            machine,
-            machine.loops().getFirst(),
-            "step-" + step.id(),
-            clusters.site(step.cluster()).cluster.bootstrap(),
-            TIMEOUT_MS);
+        Operator.needsPrincipal(step)
+            ? ClusterClient.signedIn(machine, loop, SignIn.CONTRACTOR, cluster.signInListeners())
+            : new ClusterClient(
+                machine, loop, "step-" + step.id(), cluster.bootstrap(), TIMEOUT_MS);
   }
 
   void start() {
@@ -82,7 +84,11 @@ public final class Call {
   }
 
   String topic() {
-    return options.text("topic");
+    return localName(options.text("topic"));
+  }
+
+  private String localName(String topic) {
+    return program.topology().localName(step.cluster(), topic);
   }
 
   String group() {
@@ -94,16 +100,16 @@ public final class Call {
     return options.has("group")
         ? program.clients().stream()
             .filter(it -> it.name().equals(group()))
-            .map(it -> new TopicPartition(it.topic(), it.kind().input()))
+            .map(it -> new TopicPartition(localName(it.topic()), it.kind().input()))
             .findFirst()
-            .orElse(new TopicPartition(program.topicNames().getFirst(), 0))
+            .orElse(new TopicPartition(localName(program.topicNames().getFirst()), 0))
         : new TopicPartition(topic(), options.integer("partition"));
   }
 
   /// Sends one of Kafka's requests to the broker that is responsible for it.
   void send(Function<Call, ApiMessage> builder) {
     client.refresh(
-        program.topicNames(),
+        program.topicNames().stream().map(this::localName).toList(),
         _ -> {
           ApiMessage request = builder.apply(this);
           ApiKeys api = ApiKeys.forId(request.apiKey());

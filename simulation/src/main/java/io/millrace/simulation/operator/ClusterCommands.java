@@ -1,15 +1,20 @@
 package io.millrace.simulation.operator;
 
 import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.program.Options;
+import io.millrace.simulation.queue.ShareRequests;
 import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Words;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.common.Uuid;
-// fault `voter` makes valid ones.
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
+import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
 import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
@@ -20,6 +25,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Kafka's requests that change nodes, features and users. The quorum requests are mistakes; the
+/// fault `voter` makes valid ones.
 final class ClusterCommands {
   private static final String NODE = "node=1|2|-1|" + Integer.MAX_VALUE;
   private static final String PERIOD = "ms=-1|0|" + Long.MAX_VALUE;
@@ -73,19 +79,41 @@ final class ClusterCommands {
             PERIOD,
             call ->
                 new CreateDelegationTokenRequestData().setMaxLifetimeMs(call.options.number("ms"))),
-        Command.of(
+        withToken(
             ApiKeys.RENEW_DELEGATION_TOKEN,
-            1,
-            PERIOD,
-            call ->
-                new RenewDelegationTokenRequestData().setRenewPeriodMs(call.options.number("ms"))),
-        Command.of(
+            (hmac, ms) -> new RenewDelegationTokenRequestData().setHmac(hmac).setRenewPeriodMs(ms)),
+        withToken(
             ApiKeys.EXPIRE_DELEGATION_TOKEN,
+            (hmac, ms) ->
+                new ExpireDelegationTokenRequestData().setHmac(hmac).setExpiryTimePeriodMs(ms)),
+        new Command(
+            "alter-broker-configs",
             1,
-            PERIOD,
+            Options.parse(
+                "set=num.replica.fetchers=2|log.index.interval.bytes=64|log.cleaner.threads=-1|metadata.restore.confirmed=0"),
             call ->
-                new ExpireDelegationTokenRequestData()
-                    .setExpiryTimePeriodMs(call.options.number("ms"))));
+                call.send(_ ->
+                    ShareRequests.configure(
+                        ConfigResource.Type.BROKER, "", call.options.text("set")))));
+  }
+
+  /// Creates a token first. If that fails, the request names an unknown one.
+  private static Command withToken(ApiKeys api, BiFunction<byte[], Long, ApiMessage> request) {
+    return new Command(
+        Words.of(api.name()),
+        1,
+        Options.parse(PERIOD),
+        call ->
+            call.client.toAny(
+                ApiKeys.CREATE_DELEGATION_TOKEN,
+                new CreateDelegationTokenRequestData(),
+                response -> {
+                  byte[] hmac =
+                      response instanceof CreateDelegationTokenResponseData token
+                          ? token.hmac()
+                          : new byte[0];
+                  call.send(_ -> request.apply(hmac, call.options.number("ms")));
+                }));
   }
 
   private static ApiMessage addVoter(Call call) {

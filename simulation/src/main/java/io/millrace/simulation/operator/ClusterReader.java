@@ -16,6 +16,7 @@ import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Topology;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -60,13 +61,15 @@ public record ClusterReader(Program program, LinkedClusters clusters, Site site)
     }
     List<String> names =
         program.topicNames().stream()
+            .map(name -> program.topology().localName(site.name, name))
             .flatMap(name -> Stream.of(name, LinkReport.sideTopicOf(name)))
             .toList();
     listed.retainAll(names);
     for (var topic : topics(new MetadataRequest.Builder(names, false))) {
       for (int index = 0; index < topic.partitions().size(); index++) {
-        var partition = new TopicPartition(topic.name(), index);
-        logs.put(partition, read(partition));
+        logs.put(
+            new TopicPartition(Topology.sharedName(topic.name()), index),
+            read(new TopicPartition(topic.name(), index)));
       }
     }
     return new ClusterView(site.name, health, links, reports, logs, acls(), listed);
@@ -124,6 +127,8 @@ public record ClusterReader(Program program, LinkedClusters clusters, Site site)
   }
 
   static Set<String> topics(DescribeAclsResponseData response) {
-    return response.resources().stream().map(it -> it.resourceName()).collect(Collectors.toSet());
+    return response.resources().stream()
+        .map(it -> Topology.sharedName(it.resourceName()))
+        .collect(Collectors.toSet());
   }
 }

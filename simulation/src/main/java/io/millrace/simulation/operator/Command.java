@@ -2,7 +2,6 @@ package io.millrace.simulation.operator;
 
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.scenario.Words;
-// `GROUP`, `SHARE_GROUP` and `LINK` with names from the program
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -13,6 +12,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /// A changing operation, with the arguments to draw for it.
 ///
 /// @param parameters each with its choices, separated by `|`. The generator replaces `TOPIC`,
+///   `GROUP`, `SHARE_GROUP` and `LINK` with names from the program
 /// @param weight its relative frequency
 public record Command(String name, int weight, Options parameters, Consumer<Call> execution) {
 

@@ -56,6 +56,7 @@ final class ManagementCommands {
   }
 
   static LinkSpec spec(Program program, Topology.Edge link, String mirror) {
+    boolean prefixed = program.topology() == Topology.PREFIXED;
     var spec =
         new LinkSpec(
             link.name(),
@@ -65,8 +66,8 @@ final class ManagementCommands {
             List.of(),
             List.of(),
             List.of(),
-            null,
-            Operator.managesAcls(program),
+            prefixed ? link.peerOf(mirror) + "." : null,
+            !prefixed && Operator.managesAcls(program),
             program.has("alter-client-quotas"),
             null,
             null,

@@ -27,9 +27,14 @@ public final class Operator {
   private static final Map<String, String> REMEDIES =
       new TreeMap<>(
           Map.of(
-              "millrace link resume (\\S+)", "links/resume link=$1",
+              "millrace link resume (\\S+)",
+              "links/resume link=$1",
+              "millrace config set topic ([a-z_]+) (\\S+=\\d+)",
+              "incremental-alter-configs topic=$1 set=$2",
+              ".* millrace config set broker default (\\S+=\\d+)",
+              "alter-broker-configs set=$1",
               "millrace partition reassign ([a-z_]+) --replication-factor (\\d+) .*",
-                  "replication-factor topic=$1 factor=$2"));
+              "replication-factor topic=$1 factor=$2"));
 
   private final Program program;
   private final LinkedClusters clusters;
@@ -44,7 +49,19 @@ public final class Operator {
   }
 
   public static boolean managesAcls(Program program) {
-    return program.has("create-acls") || program.has("delete-acls") || program.has("empty-cluster");
+    return program.has("create-acls")
+        || program.has("delete-acls")
+        || program.has("empty-cluster")
+        || authenticates(program);
+  }
+
+  public static boolean authenticates(Program program) {
+    return program.clients().stream().anyMatch(it -> it.kind() == ClientKind.GUEST)
+        || program.steps().stream().anyMatch(Operator::needsPrincipal);
+  }
+
+  static boolean needsPrincipal(Step step) {
+    return step.action().endsWith("-delegation-token");
   }
 
   /// Returns when every link mirrors every topic, in three of four seeds with whole transactions.
@@ -69,7 +86,10 @@ public final class Operator {
     for (Topology.Edge link : program.topology().links()) {
       Site mirror = clusters.site(link.mirror());
       mirror.apply(LinkOperations.CREATE, ManagementCommands.spec(program, link, link.mirror()));
-      boolean awaitsCut = link.source().equals(Topology.ORIGIN) && program.seed() % 4 != 0;
+      boolean awaitsCut =
+          program.topology() != Topology.PREFIXED
+              && link.source().equals(Topology.ORIGIN)
+              && program.seed() % 4 != 0;
       clusters.await(
           link.name() + " mirrors",
           () ->
@@ -103,20 +123,22 @@ public final class Operator {
   public List<HealthReport.Entry> applyRemedies(String cluster, HealthReport health) {
     List<HealthReport.Entry> treated = new ArrayList<>();
     for (HealthReport.Entry problem : health.problems()) {
-      REMEDIES.forEach((printed, step) -> {
-        if (problem.remedy().matches(printed)) {
-          String[] words = problem.remedy().replaceFirst(printed, step).split(" ", 2);
-          // Negative ids cannot collide with the program's.
-          execute(
-              new Step(
-                  -1 - calls.size(),
-                  clusters.world.nanos() - startNanos,
-                  cluster,
-                  words[0],
-                  Options.parse(words[1])));
-          treated.add(problem);
-        }
-      });
+      for (String command : problem.remedy().split(" && ")) {
+        REMEDIES.forEach((printed, step) -> {
+          if (command.matches(printed)) {
+            String[] words = command.replaceFirst(printed, step).split(" ", 2);
+            // Negative ids cannot collide with the program's.
+            execute(
+                new Step(
+                    -1 - calls.size(),
+                    clusters.world.nanos() - startNanos,
+                    cluster,
+                    words[0],
+                    Options.parse(words[1])));
+            treated.add(problem);
+          }
+        });
+      }
     }
     return treated;
   }

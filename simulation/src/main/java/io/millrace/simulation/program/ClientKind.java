@@ -6,6 +6,8 @@ public enum ClientKind {
   /// Retries with `acks=all`, without a producer id.
   PLAIN,
   IDEMPOTENT,
+  /// Idempotent, and deletes some of its keys with tombstones.
+  DELETER,
   TRANSACTIONAL,
   /// Without KIP-890.
   OLD_TRANSACTIONAL,
@@ -14,7 +16,16 @@ public enum ClientKind {
   CONSUMER,
   /// One independent consumer in each cluster, mirrors included, all with the same group id.
   REGIONAL_CONSUMER,
-  SHARE_CONSUMER;
+  SHARE_CONSUMER,
+  /// A group member that subscribes to every name that begins with the topic's.
+  PATTERN_CONSUMER,
+  /// Authenticated readers in each cluster: the subject of the operator's ACLs, and a user without
+  /// ACLs.
+  GUEST;
+
+  public boolean hasGroup() {
+    return !isProducer() && this != GUEST;
+  }
 
   public boolean isProducer() {
     return compareTo(OLD_TRANSACTIONAL) <= 0;

@@ -4,6 +4,7 @@ import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
 import java.math.BigDecimal;
+import java.util.Set;
 
 /// A fault or an operator's command. Steps do not wait for each other.
 ///
@@ -15,6 +16,8 @@ public record Step(int id, long atNanos, String cluster, String action, Options 
 
   /// The action that stops one client in one cluster for a time.
   public static final String STOP_CLIENT = "stop-client";
+
+  private static final Set<String> FAULTS = Set.copyOf(Words.all(FaultKind.class));
 
   public static Step of(Fault fault, String cluster) {
     String options =
@@ -32,7 +35,7 @@ public record Step(int id, long atNanos, String cluster, String action, Options 
 
   /// Whether the action is a [FaultKind].
   public boolean isFault() {
-    return Words.all(FaultKind.class).contains(action);
+    return FAULTS.contains(action);
   }
 
   public Fault toFault(long startNanos) {

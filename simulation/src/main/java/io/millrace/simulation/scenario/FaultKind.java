@@ -131,7 +131,8 @@ public enum FaultKind {
     return EnumSet.range(KILL, LOST_CATALOG);
   }
 
-  /// The incidents that explorations draw: those without a known failure that clients survive.
+  /// The incidents that explorations combine with separate workloads. Programs with shared topics
+  /// get the others too.
   public static List<FaultKind> exploredIncidents() {
     return List.of(
         RESTORE_DIRECTORY,
@@ -152,6 +153,28 @@ public enum FaultKind {
   /// stream.
   public boolean isIncident() {
     return compareTo(RESTORE_DIRECTORY) >= 0;
+  }
+
+  /// Whether it only delays messages and operations: every process keeps running, with all its
+  /// data.
+  public boolean onlyDelays() {
+    return switch (this) {
+      case PAUSE,
+          CUT,
+          CUT_ONE_WAY,
+          CUT_PAIR,
+          LOSS,
+          DELAY,
+          RESET,
+          BANDWIDTH,
+          SLOW_DISK,
+          SLOW_LINK,
+          SLOW_PROCESS,
+          CLOCK_DRIFT,
+          SILENT_CLIENTS ->
+          true;
+      default -> false;
+    };
   }
 
   /// Whether it blocks single loops. With few loops, that resembles a frozen process.

@@ -108,7 +108,7 @@ public record Scenario(
   public Set<FaultKind> possibleFaults() {
     EnumSet<FaultKind> possible = copy(FaultKind.class, faults);
 
-    if (clusters() == 1 && !workloads.isEmpty()) {
+    if (!separateWorkloads().isEmpty()) {
       possible.removeIf(FaultKind::destroysCluster);
     }
     if (clusters() > 1 || !workloads.isEmpty()) {
@@ -143,10 +143,19 @@ public record Scenario(
       possible.remove(FaultKind.VOTER);
       possible.remove(FaultKind.DISK_LOSS);
     }
-    if (!isTiered()) {
+    if (!isTiered() && !workloads.contains(Workload.MIXED)) {
       possible.remove(FaultKind.LOST_CATALOG);
     }
     return Collections.unmodifiableSet(possible);
+  }
+
+  /// The workloads that a generated program does not express as shared topics, clients and steps.
+  public Set<Workload> separateWorkloads() {
+    Set<Workload> separate = copy(Workload.class, workloads);
+    if (hasSharedTopics()) {
+      separate.removeAll(List.of(Workload.TIERED, Workload.MIXED, Workload.OPERATOR));
+    }
+    return separate;
   }
 
   public boolean spansRegions() {
@@ -226,7 +235,7 @@ public record Scenario(
             workloads.equals(Workload.general()) ? "all" : Words.list(workloads));
     text += regions > 1 ? " regions=" + regions : "";
     text += clusters() > 1 ? " clusters=" + clusters() : "";
-    text += topology.links().size() > 1 ? " topology=" + Words.of(topology) : "";
+    text += topology.compareTo(Topology.LEASE) > 0 ? " topology=" + Words.of(topology) : "";
     return without.isEmpty() ? text : text + " without=" + Words.list(without);
   }
 

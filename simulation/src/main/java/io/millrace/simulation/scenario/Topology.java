@@ -13,7 +13,9 @@ public enum Topology {
   /// `west` mirrors `east`, and `north` mirrors `west`.
   CHAIN(3),
   /// `west` and `north` both mirror `east`.
-  MIRRORS(3);
+  MIRRORS(3),
+  /// `west` mirrors `east` under the prefix `east.`.
+  PREFIXED(2);
 
   public static final String ORIGIN = "east";
   public static final String WITNESS = "north";
@@ -44,11 +46,23 @@ public enum Topology {
     return (this == LEASE ? PAIR : this).clusters();
   }
 
+  /// The name of a shared topic, or of its side topic, in that cluster.
+  public String localName(String cluster, String topic) {
+    return this == PREFIXED && !cluster.equals(ORIGIN) && !topic.startsWith("__")
+        ? ORIGIN + "." + topic
+        : topic;
+  }
+
+  /// The inverse of [#localName].
+  public static String sharedName(String topic) {
+    return topic.startsWith(ORIGIN + ".") ? topic.substring(ORIGIN.length() + 1) : topic;
+  }
+
   public List<Edge> links() {
     Edge first = new Edge(ORIGIN, "west");
     return switch (this) {
       case SINGLE -> List.of();
-      case PAIR, LEASE -> List.of(first);
+      case PAIR, LEASE, PREFIXED -> List.of(first);
       case CHAIN -> List.of(first, new Edge("west", "north"));
       case MIRRORS -> List.of(first, new Edge(ORIGIN, "north"));
     };

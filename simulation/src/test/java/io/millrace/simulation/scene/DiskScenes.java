@@ -143,7 +143,7 @@ public final class DiskScenes {
     scene.expectOffline();
     new ElectionOperator(
             scene.stage.world.node(SimulatedCluster.CLIENTS), scene.cluster.bootstrap())
-        .look(Objects.requireNonNull(scene.cluster.image()));
+        .look(Objects.requireNonNull(scene.cluster.image()), false);
     scene.awaitWrites();
     scene.expectRestored();
   }

@@ -7,6 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -35,11 +37,14 @@ public final class ElectionOperator {
   }
 
   /// Asks for one partition that needs it, unless an answer is still to come.
-  public void look(MetadataImage image) {
+  ///
+  /// @param restored whether the metadata is from a backup, and may list logs that were deleted
+  ///   since
+  public void look(MetadataImage image, boolean restored) {
     for (TopicImage topic : new TreeMap<>(image.topics().topicsByName()).values()) {
       new TreeMap<>(topic.partitions())
           .forEach((index, partition) -> {
-            if (!busy && isStranded(partition, image)) {
+            if (!busy && (isStranded(partition, image) || (restored && hasNoLog(partition)))) {
               elect(topic, index);
             }
           });
@@ -48,6 +53,11 @@ public final class ElectionOperator {
 
   public boolean hasAskedFor(Uuid topic, int partition) {
     return asked.contains(new TopicIdPartition(topic, partition));
+  }
+
+  private static boolean hasNoLog(PartitionRegistration partition) {
+    return !partition.hasLeader()
+        && Stream.of(partition.directories).allMatch(DirectoryId.LOST::equals);
   }
 
   private static boolean isStranded(PartitionRegistration partition, MetadataImage image) {

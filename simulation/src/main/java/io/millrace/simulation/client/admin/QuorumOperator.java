@@ -4,8 +4,10 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.client.ClusterClient;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
@@ -43,6 +45,7 @@ public final class QuorumOperator {
   /// Who was taken out once: nobody else is added by hand.
   private final TreeSet<Integer> removed = new TreeSet<>();
 
+  private final Set<ApiKeys> accepted = EnumSet.noneOf(ApiKeys.class);
   private boolean looking;
   private boolean asWanted;
   private String last = "nothing";
@@ -77,6 +80,10 @@ public final class QuorumOperator {
   /// Whether everybody shall vote and nobody was ever taken out.
   public boolean isUntouched() {
     return removed.isEmpty();
+  }
+
+  public Set<ApiKeys> acceptedRequests() {
+    return accepted;
   }
 
   public boolean isAsWanted() {
@@ -195,6 +202,9 @@ public final class QuorumOperator {
         request,
         answer -> {
           Errors error = error(answer);
+          if (error == Errors.NONE) {
+            accepted.add(api);
+          }
           if (error == Errors.UNKNOWN_SERVER_ERROR || error == Errors.UNSUPPORTED_VERSION) {
             throw EveryRequestAnswered.refused(api.name(), error + " " + answer);
           }

@@ -9,13 +9,21 @@ import io.millrace.simulation.audit.transaction.TransactionLedger;
 import io.millrace.simulation.client.ClientProcess;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.transaction.TransactionalProducer;
 import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.model.Write;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Topology;
 import java.util.List;
+import java.util.function.LongConsumer;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /// A client of one cluster that repeats a step. It restarts after a fatal error or a timeout.
@@ -28,7 +36,18 @@ public abstract class Application {
       String cluster,
       List<String> bootstrap,
       ClientHistory history,
-      long maxPauseNanos) {}
+      long maxPauseNanos,
+      Topology topology) {
+    /// For a cluster whose topics have no prefix.
+    public Context(
+        World machine,
+        String cluster,
+        List<String> bootstrap,
+        ClientHistory history,
+        long maxPauseNanos) {
+      this(machine, cluster, bootstrap, history, maxPauseNanos, Topology.PAIR);
+    }
+  }
 
   final Program.Client client;
   final String name;
@@ -46,7 +65,7 @@ public abstract class Application {
   Application(Program.Client client, ClientSoftware software, Context context) {
     this.client = client;
     this.name = client.name();
-    this.topic = client.topic();
+    this.topic = context.topology().localName(context.cluster(), client.topic());
     this.context = context;
     this.history = context.history();
     this.process = new ClientProcess(context.machine(), software);
@@ -55,7 +74,7 @@ public abstract class Application {
 
   public static Application of(Program.Client client, Context context) {
     return switch (client.kind()) {
-      case PLAIN, IDEMPOTENT -> new RecordWriter(client, context);
+      case PLAIN, IDEMPOTENT, DELETER -> new RecordWriter(client, context);
       case TRANSACTIONAL -> new TransactionWriter(client, ClientSoftware.NEWEST, context);
       case OLD_TRANSACTIONAL -> new TransactionWriter(client, ClientSoftware.OLDER, context);
       case COPIER ->
@@ -66,6 +85,8 @@ public abstract class Application {
                   : ClientSoftware.NEWEST,
               context);
       case CONSUMER, REGIONAL_CONSUMER -> new PlainConsumer(client, context);
+      case PATTERN_CONSUMER -> new PatternConsumer(client, context);
+      case GUEST -> new Guest(client, context);
       case SHARE_CONSUMER -> new ShareReader(client, context);
     };
   }
@@ -170,5 +191,25 @@ public abstract class Application {
         topic,
         new TransactionalProducer.Owner(
             new TransactionLedger(name), new FencedWritesNothing(name), () -> {}, this::restart));
+  }
+
+  /// @param then gets the log start offset, or -1 after an error
+  final void findStart(int leader, TopicPartition partition, LongConsumer then) {
+    var request =
+        Requests.offset(
+            partition,
+            cluster.leaderEpoch(partition),
+            ListOffsetsRequest.EARLIEST_TIMESTAMP,
+            IsolationLevel.READ_COMMITTED);
+    cluster
+        .broker(leader)
+        .send(
+            ApiKeys.LIST_OFFSETS,
+            request,
+            response ->
+                then.accept(
+                    response instanceof ListOffsetsResponseData data
+                        ? data.topics().getFirst().partitions().getFirst().offset()
+                        : -1));
   }
 }

@@ -4,16 +4,14 @@ import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.group.GroupOffsets;
 import io.millrace.simulation.client.transaction.Poll;
+import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.program.Program;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.utils.Utils;
 
 /// Reads one partition with `read_committed`, from the committed offset of the group of its name.
 abstract class GroupReader extends Application {
@@ -43,27 +41,6 @@ abstract class GroupReader extends Application {
         });
   }
 
-  private void resetToEarliest(int leader, Processor processor) {
-    var request =
-        Requests.offset(
-            input,
-            cluster.leaderEpoch(input),
-            ListOffsetsRequest.EARLIEST_TIMESTAMP,
-            IsolationLevel.READ_COMMITTED);
-    cluster
-        .broker(leader)
-        .send(
-            ApiKeys.LIST_OFFSETS,
-            request,
-            response -> {
-              long start =
-                  response instanceof ListOffsetsResponseData data
-                      ? data.topics().getFirst().partitions().getFirst().offset()
-                      : -1;
-              pause(start < 0 ? this::restart : () -> poll(start, processor));
-            });
-  }
-
   private void poll(long offset, Processor processor) {
     int leader = cluster.leader(input);
     if (leader < 0) {
@@ -83,7 +60,10 @@ abstract class GroupReader extends Application {
                       ? new Poll(input, offset, data.responses().getFirst().partitions().getFirst())
                       : null;
               if (poll != null && poll.data().errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
-                resetToEarliest(leader, processor);
+                findStart(
+                    leader,
+                    input,
+                    start -> pause(start < 0 ? this::restart : () -> poll(start, processor)));
                 return;
               }
               if (poll == null
@@ -93,9 +73,7 @@ abstract class GroupReader extends Application {
                 return;
               }
               List<String> values =
-                  poll.committedRecords().stream()
-                      .map(record -> Utils.utf8(record.value()))
-                      .toList();
+                  poll.committedRecords().stream().map(ClientHistory::valueOf).toList();
               values.forEach(value -> history.delivered(client, context.cluster(), value));
               Runnable next = () -> pause(() -> poll(poll.next(), processor));
               if (!values.isEmpty()) {

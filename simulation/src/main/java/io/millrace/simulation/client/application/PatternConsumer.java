@@ -1,0 +1,99 @@
+package io.millrace.simulation.client.application;
+
+import static io.millrace.simulation.program.Step.SECOND;
+
+import io.millrace.admin.link.LinkReport;
+import io.millrace.simulation.client.ClientSoftware;
+import io.millrace.simulation.client.CoordinatorLink;
+import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.group.GroupOffsets;
+import io.millrace.simulation.program.Program;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/// The only member of a group whose pattern the coordinator resolves (KIP-848). It consumes once
+/// the topic is assigned, and commits as a member.
+final class PatternConsumer extends GroupReader {
+  private int epoch;
+  private List<ConsumerGroupHeartbeatRequestData.TopicPartitions> owned = List.of();
+  private boolean consuming;
+
+  PatternConsumer(Program.Client client, Context context) {
+    super(client, ClientSoftware.NEWEST, context);
+  }
+
+  @Override
+  void run() {
+    epoch = 0;
+    owned = List.of();
+    consuming = false;
+    heartbeat(new CoordinatorLink(cluster, name));
+  }
+
+  private void heartbeat(CoordinatorLink coordinator) {
+    var request =
+        new ConsumerGroupHeartbeatRequestData()
+            .setGroupId(name)
+            .setMemberId(name)
+            .setMemberEpoch(epoch)
+            .setRebalanceTimeoutMs(10_000)
+            .setSubscribedTopicRegex(topic + ".*")
+            .setTopicPartitions(owned);
+    coordinator.send(
+        ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+        request,
+        3 * SECOND,
+        response -> {
+          if (!(response instanceof ConsumerGroupHeartbeatResponseData data)
+              || data.errorCode() != 0) {
+            restart();
+            return;
+          }
+          epoch = data.memberEpoch();
+          if (data.assignment() != null) {
+            onAssignment(coordinator, data.assignment());
+          }
+          cluster.loop().schedule(3 * context.maxPauseNanos(), () -> heartbeat(coordinator));
+        });
+  }
+
+  private void onAssignment(
+      CoordinatorLink coordinator, ConsumerGroupHeartbeatResponseData.Assignment assignment) {
+    owned =
+        assignment.topicPartitions().stream()
+            .map(it ->
+                new ConsumerGroupHeartbeatRequestData.TopicPartitions()
+                    .setTopicId(it.topicId())
+                    .setPartitions(it.partitions()))
+            .toList();
+    if (owned.size() > 1) {
+      String side = topic + LinkReport.SIDE_TOPIC_SUFFIX;
+      cluster.refresh(
+          List.of(side),
+          _ -> {
+            if (owns(side)) {
+              history.matched(side);
+            }
+          });
+    }
+    if (!consuming && owns(topic)) {
+      consuming = true;
+      consume(
+          new GroupOffsets(cluster, coordinator, name, topic),
+          (_, next, done) -> {
+            var commit =
+                Requests.commit(cluster, name, new TopicPartition(topic, kind().input()), next)
+                    .setMemberId(name)
+                    .setGenerationIdOrMemberEpoch(epoch);
+            coordinator.send(ApiKeys.OFFSET_COMMIT, commit, 3 * SECOND, _ -> done.run());
+          });
+    }
+  }
+
+  private boolean owns(String candidate) {
+    return owned.stream().anyMatch(it -> it.topicId().equals(cluster.topicId(candidate)));
+  }
+}
