@@ -187,6 +187,7 @@ public final class Compactable {
     if (index < 0) {
       return null;
     }
+    log.removals.beforeRewrite(old.getLast().limitOffset());
     // What retention goes by where batches have no timestamps.
     Segment last = log.segments.get(index + old.size() - 1);
     long modifiedMs = log.disk.lastModifiedMs(last.path(LogFiles.LOG));

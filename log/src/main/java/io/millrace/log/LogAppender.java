@@ -11,6 +11,7 @@ import io.millrace.log.producer.RetryCheck;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.Segment;
+import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -188,7 +189,7 @@ final class LogAppender {
       if (segment.size() == 0) {
         prepareFirstAppend(segment);
       }
-      segment.append(bytes, position, length, log.config.indexIntervalBytes());
+      append(segment, bytes, position, length);
       noteBatches(segment, bytes, position, length);
       log.pace.onAppend(segment.file(), segment.size(), length);
     } catch (ShortageException e) {
@@ -212,6 +213,18 @@ final class LogAppender {
         logAppendTimeMs,
         log.logStartOffset,
         log.unflushedMessages >= log.config.flushMessages());
+  }
+
+  private void append(Segment segment, ByteBuffer bytes, int position, int length)
+      throws IOException {
+    try {
+      segment.append(bytes, position, length, log.config.indexIntervalBytes());
+    } catch (DiskFullException e) {
+      if (!log.removals.releaseSpace()) {
+        throw e;
+      }
+      segment.append(bytes, position, length, log.config.indexIntervalBytes());
+    }
   }
 
   /// Nothing of the append is in the log, and nothing else has changed: once others have given back

@@ -49,6 +49,7 @@ final class LogState {
   final SegmentInventory inventory = new SegmentInventory(this);
   final LogHead head = new LogHead(this);
   final LogPace pace = new LogPace();
+  RemovalListener removals = RemovalListener.NONE;
 
   /// Corrupt ranges that a start has found and that were not repaired since: nobody knows which
   /// producers wrote them.

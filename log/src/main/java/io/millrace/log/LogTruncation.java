@@ -8,6 +8,7 @@ import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.SegmentSearch;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.tier.LogPrefix;
@@ -56,6 +57,8 @@ final class LogTruncation {
     }
     int keep = log.segments.floor(offset);
     Place place = place(log.segments.get(keep), offset);
+    log.removals.beforeTruncation(place.end());
+    unshare(log.segments.get(keep));
     lowerPoints(place.end());
     Path mark = markCut(offset);
     log.deleteNow(log.segments.removeFrom(keep + 1));
@@ -81,6 +84,16 @@ final class LogTruncation {
     log.disk.delete(mark);
     log.inventory.update();
     log.unflushedMessages = log.nextOffset - log.recoveryPoint;
+  }
+
+  /// The trash or a restored topic may have the same files.
+  private void unshare(Segment segment) throws IOException {
+    for (String suffix : LogFiles.SEGMENT) {
+      if (SegmentFiles.unshare(log.disk, segment.path(suffix))) {
+        segment.closeFiles();
+        log.disk.syncDirectory(log.dir);
+      }
+    }
   }
 
   private void goOnInNextSegment(Segment cut) throws IOException {
@@ -127,6 +140,7 @@ final class LogTruncation {
   }
 
   void fullyTo(long offset) throws IOException {
+    log.removals.beforeTruncation(0);
     lowerPoints(Math.min(offset, log.logStartOffset));
     // A durable start without the id could be taken over by a later topic of the same name.
     LogFlush.syncIfThere(log.disk, log.dir.resolve(LogFiles.PARTITION_METADATA));

@@ -177,6 +177,14 @@ public final class PartitionLog {
     return producers;
   }
 
+  public RecordRemoval removal() {
+    return new RecordRemoval(log, this);
+  }
+
+  public SegmentLinks links() {
+    return new SegmentLinks(log);
+  }
+
   public Tierable tierable() {
     return new Tierable(log, this);
   }
@@ -434,7 +442,8 @@ public final class PartitionLog {
     if (log.config.tier().enabled()) {
       count = retention.copiedAmong(count, tierable().compactedPrefix());
     } else if (count > 0 || !log.head.isStartInferred()) {
-      incrementLogStartOffset(log.segments.get(count).baseOffset());
+      removal()
+          .raiseStart(log.segments.get(count).baseOffset(), highWatermark, StartReason.RETENTION);
     }
     if (count == 0) {
       return RetentionResult.nothing(log.logStartOffset);

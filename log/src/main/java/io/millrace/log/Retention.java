@@ -143,6 +143,7 @@ final class Retention {
         baseOf(count),
         log.logStartOffset,
         log.copiedBelow);
+    log.removals.beforeDeletion(baseOf(count));
     List<Path> files = new ArrayList<>();
     long bytes = 0;
     log.inventory.invalidate();

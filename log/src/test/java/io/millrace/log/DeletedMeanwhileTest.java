@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.directory.DeletionReason;
 import io.millrace.log.hosted.LogOwner;
 import java.io.IOException;
 import org.apache.kafka.common.TopicPartition;
@@ -20,7 +21,7 @@ class DeletedMeanwhileTest {
     @Override
     public void guarded(LogStep step) throws IOException {
       step.run(log);
-      hosted.directories().delete(ORDERS);
+      hosted.directories().delete(ORDERS, new DeletionReason.Reassigned());
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.directory.DeletionReason;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.shutdown.Integrity;
@@ -78,7 +79,7 @@ final class JournaledLife {
       }
       case 5 -> {
         model.acknowledged = 0;
-        hosted.directories().delete(model.partition);
+        hosted.directories().delete(model.partition, new DeletionReason.Reassigned());
         model.cut(0);
         model.retained = false;
       }

@@ -2,7 +2,6 @@ package io.millrace.replication;
 
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
@@ -269,9 +268,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   }
 
   @Override
-  public void saveTail(Partition partition, long offset) throws IOException {
-    maintain(
-        partition,
-        () -> directories.savedTails().save(new OwnedLog(partition.hosted(), partition), offset));
+  public int uncleanEpoch(TopicIdPartition partition) {
+    return directories.trash().rules().uncleanEpoch(partition);
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.replication;
 
 import io.millrace.log.LogEnvironment;
+import io.millrace.log.directory.DeletionReason;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
@@ -28,6 +29,7 @@ import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Invariant;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -385,7 +387,7 @@ public final class Partitions implements ImageListener {
     Partition partition = draft.partition(topicId, index);
     if (partition != null) {
       draft.remove(topicId, index);
-      delete(partition);
+      delete(partition, new DeletionReason.Reassigned());
     }
   }
 
@@ -431,18 +433,27 @@ public final class Partitions implements ImageListener {
       Partition partition = topic.partition(i);
       if (partition != null) {
         draft.remove(topicId, i);
-        delete(partition);
+        delete(
+            partition,
+            new DeletionReason.TopicDeleted(partition.highWatermark(), partition.isInSync()));
       }
     }
   }
 
-  private void delete(Partition partition) {
+  private void delete(Partition partition, DeletionReason reason) {
+    TopicIdPartition id = partition.id();
+    PartitionRegistration assigned = lastImage.topics().getPartition(id.topicId(), id.partition());
+    Invariant.check(
+        reason instanceof DeletionReason.TopicDeleted
+            || (assigned != null && !ReplicaPlacement.of(assigned, brokerId).here()),
+        "%s bypasses the trash, but was not reassigned",
+        id);
     partition.retire();
     traffic.onLeft(partition.id().topic(), partition);
     placements.forget(partition);
     fetchers.unfollow(partition);
     moves.cancel(partition.topicPartition());
-    logs.delete(partition);
+    logs.delete(partition, reason);
   }
 
   private void reconfigure(ConfigurationsDelta configs, MetadataImage before, MetadataImage image) {

@@ -1,6 +1,7 @@
 package io.millrace.replication;
 
 import io.millrace.log.LogEnvironment;
+import io.millrace.log.directory.DeletionReason;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
@@ -136,7 +137,11 @@ final class ReplicaLogs {
         directories.admit(topicSettings.log());
         synchronizedConfig(hosted, topicSettings);
       }
-      long highWatermark = directories.checkpointedHighWatermark(id.topicPartition());
+      // A new log is empty, or restored from the trash and committed.
+      long highWatermark =
+          created
+              ? hosted.log().recoveryPoint()
+              : directories.checkpointedHighWatermark(id.topicPartition());
       if (onlyReplica && topicSettings.linked() == null) {
         hosted.log().inventory().reserveLostOffsets(highWatermark);
       }
@@ -165,9 +170,9 @@ final class ReplicaLogs {
     hosted.log().updateConfig(topicSettings.log());
   }
 
-  void delete(Partition partition) {
+  void delete(Partition partition, DeletionReason reason) {
     try {
-      directories.delete(partition.topicPartition());
+      directories.delete(partition.topicPartition(), reason);
     } catch (IOException e) {
       LOG.error("{} cannot be deleted", partition.topicPartition(), e);
       directories.fail(partition.hosted().directory(), e);

@@ -66,6 +66,12 @@ public interface Disk {
   /// Moves atomically, replacing a file at `to`. Durable only after [#syncDirectory] of the parent.
   void rename(Path from, Path to) throws IOException;
 
+  /// Gives a file a second name. A file system without hard links copies it.
+  void link(Path existing, Path name) throws IOException;
+
+  /// Whether the file exists and has more than one name.
+  boolean isShared(Path path) throws IOException;
+
   /// Makes created, renamed and deleted entries of the directory durable.
   void syncDirectory(Path directory) throws IOException;
 

@@ -55,7 +55,7 @@ final class BrokerMetrics {
         new PartitionFigures(broker.partitions()),
         new HotPartitionFigures(broker.hotPartitions()),
         new CorruptionFigures(
-            logs.scrubber().figures(), broker.partitions().repairs(), logs.savedTails()),
+            logs.scrubber().figures(), broker.partitions().repairs(), logs.trash()),
         new JournalMetrics(logs),
         new CompactionFigures(logs.compactor().figures()),
         new GroupFigures(coordinators.groups()::groups, ends, world.clock()),

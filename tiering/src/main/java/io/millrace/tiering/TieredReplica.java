@@ -1,5 +1,6 @@
 package io.millrace.tiering;
 
+import io.millrace.log.StartReason;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.log.tier.RemoteRead;
 import io.millrace.replication.partition.Partition;
@@ -116,7 +117,7 @@ final class TieredReplica implements RemoteLog {
                     ? null
                     : log.localStartOffset());
     if (start != null) {
-      partition.tier().raiseStart(start);
+      partition.tier().raiseStart(start, StartReason.NOT_STORED);
     }
   }
 

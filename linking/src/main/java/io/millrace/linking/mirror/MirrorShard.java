@@ -8,6 +8,7 @@ import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.sync.CaughtUpTimes;
+import io.millrace.log.StartReason;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.EpochRaise;
 import io.millrace.replication.partition.PartitionLink;
@@ -88,7 +89,9 @@ final class MirrorShard {
         partition
             .partition
             .tier()
-            .raiseStart(Math.min(partition.sourceStart, partition.link.firstOffsetBeyondCut()));
+            .raiseStart(
+                Math.min(partition.sourceStart, partition.link.firstOffsetBeyondCut()),
+                StartReason.REPLICATED);
       }
     }
     assigned = next;

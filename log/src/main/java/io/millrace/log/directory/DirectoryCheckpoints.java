@@ -195,6 +195,7 @@ final class DirectoryCheckpoints {
           starts.put(partition, before);
         }
         entry.guarded(log -> {
+          log.removal().listener().beforeStartStored();
           long start = log.head().confirmedStart();
           if (start > 0) {
             starts.put(partition, start);

@@ -167,7 +167,7 @@ final class DirectoryLoad {
     } else if (copied != null) {
       owner.futures().found(new FutureLogs.Found(copied, topicId(path), directory, path));
     } else if (name.endsWith(FolderRemoval.STRAY_SUFFIX)) {
-      owner.savedTails().load(path);
+      owner.trash().load(directory, path);
       owner.unlisted().load(path);
     } else if (partitionOf(name) == null) {
       LOG.warn("{} is not the folder of a partition: left alone", path);
@@ -317,7 +317,15 @@ final class DirectoryLoad {
         if (verdict.isRestored()) {
           owner.unlisted().mark(folder.path(), partition);
         }
-        owner.unlisted().load(removal.markStray(directory, folder.path(), partition));
+        Path stray = removal.markStray(directory, folder.path(), partition);
+        owner.unlisted().load(stray);
+        if (!verdict.isRestored()
+            && !stored.equals(verdict.idOf(partition.topic()))
+            && isListed(directory, folder, stored)) {
+          owner
+              .trash()
+              .addMissed(directory, stray, partition, storedState(directory, folder, stored));
+        }
         return;
       }
       if (!topicId.equals(stored)) {
@@ -410,17 +418,25 @@ final class DirectoryLoad {
     }
   }
 
+  private LogOpenState storedState(LogDirectory directory, Folder folder, Uuid topicId) {
+    TopicPartition partition = folder.partition();
+    return new LogOpenState(
+        owner.checkpoints().logStartAtLoad(directory, partition),
+        owner.checkpoints().recoveryPointAtLoad(directory, partition),
+        folder.start().lastStop(),
+        topicId,
+        !topicId.equals(Uuid.ZERO_UUID),
+        owner.checkpoints().compactedAtLoad(directory, partition),
+        folder.start().journal());
+  }
+
   private void open(LogDirectory directory, Folder folder, Uuid topicId) throws IOException {
     TopicPartition partition = folder.partition();
     LogOpenState state =
-        new LogOpenState(
-            owner.checkpoints().logStartAtLoad(directory, partition),
-            owner.checkpoints().recoveryPointAtLoad(directory, partition),
-            folder.start().lastStop(),
-            topicId,
-            !topicId.equals(Uuid.ZERO_UUID),
-            owner.checkpoints().compactedAtLoad(directory, partition),
-            folder.start().journal());
+        owner
+            .trash()
+            .staging()
+            .openState(directory, folder.path(), storedState(directory, folder, topicId));
     PartitionLog log =
         PartitionLog.open(environment, folder.path(), config(partition.topic()), state);
     if (log.integrity() == Integrity.LACKING

@@ -1,6 +1,7 @@
 package io.millrace.log.directory;
 
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.World;
@@ -36,6 +37,7 @@ final class FolderRemoval {
   private final Object guard = new Object();
   private final List<Runnable> untilStarted = new ArrayList<>();
   private final Map<LogDirectory, WorkerShare> byDirectory = new LinkedHashMap<>();
+  private final Map<Path, LogDirectory> delayed = new LinkedHashMap<>();
   private @Nullable EventLoop timerLoop;
 
   FolderRemoval(
@@ -60,7 +62,17 @@ final class FolderRemoval {
   void removeFolder(LogDirectory directory, Path folder, TopicPartition partition, long delayMs)
       throws IOException {
     Path marked = rename(directory, folder, partition, DELETE_SUFFIX);
-    later(delayMs, () -> removeNow(directory, marked));
+    removeFiles(directory, List.of(marked), delayMs);
+  }
+
+  /// Frees a folder's space before it returns. A full disk may refuse even the rename.
+  void removeAtOnce(LogDirectory directory, Path folder, TopicPartition partition)
+      throws IOException {
+    try {
+      world.disk().deleteTree(rename(directory, folder, partition, DELETE_SUFFIX));
+    } catch (DiskFullException _) {
+      world.disk().deleteTree(folder);
+    }
   }
 
   /// Sets a folder aside that the metadata does not place here, and returns its new path.
@@ -96,7 +108,34 @@ final class FolderRemoval {
 
   /// Removes renamed files after the delay.
   void removeFiles(LogDirectory directory, List<Path> files, long delayMs) {
-    later(delayMs, () -> files.forEach(file -> removeNow(directory, file)));
+    synchronized (guard) {
+      files.forEach(file -> delayed.put(file, directory));
+    }
+    later(
+        delayMs,
+        () -> files.stream().filter(this::takeDelayed).forEach(file -> removeNow(directory, file)));
+  }
+
+  private boolean takeDelayed(Path path) {
+    synchronized (guard) {
+      return delayed.remove(path) != null;
+    }
+  }
+
+  /// Removes what only waits for its delay. Blocks.
+  ///
+  /// @return whether there was anything
+  boolean removeDelayed(LogDirectory directory) throws IOException {
+    List<Path> paths;
+    synchronized (guard) {
+      paths = delayed.keySet().stream().filter(path -> delayed.get(path) == directory).toList();
+    }
+    for (Path path : paths) {
+      if (takeDelayed(path)) {
+        world.disk().deleteTree(path);
+      }
+    }
+    return !paths.isEmpty();
   }
 
   private void later(long delayMs, Runnable step) {

@@ -202,6 +202,7 @@ public final class FutureLogs {
 
   /// Syncs nothing: it is called under the partition's guard.
   private void swap(LogEntry entry, HostedLog copy) throws IOException {
+    entry.hosted.log().removal().listener().beforeTruncation(0);
     Path home = copy.directory().path().resolve(copy.partition().toString());
     disk.rename(copy.log().dir(), home);
     copy.log().moved(home);

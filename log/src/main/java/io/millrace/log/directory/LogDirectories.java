@@ -11,6 +11,8 @@ import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.journal.JournalFigures;
 import io.millrace.log.scrub.Scrubber;
+import io.millrace.log.trash.LogTrash;
+import io.millrace.log.trash.Trash;
 import io.millrace.log.writeback.Backlog;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ShortageException;
@@ -70,7 +72,7 @@ public final class LogDirectories {
   private final Compactor compactor;
   private final LogTable table;
   private final ReplicaInventory inventory;
-  private final SavedTails savedTails;
+  private final Trash trash;
   private final UnlistedLogs unlisted;
   private final List<LogDirectory> copies;
 
@@ -92,7 +94,7 @@ public final class LogDirectories {
     }
     this.table = new LogTable(this.directories);
     this.locks = locks;
-    this.savedTails = new SavedTails(world);
+
     this.unlisted = new UnlistedLogs(world.disk());
     this.copies = BootNotes.findCopies(world.disk(), directories);
     this.inventory = new ReplicaInventory(world, this);
@@ -100,6 +102,7 @@ public final class LogDirectories {
     this.notes = new BootNotes(world.disk(), this.directories);
     this.checkpoints = new DirectoryCheckpoints(world.disk(), this);
     this.removal = new FolderRemoval(world, this::fail, this::isClosing);
+    this.trash = new Trash(world, new TrashDuty(world, this, removal));
     this.futures = new FutureLogs(world.disk(), this, removal);
     this.flushes = new FlushQueue(world.workers(), world.clock(), this::flush);
     // The kernel has one limit for all devices.
@@ -291,6 +294,7 @@ public final class LogDirectories {
   }
 
   private LogEntry newEntry(HostedLog hosted) {
+    trash.watch(hosted);
     hosted.log().pace().join(backlog(hosted.directory()));
     return new LogEntry(hosted, journal(hosted.directory()));
   }
@@ -314,8 +318,8 @@ public final class LogDirectories {
     return copies.contains(directory);
   }
 
-  public SavedTails savedTails() {
-    return savedTails;
+  public Trash trash() {
+    return trash;
   }
 
   public UnlistedLogs unlisted() {
@@ -394,22 +398,26 @@ public final class LogDirectories {
       return existing;
     }
     admit(logConfig);
-    checkpoints.clearFor(directory, partition);
+    TopicIdPartition id = new TopicIdPartition(topicId, partition);
+    LogDirectory home = Objects.requireNonNullElse(trash.staging().directoryOf(id), directory);
+    checkpoints.clearFor(home, partition);
+    trash.staging().adopt(id);
+    Path folder = home.path().resolve(partition.toString());
     PartitionLog log =
         PartitionLog.open(
             environment,
-            directory.path().resolve(partition.toString()),
+            folder,
             logConfig,
-            LogOpenState.unknown(topicId));
-    HostedLog hosted = new HostedLog(partition, topicId, directory, log);
+            trash.staging().openState(home, folder, LogOpenState.unknown(topicId)));
+    HostedLog hosted = new HostedLog(partition, topicId, home, log);
     add(hosted);
     return hosted;
   }
 
-  /// Takes the log out at once: the folder is renamed to `-delete` and removed after
-  /// `file.delete.delay.ms`. Blocks (a few system calls, and a sync of the log that is under way).
-  /// The caller has stopped using the log and does not hold its guard.
-  public void delete(TopicPartition partition) throws IOException {
+  /// Takes the log out at once: the folder goes to the trash, or is renamed to `-delete` and
+  /// removed after `file.delete.delay.ms`. Blocks (a few system calls, and a sync of the log that
+  /// is under way). The caller has stopped using the log and does not hold its guard.
+  public void delete(TopicPartition partition, DeletionReason reason) throws IOException {
     LogEntry entry = table.remove(partition);
     if (entry == null) {
       return;
@@ -417,9 +425,21 @@ public final class LogDirectories {
     PartitionLog log = entry.hosted.log();
     synchronized (entry.upkeep) {
       entry.gone = true;
-      log.abandon();
-      removal.removeFolder(
-          entry.hosted.directory(), log.dir(), partition, log.config().fileDeleteDelayMs());
+      try {
+        log.removal().listener().beforeTruncation(0);
+      } finally {
+        log.abandon();
+      }
+      boolean kept =
+          switch (reason) {
+            case DeletionReason.TopicDeleted deleted ->
+                LogTrash.of(log).keepDeleted(deleted.highWatermark(), deleted.inSync());
+            case DeletionReason.Reassigned _ -> false;
+          };
+      if (!kept) {
+        removal.removeFolder(
+            entry.hosted.directory(), log.dir(), partition, log.config().fileDeleteDelayMs());
+      }
     }
     inventory.onChange();
     checkpoints.forget(entry.hosted.directory(), partition);

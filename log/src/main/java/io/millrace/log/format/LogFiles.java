@@ -1,6 +1,7 @@
 package io.millrace.log.format;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /// Names of the files in a partition's folder: twenty digits of the base offset and a suffix.
 public final class LogFiles {
@@ -10,6 +11,10 @@ public final class LogFiles {
   public static final String TIME_INDEX = ".timeindex";
   public static final String TRANSACTION_INDEX = ".txnindex";
   public static final String SNAPSHOT = ".snapshot";
+
+  /// The suffixes of a segment's batches and indexes.
+  public static final List<String> SEGMENT =
+      List.of(LOG, OFFSET_INDEX, TIME_INDEX, TRANSACTION_INDEX);
 
   /// A second copy of the snapshot at the local start of a tiered log.
   public static final String SPARE_SNAPSHOT = SNAPSHOT + ".spare";

@@ -69,21 +69,38 @@ public final class SegmentFiles {
     }
     try {
       if (unlinked.size() > size(disk, segment.path(LogFiles.LOG))) {
-        copy(disk, unlinked, 0, segment.path(LogFiles.LOG));
+        copy(disk, unlinked, segment.path(LogFiles.LOG));
       }
     } finally {
       unlinked.release();
     }
   }
 
-  /// Copies a file from position `start` on, and syncs the copy.
-  public static void copy(Disk disk, DiskFile from, long start, Path target) throws IOException {
+  /// Replaces a file that has other names by a copy, so that it can be changed in place. The caller
+  /// syncs the folder.
+  ///
+  /// @return whether it was shared
+  public static boolean unshare(Disk disk, Path file) throws IOException {
+    if (!disk.isShared(file)) {
+      return false;
+    }
+    Path copy = file.resolveSibling(file.getFileName() + LogFiles.CLEANED);
+    DiskFile shared = disk.openForRead(file);
+    try {
+      copy(disk, shared, copy);
+      disk.rename(copy, file);
+      return true;
+    } finally {
+      shared.release();
+      disk.delete(copy);
+    }
+  }
+
+  private static void copy(Disk disk, DiskFile from, Path target) throws IOException {
     DiskFile to = disk.open(target);
     try {
       ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-      for (long position = 0;
-          from.read(buffer.clear(), start + position) > 0;
-          position += buffer.limit()) {
+      for (long position = 0; from.read(buffer.clear(), position) > 0; position += buffer.limit()) {
         to.write(buffer.flip(), position);
       }
       to.sync();

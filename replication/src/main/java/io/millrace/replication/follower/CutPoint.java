@@ -1,7 +1,9 @@
 package io.millrace.replication.follower;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.log.RecordRemoval;
 import io.millrace.log.RepairOutcome;
+import io.millrace.log.StartReason;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.format.BatchHeader;
@@ -44,8 +46,9 @@ public sealed interface CutPoint {
   /// Cuts. Blocks.
   ///
   /// @param target what [#target] said
-  default void cut(PartitionLog log, long target, int leaderEpoch) throws IOException {
-    log.truncateTo(target);
+  default void cut(PartitionLog log, long target, int leaderEpoch, RecordRemoval.Truncation why)
+      throws IOException {
+    log.removal().truncate(target, why);
   }
 
   private static ByteBuffer copy(ByteBuffer bytes, int at, int length) {
@@ -98,11 +101,12 @@ public sealed interface CutPoint {
     }
 
     @Override
-    public void cut(PartitionLog log, long target, int leaderEpoch) throws IOException {
+    public void cut(PartitionLog log, long target, int leaderEpoch, RecordRemoval.Truncation why)
+        throws IOException {
       if (leaderStartOffset <= log.logEndOffset()) {
-        log.incrementLogStartOffset(leaderStartOffset);
+        log.removal().raiseStart(leaderStartOffset, leaderStartOffset, StartReason.REPLICATED);
       } else {
-        log.truncateFullyAndStartAt(target);
+        log.removal().restartAt(target);
       }
     }
   }
@@ -116,8 +120,9 @@ public sealed interface CutPoint {
     }
 
     @Override
-    public void cut(PartitionLog log, long target, int leaderEpoch) throws IOException {
-      log.tierable().beginBehind(prefix);
+    public void cut(PartitionLog log, long target, int leaderEpoch, RecordRemoval.Truncation why)
+        throws IOException {
+      log.removal().restartAfter(prefix);
     }
 
     @Override
@@ -144,7 +149,8 @@ public sealed interface CutPoint {
     }
 
     @Override
-    public void cut(PartitionLog log, long target, int leaderEpoch) throws IOException {
+    public void cut(PartitionLog log, long target, int leaderEpoch, RecordRemoval.Truncation why)
+        throws IOException {
       switch (log.beginWithin(batch, leaderEpoch)) {
         case AppendOutcome.Failed failed -> throw failed.cause();
         // The next fetch asks from wherever the log ends now.
@@ -184,7 +190,8 @@ public sealed interface CutPoint {
     }
 
     @Override
-    public void cut(PartitionLog log, long target, int leaderEpoch) throws IOException {
+    public void cut(PartitionLog log, long target, int leaderEpoch, RecordRemoval.Truncation why)
+        throws IOException {
       CorruptRange corrupt = log.firstDamage();
       if (corrupt != null
           && log.repairs().repair(corrupt, batches, 0, batches.limit())

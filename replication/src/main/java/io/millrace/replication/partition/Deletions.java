@@ -1,5 +1,6 @@
 package io.millrace.replication.partition;
 
+import io.millrace.log.StartReason;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ProduceResponse;
 
@@ -28,7 +29,7 @@ final class Deletions {
               } else if (target < 0 || target > result.highWatermark) {
                 result.error = Errors.OFFSET_OUT_OF_RANGE;
               } else {
-                log.incrementLogStartOffset(target);
+                log.removal().raiseStart(target, result.highWatermark, StartReason.TRIM);
                 replica.progress++;
                 result.logStartOffset = log.logStartOffset();
               }

@@ -1,6 +1,9 @@
 package io.millrace.replication.partition;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.log.RecordRemoval;
+import io.millrace.log.StartReason;
+import io.millrace.log.TruncationReason;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.CorruptRange;
@@ -130,7 +133,7 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
     replica.raiseHighWatermark(Math.min(fetched.highWatermark, end));
     long start = fetched.logStartOffset;
     if (start > replica.log.logStartOffset() && start <= end) {
-      replica.log.incrementLogStartOffset(start);
+      replica.log.removal().raiseStart(start, start, StartReason.REPLICATED);
       replica.progress++;
       replica.raiseHighWatermark(start);
     }
@@ -141,20 +144,37 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
     return Math.max(0, leaderHighWatermark - replica.log.logEndOffset());
   }
 
-  /// Whether the leader lacks committed records, and no unclean election or cluster link is known
-  /// to be the reason.
-  boolean losesCommittedRecords(CutPoint point) {
-    return (point instanceof CutPoint.Diverged || point instanceof CutPoint.LeaderEndsBelow)
-        && point.isAbout(fetchOffset(), fetchEpoch())
-        && Math.max(point.target(this), replica.log.localStartOffset()) < replica.highWatermark()
-        && !replica.uncleanElection
-        && replica.uncleanEpoch <= replica.log.latestEpoch()
-        && !replica.isMirror()
-        && !mayHaveMissedHealing();
+  /// Classifies a truncation to `target`.
+  RecordRemoval.Truncation truncation(CutPoint point, long target) {
+    return new RecordRemoval.Truncation(reason(point, target), replica.highWatermark());
+  }
+
+  private TruncationReason reason(CutPoint point, long target) {
+    if (point instanceof CutPoint.Unlike) {
+      return TruncationReason.CORRUPTION;
+    }
+    long first = Math.max(target, replica.log.localStartOffset());
+    if (first >= replica.log.logEndOffset()
+        || !(point instanceof CutPoint.Diverged || point instanceof CutPoint.LeaderEndsBelow)) {
+      return TruncationReason.UNCOMMITTED;
+    }
+    boolean committed = first < replica.highWatermark();
+    if (replica.isMirror() || mayHaveMissedHealing()) {
+      boolean followsSource = committed && replica.isMirror() && !replica.linkLimits.cutIsFinal();
+      return followsSource ? TruncationReason.UNCLEAN_ELECTION : TruncationReason.LINK;
+    }
+    // After a crash the high watermark is outdated, so an unclean election may remove committed
+    // records above it.
+    if (Math.max(replica.uncleanEpoch, replica.host.uncleanEpoch(replica.id))
+            > replica.log.latestEpoch()
+        || (committed && replica.uncleanElection)) {
+      return TruncationReason.UNCLEAN_ELECTION;
+    }
+    return committed ? TruncationReason.CONFLICT : TruncationReason.UNCOMMITTED;
   }
 
   /// The offset to cut at, or to begin again at.
-  long decideCut(CutPoint point) {
+  long target(CutPoint point) {
     long target = point.target(this);
     if (((replica.isMirror() && !replica.linkLimits.cutIsFinal()) || mayHaveMissedHealing())
         && replica.log.config().compact()
@@ -164,6 +184,12 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
       // That is impossible at a closed cut, because compaction stays below it.
       target = Math.min(target, replica.log.logStartOffset());
     }
+    return target;
+  }
+
+  /// The same, and logs it.
+  long decideCut(CutPoint point) {
+    long target = target(point);
     long end = replica.log.logEndOffset();
     if (target < replica.highWatermark()) {
       LOG.warn(

@@ -1,5 +1,7 @@
 package io.millrace.replication.partition;
 
+import io.millrace.log.PartitionLog;
+import io.millrace.log.RecordRemoval;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.segment.CorruptRange;
@@ -12,6 +14,7 @@ import io.millrace.replication.follower.FollowerPosition;
 import io.millrace.replication.state.LeaderState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -148,44 +151,74 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
     return FetchedOutcome.FAILED;
   }
 
-  /// Copies the committed records that a truncation would remove.
+  /// Puts the committed records that a truncation would remove into the trash.
   ///
-  /// @return false if that has failed, so that the log must keep them
-  private boolean saveCommitted(int leaderEpoch, CutPoint point) {
-    long target;
+  /// @param role evaluated under the guard; null if the truncation is obsolete
+  /// @return null if the log must keep its records
+  @Nullable Truncation saveCommitted(Supplier<@Nullable FollowerReplica> role, CutPoint point) {
+    Truncation truncation;
     synchronized (replica) {
-      FollowerReplica follower = replica.follower(leaderEpoch);
-      if (follower == null || !follower.losesCommittedRecords(point)) {
-        return follower != null;
+      FollowerReplica follower = role.get();
+      if (follower == null) {
+        return null;
       }
-      target = point.target(follower);
+      truncation = new Truncation(follower, point);
     }
     try {
-      replica.host.saveTail(partition, target);
-      return true;
+      if (truncation.removal.reason().needsTrash()) {
+        replica.host.saveTail(partition, truncation.target, truncation.removal.reason());
+      }
+      return truncation;
     } catch (IOException e) {
       replica.host.onDiskFailure(partition, e);
-      return false;
+      return null;
     }
   }
 
+  /// A truncation as it was decided under the guard.
+  final class Truncation {
+    final PartitionLog log = replica.log;
+    final long target;
+    final RecordRemoval.Truncation removal;
+
+    Truncation(FollowerReplica follower, CutPoint point) {
+      target = follower.target(point);
+      removal = follower.truncation(point, target);
+    }
+
+    /// Whether the decision still holds. Under the guard.
+    boolean isCurrent(FollowerReplica follower, CutPoint point) {
+      return log == replica.log
+          && target == follower.target(point)
+          && removal.reason() == follower.truncation(point, target).reason();
+    }
+  }
+
+  private @Nullable FollowerReplica followerAt(int leaderEpoch, CutPoint point) {
+    FollowerReplica follower = replica.follower(leaderEpoch);
+    return follower == null
+            || replica.stopped
+            || !point.isAbout(follower.fetchOffset(), follower.fetchEpoch())
+        ? null
+        : follower;
+  }
+
   void cut(int leaderEpoch, CutPoint point) {
-    if (!saveCommitted(leaderEpoch, point)) {
+    Truncation saved = saveCommitted(() -> followerAt(leaderEpoch, point), point);
+    if (saved == null) {
       return;
     }
     long target;
     synchronized (replica) {
-      FollowerReplica follower = replica.follower(leaderEpoch);
-      if (follower == null
-          || replica.stopped
-          || !point.isAbout(follower.fetchOffset(), follower.fetchEpoch())) {
+      FollowerReplica follower = followerAt(leaderEpoch, point);
+      if (follower == null || !saved.isCurrent(follower, point)) {
         return;
       }
       target = follower.decideCut(point);
       replica.cutting = true;
       replica.lowerHighWatermark(target);
     }
-    rewrite(target, () -> cutAt(target, point, leaderEpoch));
+    rewrite(target, () -> cutAt(saved, point, leaderEpoch));
   }
 
   /// Changes the log without the guard, and ends [Replica#cutting], which the caller has begun.
@@ -235,7 +268,7 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
     }
   }
 
-  private void cutAt(long target, CutPoint point, int leaderEpoch) throws IOException {
-    point.cut(replica.log, target, leaderEpoch);
+  void cutAt(Truncation saved, CutPoint point, int leaderEpoch) throws IOException {
+    point.cut(replica.log, saved.target, leaderEpoch, saved.removal);
   }
 }

@@ -293,7 +293,7 @@ public final class LogComparison {
         fetch.sourceStart,
         () -> {
           PartitionLog log = replica.log;
-          log.truncateFullyAndStartAt(fetch.sourceStart);
+          log.removal().restartAt(fetch.sourceStart);
           if (log.isSpannedBy(batches, 0, batches.limit())
               && log.beginWithin(batches, fetch.leaderEpoch)
                   instanceof AppendOutcome.Failed failed) {

@@ -142,13 +142,19 @@ public final class PartitionLink {
 
   /// Truncates a mirror, unless its leader epoch or its end has changed. Blocks.
   public void truncate(int leaderEpoch, CutPoint point) {
+    var saved =
+        following.saveCommitted(
+            () -> mirrors(leaderEpoch, point.asked()) ? new FollowerReplica(replica) : null, point);
+    if (saved == null) {
+      return;
+    }
     Effects effects;
     long target;
     synchronized (replica) {
-      if (!mirrors(leaderEpoch, point.asked())) {
+      var follower = new FollowerReplica(replica);
+      if (!mirrors(leaderEpoch, point.asked()) || !saved.isCurrent(follower, point)) {
         return;
       }
-      var follower = new FollowerReplica(replica);
       target = follower.decideCut(point);
       effects = replica.begin();
       replica.become(ReplicaRole.None.NONE, "its mirror is truncated", effects);
@@ -167,7 +173,7 @@ public final class PartitionLink {
       effects.end(replica);
     }
     effects.run(partition, replica);
-    following.rewrite(target, () -> point.cut(replica.log, target, leaderEpoch));
+    following.rewrite(target, () -> following.cutAt(saved, point, leaderEpoch));
   }
 
   /// The leader epoch that this replica needs in order to lead again after [#truncate], or -1.

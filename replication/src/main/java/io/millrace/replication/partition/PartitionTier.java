@@ -1,20 +1,11 @@
 package io.millrace.replication.partition;
 
-import io.millrace.log.append.AppendOrigin;
-import io.millrace.log.append.AppendOutcome;
-import io.millrace.log.producer.ActiveProducer;
+import io.millrace.log.OpenTransactions;
+import io.millrace.log.StartReason;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.LeaderState;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.EndTransactionMarker;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Where a partition meets tiered storage. Any thread.
 ///
@@ -22,8 +13,6 @@ import org.slf4j.LoggerFactory;
 /// or when all disks were lost. Such a replica does not lead before [#leadBehind] is called. It
 /// would give offsets out a second time.
 public final class PartitionTier {
-
-  private static final Logger LOG = LoggerFactory.getLogger(PartitionTier.class);
 
   private final Partition partition;
   private final Replica replica;
@@ -127,9 +116,10 @@ public final class PartitionTier {
       following.rewrite(
           prefix.endOffset(),
           () -> {
-            replica.log.tierable().beginBehind(prefix);
+            replica.log.removal().restartAfter(prefix);
             if (!mirror) {
-              abortOpenTransactions(leaderEpoch);
+              // Their markers were lost with the disks.
+              OpenTransactions.abort(replica.log, leaderEpoch);
             }
             synchronized (replica) {
               checkedEpoch = leaderEpoch;
@@ -139,44 +129,14 @@ public final class PartitionTier {
     partition.apply(state);
   }
 
-  /// Their markers were lost with the disks, and no coordinator would ever end them.
-  private void abortOpenTransactions(int leaderEpoch) throws IOException {
-    for (ActiveProducer producer : replica.log.producers().activeProducers()) {
-      if (producer.currentTxnStartOffset() < 0) {
-        continue;
-      }
-      ByteBuffer marker =
-          MemoryRecords.withEndTransactionMarker(
-                  producer.lastTimestampMs(),
-                  producer.producerId(),
-                  producer.producerEpoch(),
-                  new EndTransactionMarker(ControlRecordType.ABORT, producer.coordinatorEpoch()))
-              .buffer();
-      AppendOutcome outcome =
-          replica.log.appendAsLeader(
-              marker,
-              0,
-              marker.limit(),
-              leaderEpoch,
-              AppendOrigin.COORDINATOR,
-              ApiKeys.PRODUCE.latestVersion());
-      switch (outcome) {
-        case AppendOutcome.Appended _, AppendOutcome.Duplicate _ -> {}
-        case AppendOutcome.Refused refused ->
-            LOG.warn(
-                "{}: the open transaction of producer {} cannot be aborted: {}",
-                partition,
-                producer.producerId(),
-                refused.message());
-        case AppendOutcome.Failed failed -> throw failed.cause();
-      }
-    }
-  }
-
   /// Raises the log start, as far as records are committed, and has it written down.
-  public void raiseStart(long offset) {
+  public void raiseStart(long offset, StartReason reason) {
     tellReaders(() -> {
-      replica.log.incrementLogStartOffset(Math.min(offset, replica.highWatermark()));
+      long start = Math.min(offset, replica.highWatermark());
+      // The caller has decided without the guard.
+      if (reason.permits(replica.log, start)) {
+        replica.log.removal().raiseStart(start, replica.highWatermark(), reason);
+      }
       if (!replica.isLogStartDurable()) {
         replica.effects.storeLogStart();
       }

@@ -1,7 +1,10 @@
 package io.millrace.replication.partition;
 
+import io.millrace.log.TruncationReason;
 import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.trash.LogTrash;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.remote.RemoteLog;
@@ -80,7 +83,19 @@ public interface ReplicaHost {
   default void compareLogs(Partition partition) {}
 
   /// Durably copies the log from `offset` on, before committed records are truncated. Blocks.
-  default void saveTail(Partition partition, long offset) throws IOException {}
+  default void saveTail(Partition partition, long offset, TruncationReason reason)
+      throws IOException {
+    if (partition.hosted().log().removal().listener() instanceof LogTrash) {
+      maintain(
+          partition,
+          () -> LogTrash.saveTail(new OwnedLog(partition.hosted(), partition), offset, reason));
+    }
+  }
+
+  /// See [io.millrace.log.trash.TrashRules#uncleanEpoch].
+  default int uncleanEpoch(TopicIdPartition partition) {
+    return -1;
+  }
 
   /// The partition's remote segments; null where this broker has no store. Called under a guard.
   default @Nullable RemoteLog remoteLog(Partition partition) {

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -218,9 +219,11 @@ public final class VirtualDisk implements Disk {
 
   private void recount() {
     usedBytes = 0;
+    entries.files().forEach(file -> file.keepers = 0);
     for (FileContent file : entries.files()) {
-      file.keepers = 1;
-      usedBytes += file.size();
+      if (file.keepers++ == 0) {
+        usedBytes += file.size();
+      }
     }
   }
 
@@ -470,6 +473,24 @@ public final class VirtualDisk implements Disk {
     if (replaced instanceof FileContent file && !replaced.equals(moved)) {
       dropped(file);
     }
+  }
+
+  @Override
+  public void link(Path existing, Path name) throws IOException {
+    begin(Operation.ENTRY, existing, "link", name.toString().hashCode());
+    FileContent file = entries.file(existing);
+    if (entries.find(name) != null) {
+      throw new FileAlreadyExistsException(name.toString());
+    }
+    entries.link(entries.parent(name), Entries.fileName(name), file);
+    file.keepers++;
+  }
+
+  @Override
+  public boolean isShared(Path path) {
+    onMount(mount);
+    return entries.find(path) instanceof FileContent file
+        && Collections.frequency(entries.files(), file) > 1;
   }
 
   @Override

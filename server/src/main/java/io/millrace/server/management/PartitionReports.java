@@ -142,10 +142,13 @@ public record PartitionReports(
         conflicts.add(new ReplicaConflict(partition.topicPartition(), awaited, "", -1));
       }
     }
-    for (var tail : partitions.directories().savedTails().list()) {
+    for (var tail : partitions.directories().trash().conflicts()) {
       conflicts.add(
           new ReplicaConflict(
-              tail.partition(), List.of(), tail.folder().toString(), tail.offset()));
+              tail.note().partition().topicPartition(),
+              List.of(),
+              tail.folder().toString(),
+              tail.note().extent().start()));
     }
     return conflicts;
   }

@@ -64,7 +64,7 @@ final class LinkMutants {
         scene(
             "healing keeps a log that was compacted in favor of its tail",
             "LinkStorageScenes.healingRestoresAValueThatTheTailHadReplaced",
-            in("replication.partition.FollowerReplica", "decideCut").takes("compact", false)),
+            in("replication.partition.FollowerReplica", "target").takes("compact", false)),
         scene(
             "healing keeps a log that was compacted in favor of an undone transaction",
             "LinkStorageScenes.healingRestoresAValueThatAnUndoneTransactionHadReplaced",

@@ -1,5 +1,6 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.log.StartReason;
 import io.millrace.log.config.LogConfig;
 import io.millrace.runtime.Invariant;
 import io.millrace.tiering.read.Chain;
@@ -27,7 +28,7 @@ public final class Expiry {
       checkExpired(view.chain(), start, bytes, config, nowMs);
     }
     if (start > view.log().logStartOffset() || !view.isStartSettled()) {
-      view.partition().tier().raiseStart(start);
+      view.partition().tier().raiseStart(start, StartReason.RETENTION);
     }
   }
 

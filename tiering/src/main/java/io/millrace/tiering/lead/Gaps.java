@@ -1,5 +1,6 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.log.StartReason;
 import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.CatalogRecovery;
@@ -136,7 +137,7 @@ final class Gaps implements Duty {
         view.partition().topicPartition(),
         offset,
         view.log().logStartOffset());
-    view.partition().tier().raiseStart(offset);
+    view.partition().tier().raiseStart(offset, StartReason.NOT_STORED);
   }
 
   private static IOException unreadable(TierView view, String reason) {

@@ -188,6 +188,31 @@ public final class NioDisk implements Disk {
   }
 
   @Override
+  public void link(Path existing, Path name) throws IOException {
+    try {
+      try {
+        Files.createLink(name, existing);
+      } catch (UnsupportedOperationException | FileSystemException _) {
+        Files.copy(existing, name);
+      }
+    } catch (IOException e) {
+      throw writeFailed("cannot link " + existing + " as", name, e);
+    }
+  }
+
+  @Override
+  public boolean isShared(Path path) throws IOException {
+    try {
+      return (int) Files.getAttribute(path, "unix:nlink") > 1;
+    } catch (NoSuchFileException _) {
+      return false;
+    } catch (UnsupportedOperationException _) {
+      // Without a link count, any file may be shared.
+      return exists(path);
+    }
+  }
+
+  @Override
   public void syncDirectory(Path directory) throws IOException {
     if (System.getProperty("os.name").startsWith("Windows")) {
       return; // No such thing there: a directory cannot be opened, renames are journalled.

@@ -1,7 +1,7 @@
 package io.millrace.server.metrics.source;
 
-import io.millrace.log.directory.SavedTails;
 import io.millrace.log.scrub.ScrubFigures;
+import io.millrace.log.trash.Trash;
 import io.millrace.replication.repair.CorruptionRepairs;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
@@ -12,11 +12,11 @@ public final class CorruptionFigures implements MetricSource {
 
   private final ScrubFigures figures;
   private final CorruptionRepairs repairs;
-  private final SavedTails savedTails;
+  private final Trash trash;
   private volatile int unrepaired;
 
-  public CorruptionFigures(ScrubFigures figures, CorruptionRepairs repairs, SavedTails savedTails) {
-    this.savedTails = savedTails;
+  public CorruptionFigures(ScrubFigures figures, CorruptionRepairs repairs, Trash trash) {
+    this.trash = trash;
     this.figures = figures;
     this.repairs = repairs;
   }
@@ -51,7 +51,7 @@ public final class CorruptionFigures implements MetricSource {
         "millrace_replica_saved_tails",
         Kind.GAUGE,
         "Folders with committed records that a follower had to truncate.",
-        savedTails.list().size());
+        trash.conflicts().size());
   }
 
   private static void counter(MetricSink out, String name, String help, long value) {

@@ -1,0 +1,58 @@
+package io.millrace.log;
+
+import io.millrace.log.append.AppendOrigin;
+import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.producer.ActiveProducer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Ends transactions that no coordinator will end.
+public final class OpenTransactions {
+  private static final Logger LOG = LoggerFactory.getLogger(OpenTransactions.class);
+
+  private OpenTransactions() {}
+
+  /// Equal logs get equal markers.
+  public static void abort(PartitionLog log, int leaderEpoch) throws IOException {
+    for (ActiveProducer producer :
+        log.producers().activeProducers().stream()
+            .sorted(Comparator.comparingLong(ActiveProducer::producerId))
+            .toList()) {
+      if (producer.currentTxnStartOffset() < 0) {
+        continue;
+      }
+      ByteBuffer marker =
+          MemoryRecords.withEndTransactionMarker(
+                  producer.lastTimestampMs(),
+                  producer.producerId(),
+                  producer.producerEpoch(),
+                  new EndTransactionMarker(ControlRecordType.ABORT, producer.coordinatorEpoch()))
+              .buffer();
+      AppendOutcome outcome =
+          log.appendAsLeader(
+              marker,
+              0,
+              marker.limit(),
+              leaderEpoch,
+              AppendOrigin.COORDINATOR,
+              ApiKeys.PRODUCE.latestVersion());
+      switch (outcome) {
+        case AppendOutcome.Appended _, AppendOutcome.Duplicate _ -> {}
+        case AppendOutcome.Refused refused ->
+            LOG.warn(
+                "{}: the open transaction of producer {} cannot be aborted: {}",
+                log.dir(),
+                producer.producerId(),
+                refused.message());
+        case AppendOutcome.Failed failed -> throw failed.cause();
+      }
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.millrace.log;
+
+import io.millrace.log.tier.LogPrefix;
+import io.millrace.runtime.Invariant;
+import java.io.IOException;
+
+/// The only way for other modules to remove records from a replica's log. Each method asserts the
+/// precondition of its reason. `RemovalArchitectureTest` forbids other paths. Used under the log's
+/// guard.
+public final class RecordRemoval {
+
+  /// @param highWatermark before the truncation
+  public record Truncation(TruncationReason reason, long highWatermark) {}
+
+  private final LogState log;
+  private final PartitionLog owner;
+
+  RecordRemoval(LogState log, PartitionLog owner) {
+    this.log = log;
+    this.owner = owner;
+  }
+
+  public RemovalListener listener() {
+    return log.removals;
+  }
+
+  public void listen(RemovalListener listener) {
+    log.removals = listener;
+  }
+
+  /// Raises the log start offset. Retention deletes the segments later.
+  ///
+  /// @param committedBelow the high watermark, or the leader's log start offset if that is higher
+  public void raiseStart(long offset, long committedBelow, StartReason reason) {
+    if (offset > log.logStartOffset) {
+      Invariant.check(
+          offset <= Math.max(committedBelow, log.localStartOffset())
+              && reason.permits(owner, offset),
+          "%s: %s does not permit the log start offset %d",
+          log.dir,
+          reason,
+          offset);
+      log.removals.beforeStartRaised(offset, reason);
+    }
+    owner.incrementLogStartOffset(offset);
+  }
+
+  /// Removes the records from `offset` on. Blocks.
+  public void truncate(long offset, Truncation truncation) throws IOException {
+    long first = Math.max(offset, log.localStartOffset());
+    boolean permitted =
+        first >= log.nextOffset
+            || switch (truncation.reason) {
+              case UNCOMMITTED -> first >= truncation.highWatermark;
+              case UNCLEAN_ELECTION, CONFLICT -> log.removals.coversTail(first);
+              case CORRUPTION, LINK -> true;
+            };
+    Invariant.check(
+        permitted, "%s: %s does not permit a truncation to %d", log.dir, truncation, offset);
+    owner.truncateTo(offset);
+  }
+
+  /// Empties a log that ends before another replica's log starts. Blocks.
+  public void restartAt(long offset) throws IOException {
+    Invariant.check(offset >= log.nextOffset, "%s has records above %d", log.dir, offset);
+    if (log.logStartOffset < log.nextOffset) {
+      raiseStart(log.nextOffset, offset, StartReason.REPLICATED);
+    }
+    owner.truncateFullyAndStartAt(offset);
+  }
+
+  /// Empties the log, and continues after records that are in remote storage. Blocks.
+  public void restartAfter(LogPrefix remote) throws IOException {
+    owner.tierable().beginBehind(remote);
+  }
+}

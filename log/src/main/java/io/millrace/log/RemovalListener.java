@@ -1,0 +1,35 @@
+package io.millrace.log;
+
+import java.io.IOException;
+
+/// Is called before a log removes records, under its guard. The trash implements it.
+public interface RemovalListener {
+  RemovalListener NONE = new RemovalListener() {};
+
+  /// Must not use the disk: it runs on connection loops.
+  default void beforeStartRaised(long offset, StartReason reason) {}
+
+  /// The log start offset is about to be checkpointed.
+  default void beforeStartStored() throws IOException {}
+
+  /// The segments below the offset leave the disk.
+  default void beforeDeletion(long endOffset) throws IOException {}
+
+  /// Segments below the offset are replaced by compacted ones.
+  default void beforeRewrite(long endOffset) throws IOException {}
+
+  /// The log loses its records from this offset on.
+  default void beforeTruncation(long offset) throws IOException {}
+
+  /// Whether the trash has the records from this offset on, or need not keep them.
+  default boolean coversTail(long offset) {
+    return true;
+  }
+
+  /// An append has found the disk full. Blocks.
+  ///
+  /// @return whether anything was deleted
+  default boolean releaseSpace() throws IOException {
+    return false;
+  }
+}

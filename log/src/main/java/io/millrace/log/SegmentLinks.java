@@ -1,0 +1,80 @@
+package io.millrace.log;
+
+import io.millrace.log.format.BatchHeader;
+import io.millrace.log.format.BatchScanner;
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.segment.Segment;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// The view of a log that the trash uses: segment boundaries, ages and hard links. Used under the
+/// log's guard.
+public final class SegmentLinks {
+  private final LogState log;
+
+  SegmentLinks(LogState log) {
+    this.log = log;
+  }
+
+  public boolean isBoundary(long offset) {
+    return log.segments.at(offset) != null;
+  }
+
+  /// Links the segments with offsets in `[from, to)` and their producer snapshots into a folder.
+  /// Existing names are left alone.
+  public void linkInto(Path folder, long from, long to) throws IOException {
+    for (int i = Math.max(0, log.segments.floor(from));
+        i < log.segments.count() && log.segments.get(i).baseOffset() < to;
+        i++) {
+      for (String suffix : LogFiles.SEGMENT) {
+        link(folder, LogFiles.name(log.segments.get(i).baseOffset(), suffix));
+      }
+    }
+    for (long offset : log.snapshots.offsets().subSet(Math.min(to, baseOf(from)), true, to, true)) {
+      link(folder, LogFiles.name(offset, LogFiles.SNAPSHOT));
+    }
+  }
+
+  private long baseOf(long offset) {
+    return log.segments.get(Math.max(0, log.segments.floor(offset))).baseOffset();
+  }
+
+  private void link(Path folder, String name) throws IOException {
+    if (log.disk.exists(log.dir.resolve(name)) && !log.disk.exists(folder.resolve(name))) {
+      log.disk.link(log.dir.resolve(name), folder.resolve(name));
+    }
+  }
+
+  /// The bytes of the batches from about this offset on; never too few.
+  public long bytesFrom(long offset) throws IOException {
+    long bytes = 0;
+    int first = Math.max(0, log.segments.floor(offset));
+    for (int i = first; i < log.segments.count(); i++) {
+      bytes += log.segments.get(i).size();
+    }
+    return offset <= baseOf(offset)
+        ? bytes
+        : bytes - log.segments.get(first).search().before(offset);
+  }
+
+  /// The newest timestamp in `[from, to)`. Of a segment that continues after `to`, only the last
+  /// batches before it are read.
+  public long newestTimestamp(long from, long to) throws IOException {
+    long newest = -1;
+    for (int i = Math.max(0, log.segments.floor(from));
+        i < log.segments.count() && log.segments.get(i).baseOffset() < to;
+        i++) {
+      Segment segment = log.segments.get(i);
+      if (log.segments.endOffset(i, log.nextOffset) <= to) {
+        newest = Math.max(newest, log.retentionTimestamp(segment));
+        continue;
+      }
+      BatchScanner batches = segment.scan(segment.search().before(to - 1), BatchHeader.SIZE, false);
+      while (batches.next() && batches.baseOffset() < to) {
+        newest =
+            Math.max(newest, batches.maxTimestamp() < 0 ? log.nowMs() : batches.maxTimestamp());
+      }
+    }
+    return newest;
+  }
+}

@@ -1,0 +1,20 @@
+package io.millrace.log;
+
+/// Why a log loses its end.
+public enum TruncationReason {
+  /// No record below the high watermark is affected.
+  UNCOMMITTED,
+  /// The leader, or the leader of a mirror's source, may have been elected without these records.
+  UNCLEAN_ELECTION,
+  /// The leader lacks committed records for no known reason.
+  CONFLICT,
+  /// The local bytes are corrupt, and are fetched again.
+  CORRUPTION,
+  /// A cluster link has moved the records to a side topic, or copies them again.
+  LINK;
+
+  /// Whether the records go to the trash first.
+  public boolean needsTrash() {
+    return this == UNCLEAN_ELECTION || this == CONFLICT;
+  }
+}

@@ -1,0 +1,52 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.trash.TrashHost;
+import io.millrace.runtime.World;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.kafka.common.TopicPartition;
+
+/// What the trash needs of [LogDirectories].
+record TrashDuty(World world, LogDirectories owner, FolderRemoval removal) implements TrashHost {
+  @Override
+  public Path newFolder(LogDirectory directory, TopicPartition partition) {
+    return directory
+        .path()
+        .resolve(
+            DirectoryLoad.markedName(
+                partition, world.entropy().uuid(), FolderRemoval.STRAY_SUFFIX));
+  }
+
+  @Override
+  public void delete(LogDirectory directory, Path folder, TopicPartition partition, boolean urgent)
+      throws IOException {
+    if (urgent) {
+      removal.removeAtOnce(directory, folder, partition);
+    } else {
+      removal.removeFolder(directory, folder, partition, 0);
+    }
+  }
+
+  @Override
+  public void writeCheckpoints(LogDirectory directory) throws IOException {
+    owner.checkpoints().write(directory);
+  }
+
+  @Override
+  public void fail(LogDirectory directory, IOException cause) {
+    owner.fail(directory, cause);
+  }
+
+  @Override
+  public boolean isOpen(Path folder) {
+    return DirectoryLoad.partitionOf(String.valueOf(folder.getFileName()))
+            instanceof TopicPartition partition
+        && owner.log(partition) != null;
+  }
+
+  @Override
+  public boolean deleteDelayed(LogDirectory directory) throws IOException {
+    return removal.removeDelayed(directory);
+  }
+}

@@ -1,0 +1,356 @@
+package io.millrace.log.trash;
+
+import io.millrace.log.PartitionLog;
+import io.millrace.log.RemovalListener;
+import io.millrace.log.StartReason;
+import io.millrace.log.TruncationReason;
+import io.millrace.log.format.OffsetCheckpoint;
+import io.millrace.log.hosted.HostedLog;
+import io.millrace.log.hosted.OwnedLog;
+import io.millrace.runtime.DiskFullException;
+import io.millrace.runtime.Invariant;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SortedMap;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Puts the records that one log removes into the trash. Used under the log's guard.
+///
+/// A trim or a changed policy opens a *head* item, which is only a note at first. Segments are
+/// linked into it just before they leave the log, so the item and the log together are the log as
+/// it was:
+///
+/// ```
+///  item's start      item's end      log start offset       log end offset
+///       | in the folder  |           still in the log             |
+/// ```
+public final class LogTrash implements RemovalListener {
+  private static final Logger LOG = LoggerFactory.getLogger(LogTrash.class);
+
+  /// A raised log start offset that is not classified yet.
+  private record Raise(LogExtent before, StartReason reason, RemoteTrash.@Nullable Split remote) {}
+
+  private final Trash trash;
+  private final HostedLog hosted;
+  private final PartitionLog log;
+  private final TopicIdPartition id;
+  private @Nullable TrashItem head;
+  private @Nullable Raise raise;
+  private long tailSavedFrom = Long.MAX_VALUE;
+
+  LogTrash(Trash trash, HostedLog hosted) {
+    this.trash = trash;
+    this.hosted = hosted;
+    this.log = hosted.log();
+    this.id = new TopicIdPartition(hosted.topicId(), hosted.partition());
+    this.head =
+        trash
+            .items(note -> note.keepBelow() != TrashNote.CLOSED && note.partition().equals(id))
+            .stream()
+            .filter(item -> item.directory() == hosted.directory())
+            .findFirst()
+            .orElse(null);
+  }
+
+  /// @param log of a log directory
+  public static LogTrash of(PartitionLog log) {
+    return (LogTrash) log.removal().listener();
+  }
+
+  private @Nullable TopicPolicy policy() {
+    return trash.rules().policy(id.topicId());
+  }
+
+  private boolean isEnabled() {
+    return trash.rules().retentionMs() > 0
+        && !(policy() instanceof TopicPolicy policy && !policy.enabled());
+  }
+
+  /// Brokers and Kafka Streams trim these topics constantly.
+  private boolean isTrimmedRoutinely() {
+    return Topic.isInternal(id.topic())
+        || id.topic().equals("__remote_log_metadata")
+        || id.topic().endsWith("-repartition");
+  }
+
+  @Override
+  public void beforeStartRaised(long offset, StartReason reason) {
+    if (reason == StartReason.NOT_STORED || !isEnabled()) {
+      return;
+    }
+    // An open head needs the leader epochs that a routine raise drops.
+    if (policy() instanceof TopicPolicy policy
+        && (reason == StartReason.RETENTION
+            ? head == null && !policy.expiresMore(log.config())
+            : isTrimmedRoutinely() && !policy.changed())) {
+      return;
+    }
+    LogExtent before =
+        raise == null ? LogExtent.of(log, log.logStartOffset(), offset) : raise.before;
+    var remote =
+        before.start() < log.firstSegmentOffset() && trash.remote() instanceof RemoteTrash store
+            ? store.split(id, offset, log.firstSegmentOffset())
+            : null;
+    raise =
+        new Raise(
+            before,
+            raise != null && raise.reason == StartReason.TRIM ? StartReason.TRIM : reason,
+            remote);
+  }
+
+  @Override
+  public void beforeStartStored() throws IOException {
+    if (!(raise instanceof Raise pending)) {
+      return;
+    }
+    TopicPolicy policy = policy();
+    if (pending.reason == StartReason.TRIM || policy == null) {
+      onRemoved(TrashCause.TRIM, pending.before, log.logStartOffset());
+    } else if (!RoutineRetention.explains(
+        policy.established(), log, pending.before.start(), pending.remote)) {
+      onRemoved(
+          policy.changed() || pending.reason == StartReason.RETENTION
+              ? TrashCause.RETENTION
+              : TrashCause.TRIM,
+          pending.before,
+          log.logStartOffset());
+    } else if (openHead() != null) {
+      updateHead(
+          note -> note.with(note.extent().withEpochs(pending.before.epochs()), note.keepBelow()));
+    }
+    raise = null;
+  }
+
+  private void onRemoved(TrashCause cause, LogExtent before, long offset) throws IOException {
+    if (openHead() == null) {
+      try {
+        head =
+            trash.create(
+                hosted.directory(),
+                note(
+                    cause,
+                    before
+                        .withRange(before.start(), offset)
+                        .continuedBy(log, log.firstSegmentOffset()),
+                    false));
+      } catch (DiskFullException _) {
+        trash.onEvicted(hosted.directory(), hosted.partition());
+        return;
+      }
+    }
+    // The markers of removed transactions may lie anywhere in the log.
+    long keepBelow =
+        log.producers().transactionalEnd() > before.start() ? log.logEndOffset() : offset;
+    SortedMap<Integer, Long> epochs = before.epochs();
+    updateHead(note ->
+        note.with(note.extent().withEpochs(epochs), Math.max(keepBelow, note.keepBelow()))
+            .withRemoval(offset, log.nowMs(), trash.rules().retentionMs()));
+  }
+
+  private TrashNote note(TrashCause cause, LogExtent extent, boolean inSync) {
+    return TrashNote.of(id, cause, log.nowMs(), trash.definition(id.topicId()), extent, inSync);
+  }
+
+  /// The item that this log continues without a gap.
+  @Nullable TrashItem openHead() throws IOException {
+    if (head != null && (head.isRemoved() || !log.links().isBoundary(head.note().extent().end()))) {
+      updateHead(note -> note.with(note.extent(), TrashNote.CLOSED));
+      head = null;
+    }
+    return head;
+  }
+
+  private void updateHead(TrashItem.Update update) throws IOException {
+    if (head instanceof TrashItem item) {
+      try {
+        item.update(update);
+      } catch (DiskFullException _) {
+        trash.evict(item);
+      }
+    }
+  }
+
+  @Override
+  public void beforeDeletion(long endOffset) throws IOException {
+    beforeStartStored();
+    if (!(openHead() instanceof TrashItem item)) {
+      return;
+    }
+    if (!log.config().tier().enabled() || item.hasSegments()) {
+      keepIfNeeded(item, endOffset);
+    } else if (log.firstSegmentOffset() < log.logStartOffset()) {
+      keep(endOffset);
+    } else {
+      // Local retention: the store has these segments, and keeps them for the item.
+      updateHead(note -> note.with(note.extent().continuedBy(log, endOffset), note.keepBelow()));
+    }
+  }
+
+  @Override
+  public void beforeRewrite(long endOffset) throws IOException {
+    beforeStartStored();
+    if (isCompactionChanged()) {
+      onRemoved(
+          TrashCause.COMPACTION, LogExtent.of(log, log.logStartOffset(), endOffset), endOffset);
+    }
+    if (openHead() instanceof TrashItem item) {
+      keepIfNeeded(item, endOffset);
+    }
+  }
+
+  /// Whether compaction removes records that the topic kept before a recent change.
+  public boolean isCompactionChanged() {
+    return policy() instanceof TopicPolicy policy && policy.compactsMore(log.config());
+  }
+
+  private void keepIfNeeded(TrashItem item, long endOffset) throws IOException {
+    if (item.note().extent().end() < Math.min(endOffset, item.note().keepBelow())) {
+      keep(endOffset);
+    }
+  }
+
+  private void keep(long endOffset) throws IOException {
+    Path folder = Invariant.present(head, "an open head").folder();
+    updateHead(note -> {
+      log.links().linkInto(folder, note.extent().end(), endOffset);
+      return note.with(note.extent().continuedBy(log, endOffset), note.keepBelow());
+    });
+  }
+
+  @Override
+  public void beforeTruncation(long offset) throws IOException {
+    beforeStartStored();
+    if (openHead() instanceof TrashItem item
+        && offset < Math.max(item.note().extent().end(), item.note().extent().committed())) {
+      keep(log.logEndOffset());
+      updateHead(note -> note.with(note.extent(), TrashNote.CLOSED));
+      head = null;
+    }
+  }
+
+  /// The offset from which remote segments must stay; [Long#MAX_VALUE] for none.
+  public long keepsRemoteFrom() {
+    return trash.items(note -> note.cause().isHead() && note.partition().equals(id)).stream()
+        .mapToLong(item -> item.note().extent().start())
+        .reduce(raise == null ? Long.MAX_VALUE : raise.before.start(), Math::min);
+  }
+
+  /// What a restore of the item would contain; null unless this log continues it.
+  public @Nullable LogExtent continuation(TrashItem item) throws IOException {
+    return item.equals(openHead())
+        ? item.note().extent().continuedBy(log, log.logEndOffset())
+        : null;
+  }
+
+  /// Links the records from `offset` on into an item, which the caller syncs before it truncates.
+  @Nullable TrashItem keepTail(long offset, TruncationReason reason) throws IOException {
+    boolean conflict = reason == TruncationReason.CONFLICT;
+    long start = Math.max(offset, log.localStartOffset());
+    long end = log.logEndOffset();
+    TrashItem item = null;
+    if (start < end && (conflict || isEnabled())) {
+      TrashCause cause = conflict ? TrashCause.CONFLICT : TrashCause.UNCLEAN_ELECTION;
+      // A truncation may take several rounds, or be repeated.
+      item =
+          trash
+              .existing(note ->
+                  note.cause() == cause
+                      && note.partition().equals(id)
+                      && note.extent().includesEndOf(log))
+              .stream()
+              .filter(it -> it.directory() == hosted.directory())
+              .findFirst()
+              .orElse(null);
+      if (item == null) {
+        item = trash.create(hosted.directory(), note(cause, LogExtent.of(log, end, end), false));
+      }
+      Path folder = item.folder();
+      item.update(note -> {
+        log.links().linkInto(folder, start, end);
+        return note.with(
+            note.extent().withRange(Math.min(start, note.extent().start()), note.extent().end()),
+            TrashNote.CLOSED);
+      });
+    }
+    return item;
+  }
+
+  /// Keeps the records that a truncation to `offset` will remove. Blocks; the caller does not hold
+  /// the guard.
+  ///
+  /// @throws IOException if the log must not be truncated
+  public static void saveTail(OwnedLog source, long offset, TruncationReason reason)
+      throws IOException {
+    LogTrash self = of(source.hosted().log());
+    @Nullable TrashItem[] saved = new TrashItem[1];
+    try {
+      source.guarded(_ -> saved[0] = self.keepTail(offset, reason));
+      if (saved[0] instanceof TrashItem item) {
+        self.onTailSaved(item);
+      }
+    } catch (DiskFullException e) {
+      if (reason == TruncationReason.CONFLICT) {
+        throw e;
+      }
+      self.trash.onEvicted(source.hosted().directory(), source.hosted().partition());
+    }
+    source.guarded(_ -> self.tailSavedFrom = offset);
+  }
+
+  private void onTailSaved(TrashItem item) throws IOException {
+    item.sync();
+    if (item.note().cause() == TrashCause.CONFLICT) {
+      long offset = item.note().extent().start();
+      OffsetCheckpoint.write(
+          trash.disk,
+          item.folder().resolve(Trash.CONFLICT_MARKER),
+          Map.of(hosted.partition(), offset));
+      LOG.error(
+          "{}: the leader lacks committed records from offset {} on. They are saved in {}",
+          hosted.partition(),
+          offset,
+          item.folder());
+    }
+  }
+
+  @Override
+  public boolean coversTail(long offset) {
+    return tailSavedFrom <= offset;
+  }
+
+  /// Moves the folder of a deleted topic's log, which is closed, into the trash.
+  ///
+  /// @return false if the caller must delete it
+  public boolean keepDeleted(long highWatermark, boolean inSync) throws IOException {
+    if (!isEnabled()) {
+      return false;
+    }
+    TrashNote note =
+        note(
+            TrashCause.TOPIC_DELETION,
+            LogExtent.of(log, log.logStartOffset(), highWatermark),
+            inSync && log.corruption().isEmpty());
+    Path folder = trash.host.newFolder(hosted.directory(), hosted.partition());
+    try {
+      trash.staging().forget(log.dir());
+      NoteFile.append(trash.disk, log.dir().resolve(TrashNote.FILE), note.fields());
+      trash.disk.rename(log.dir(), folder);
+    } catch (DiskFullException _) {
+      trash.onEvicted(hosted.directory(), hosted.partition());
+      return false;
+    }
+    trash.disk.syncDirectory(hosted.directory().path());
+    trash.add(hosted.directory(), folder, note);
+    return true;
+  }
+
+  @Override
+  public boolean releaseSpace() throws IOException {
+    return !trash.isIdle() && trash.reclaim(hosted.directory(), log.config().maxMessageBytes());
+  }
+}

@@ -1,0 +1,20 @@
+package io.millrace.log.trash;
+
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+
+/// The part of the trash that tiered storage implements. Thread-safe; no method blocks.
+public interface RemoteTrash {
+  /// The remote records around an offset.
+  ///
+  /// @param newestBelowMs the newest timestamp before it; [Long#MAX_VALUE] if unknown
+  /// @param bytesFrom the bytes from it up to the local start
+  record Split(long newestBelowMs, long bytesFrom) {}
+
+  Split split(TopicIdPartition partition, long offset, long localStart);
+
+  /// Makes the offsets `[start, end)` of `source` available to `target`, which does not exist yet.
+  /// Fails if any are missing.
+  CompletableFuture<Void> restore(
+      TopicIdPartition source, TopicIdPartition target, long start, long end);
+}

@@ -1,0 +1,303 @@
+package io.millrace.log.trash;
+
+import io.millrace.log.LogEnvironment;
+import io.millrace.log.LogOpenState;
+import io.millrace.log.LogReports;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.format.MalformedFileException;
+import io.millrace.log.format.OffsetCheckpoint;
+import io.millrace.log.hosted.HostedLog;
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.runtime.Disk;
+import io.millrace.runtime.ShortageException;
+import io.millrace.runtime.World;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.TopicConfig;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The items of all log directories, their expiry, and their eviction from a full disk.
+/// Thread-safe. Methods that throw [IOException] block.
+public final class Trash {
+  private static final Logger LOG = LoggerFactory.getLogger(Trash.class);
+  private static final long MAX_RESERVE_BYTES = 2L << 30;
+  private static final int MAX_REPORTED_EVICTIONS = 100;
+
+  /// An [OffsetCheckpoint] that marks a [TrashCause#CONFLICT] for earlier releases.
+  static final String CONFLICT_MARKER = "truncation-offset-checkpoint";
+
+  /// Records that were deleted early, or never kept, for lack of space.
+  public record Eviction(TopicPartition partition, long timeMs) {}
+
+  final World world;
+  final Disk disk;
+  final TrashHost host;
+  private final Map<Path, TrashItem> items = new LinkedHashMap<>();
+  private final ArrayDeque<Eviction> evictions = new ArrayDeque<>();
+  private final Staging staging = new Staging(this);
+  private long evictionCount;
+  private volatile TrashRules rules = TrashRules.NONE;
+  private volatile @Nullable RemoteTrash remote;
+
+  public Trash(World world, TrashHost host) {
+    this.world = world;
+    this.disk = world.disk();
+    this.host = host;
+  }
+
+  /// Before the logs are loaded.
+  public void configure(TrashRules clusterRules) {
+    rules = clusterRules;
+  }
+
+  public TrashRules rules() {
+    return rules;
+  }
+
+  public void tierTo(RemoteTrash store) {
+    remote = store;
+  }
+
+  public @Nullable RemoteTrash remote() {
+    return remote;
+  }
+
+  public Staging staging() {
+    return staging;
+  }
+
+  /// Starts to keep what the log removes.
+  public void watch(HostedLog hosted) {
+    hosted.log().removal().listen(new LogTrash(this, hosted));
+  }
+
+  /// The items in online directories, in the order of their arrival.
+  public synchronized List<TrashItem> items(Predicate<TrashNote> which) {
+    return items.values().stream()
+        .filter(item -> item.directory().isOnline() && which.test(item.note()))
+        .toList();
+  }
+
+  /// The same without folders that an operator has removed. Blocks.
+  public List<TrashItem> existing(Predicate<TrashNote> which) {
+    return items(which).stream().filter(TrashItem::exists).toList();
+  }
+
+  public List<TrashItem> conflicts() {
+    return existing(note -> note.cause() == TrashCause.CONFLICT);
+  }
+
+  /// Whether [#maintain] has nothing to do.
+  public boolean isIdle() {
+    return items(_ -> true).isEmpty() && staging.isIdle();
+  }
+
+  synchronized TrashItem add(LogDirectory directory, Path folder, TrashNote note) {
+    TrashItem item = new TrashItem(disk, directory, folder, note);
+    items.put(folder, item);
+    return item;
+  }
+
+  /// Adds an item with an empty folder.
+  TrashItem create(LogDirectory directory, TrashNote note) throws IOException {
+    Path folder = host.newFolder(directory, note.partition().topicPartition());
+    try {
+      disk.createDirectories(folder);
+      NoteFile.append(disk, folder.resolve(TrashNote.FILE), note.fields());
+    } catch (ShortageException e) {
+      disk.deleteTree(folder);
+      throw e;
+    }
+    return add(directory, folder, note);
+  }
+
+  /// Examines a `-stray` folder at startup.
+  public void load(LogDirectory directory, Path folder) throws IOException {
+    if (TrashNote.read(disk, folder) instanceof TrashNote note) {
+      add(directory, folder, note);
+      return;
+    }
+    try {
+      // Earlier releases saved only batches, and no topic id.
+      OffsetCheckpoint.read(disk, folder.resolve(CONFLICT_MARKER))
+          .forEach((partition, offset) ->
+              add(
+                  directory,
+                  folder,
+                  TrashNote.of(
+                      new TopicIdPartition(Uuid.ZERO_UUID, partition),
+                      TrashCause.CONFLICT,
+                      0,
+                      TopicPolicy.Definition.UNKNOWN,
+                      new LogExtent(offset, offset, offset, 0, new TreeMap<>()),
+                      false)));
+    } catch (MalformedFileException e) {
+      LOG.warn("{} holds truncated records of an unknown partition", folder, e);
+    }
+  }
+
+  /// Adds the `-stray` folder of a topic that disappeared while this broker was down.
+  public void addMissed(
+      LogDirectory directory, Path folder, TopicPartition partition, LogOpenState state)
+      throws IOException {
+    if (rules.retentionMs() == 0) {
+      return;
+    }
+    boolean tiered =
+        disk.list(folder).stream().anyMatch(name -> LogFiles.is(name, LogFiles.SPARE_SNAPSHOT));
+    try {
+      PartitionLog log = open(folder, tiered, state);
+      log.abandon();
+      TrashNote note =
+          TrashNote.of(
+              new TopicIdPartition(state.topicId(), partition),
+              TrashCause.MISSED_DELETION,
+              log.nowMs(),
+              definition(state.topicId()),
+              LogExtent.of(log, log.logStartOffset(), log.logStartOffset()),
+              false);
+      NoteFile.append(disk, folder.resolve(TrashNote.FILE), note.fields());
+      add(directory, folder, note);
+    } catch (IOException e) {
+      LOG.warn("{} is kept, but cannot be restored from the trash: {}", folder, e.getMessage());
+    }
+  }
+
+  PartitionLog open(Path folder, boolean tiered, LogOpenState state) throws IOException {
+    return PartitionLog.open(
+        new LogEnvironment(world, LogReports.NONE),
+        folder,
+        LogConfig.DEFAULTS.with(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, tiered),
+        state);
+  }
+
+  TopicPolicy.Definition definition(Uuid topicId) {
+    return rules.policy(topicId) instanceof TopicPolicy policy
+        ? policy.definition()
+        : TopicPolicy.Definition.UNKNOWN;
+  }
+
+  /// Takes an item off the list, and leaves its folder to the caller.
+  ///
+  /// @return false if another thread has taken it
+  boolean take(TrashItem item) {
+    boolean taken = item.markRemoved();
+    synchronized (this) {
+      items.remove(item.folder());
+    }
+    return taken && disk.exists(item.folder());
+  }
+
+  public void purge(TrashItem item) throws IOException {
+    delete(item, false);
+  }
+
+  private void delete(TrashItem item, boolean urgent) throws IOException {
+    if (take(item)) {
+      host.delete(
+          item.directory(), item.folder(), item.note().partition().topicPartition(), urgent);
+    }
+  }
+
+  void evict(TrashItem item) throws IOException {
+    onEvicted(item.directory(), item.note().partition().topicPartition());
+    delete(item, true);
+  }
+
+  synchronized void onEvicted(LogDirectory directory, TopicPartition partition) {
+    LOG.warn(
+        "{} is nearly full: removed records of {} leave the trash early",
+        directory.path(),
+        partition);
+    evictionCount++;
+    evictions.add(new Eviction(partition, world.clock().wallMs()));
+    if (evictions.size() > MAX_REPORTED_EVICTIONS) {
+      evictions.remove();
+    }
+  }
+
+  /// The latest ones within `trash.retention.ms`, since this broker's start.
+  public synchronized List<Eviction> evictions() {
+    return evictions.stream()
+        .filter(it -> world.clock().wallMs() - it.timeMs < rules.retentionMs())
+        .toList();
+  }
+
+  public synchronized long evictionCount() {
+    return evictionCount;
+  }
+
+  private List<TrashItem> evictable(LogDirectory directory) {
+    return items(note -> !note.cause().isPinned() && note.cause() != TrashCause.STAGED).stream()
+        .filter(item -> item.directory() == directory)
+        .sorted(
+            Comparator.comparing((TrashItem item) -> item.note().cause())
+                .thenComparingLong(item -> item.note().createdMs()))
+        .toList();
+  }
+
+  public long reclaimableBytes(LogDirectory directory) {
+    return evictable(directory).stream().mapToLong(TrashItem::bytes).sum();
+  }
+
+  /// Evicts items until `usableBytes` are free, and at least a tenth of the volume or 2 GiB,
+  /// whichever is less.
+  ///
+  /// @return whether anything was deleted
+  public boolean reclaim(LogDirectory directory, long usableBytes) throws IOException {
+    long wanted =
+        Math.max(usableBytes, Math.min(MAX_RESERVE_BYTES, disk.totalBytes(directory.path()) / 10));
+    if (disk.usableBytes(directory.path()) >= wanted) {
+      return false;
+    }
+    // These files go first. They may also be further names of the items' segments.
+    boolean deleted = host.deleteDelayed(directory);
+    for (TrashItem item : evictable(directory)) {
+      if (disk.usableBytes(directory.path()) >= wanted) {
+        break;
+      }
+      evict(item);
+      deleted = true;
+    }
+    return deleted;
+  }
+
+  /// Evicts, expires and syncs the items of a directory. Called every second. Blocks.
+  public void maintain(LogDirectory directory, BooleanSupplier stopped) {
+    long oldestMs = world.clock().expiryMs() - rules.retentionMs();
+    try {
+      reclaim(directory, 0);
+      staging.finishAdoptions(directory);
+      for (TrashItem item : items(_ -> true)) {
+        if (item.directory() != directory || stopped.getAsBoolean()) {
+          continue;
+        }
+        if (item.note().cause().isPinned()) {
+          item.sync();
+        } else if (item.note().lastRemovalMs() < oldestMs) {
+          purge(item);
+        } else {
+          item.expireBefore(oldestMs);
+          item.sync();
+        }
+      }
+    } catch (IOException e) {
+      host.fail(directory, e);
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.millrace.log.trash;
+
+/// Why an item is in the trash. Items yield their space in this order. The names are stored.
+public enum TrashCause {
+  TRIM,
+  RETENTION,
+  COMPACTION,
+  UNCLEAN_ELECTION,
+  TOPIC_DELETION,
+  /// The topic disappeared while this broker was down, so the broker has not seen a deletion.
+  MISSED_DELETION,
+  /// See [io.millrace.log.TruncationReason#CONFLICT].
+  CONFLICT,
+  /// A restored log that waits for the creation of its topic.
+  STAGED;
+
+  /// Whether the records preceded those of a log that continued.
+  public boolean isHead() {
+    return this == TRIM || this == RETENTION || this == COMPACTION;
+  }
+
+  /// Whether only an operator removes the item: no known command has asked for the removal.
+  public boolean isPinned() {
+    return this == MISSED_DELETION || this == CONFLICT;
+  }
+}

@@ -1,0 +1,30 @@
+package io.millrace.log.trash;
+
+import io.millrace.log.hosted.LogDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.kafka.common.TopicPartition;
+
+/// What the trash needs of the log directories.
+public interface TrashHost {
+  /// A new name for a `-stray` folder.
+  Path newFolder(LogDirectory directory, TopicPartition partition);
+
+  /// Renames a folder so that any start deletes it, and deletes it. Blocks.
+  ///
+  /// @param urgent whether the space must be free on return
+  void delete(LogDirectory directory, Path folder, TopicPartition partition, boolean urgent)
+      throws IOException;
+
+  void writeCheckpoints(LogDirectory directory) throws IOException;
+
+  void fail(LogDirectory directory, IOException cause);
+
+  /// Whether the folder belongs to an open log.
+  boolean isOpen(Path folder);
+
+  /// Deletes the files that only wait for `file.delete.delay.ms`. Blocks.
+  ///
+  /// @return whether there were any
+  boolean deleteDelayed(LogDirectory directory) throws IOException;
+}
