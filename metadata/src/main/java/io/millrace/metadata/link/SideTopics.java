@@ -5,7 +5,6 @@ import org.apache.kafka.image.TopicImage;
 
 /// Identifies the topics in which links have saved diverged records. The name alone does not,
 /// because applications may use the suffix too.
-
 public final class SideTopics {
   /// The name of a side topic by its id, written together with the topic.
   public static final String TABLE = "side-topics";

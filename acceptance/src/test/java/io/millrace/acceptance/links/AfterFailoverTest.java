@@ -1,0 +1,78 @@
+package io.millrace.acceptance.links;
+
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.junit.jupiter.api.AutoClose;
+import io.millrace.acceptance.harness.Await;
+import org.junit.jupiter.api.BeforeAll;
+import java.time.Duration;
+import io.millrace.acceptance.harness.LinkedNode;
+import java.util.List;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
+import io.millrace.acceptance.harness.Program;
+import java.util.regex.Pattern;
+
+/// Subscriptions and queues of real clients after a failover.
+@OnlyMillrace
+class AfterFailoverTest {
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  @AutoClose private static final LinkedNode EAST = new LinkedNode();
+  @AutoClose private static final LinkedNode WEST = new LinkedNode();
+
+  @BeforeAll
+  static void failOver() {
+    LinkedNode.startPair(EAST, WEST);
+    EAST.run("topic create pay-card pay-own.diverged -p 1").expectSuccess();
+    EAST.run("config set group jobs share.auto.offset.reset=earliest errors.deadletterqueue.topic.name=dlq.jobs errors.deadletterqueue.copy.record.enable=true").expectSuccess();
+    Topics.write(EAST.clients(), "pay-card", "kept", 1);
+    WEST.mirror("pay-card");
+    Topics.awaitEqual(EAST.clients(), WEST.clients(), "pay-card");
+    WEST.awaitOutput("config show group jobs", "dlq.jobs");
+    WEST.execute("pause pay-card");
+    WEST.awaitOutput("health", "is paused");
+    Topics.write(EAST.clients(), "pay-card", "saved", 1);
+    WEST.execute("failover pay-card");
+    WEST.awaitOutput("link report pay-card", "is complete");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"classic", "consumer"})
+  void aJavaPatternSkipsTheSideTopic(String protocol) {
+    try (var consumer = EAST.clients().consumer("group.id", protocol, "group.protocol", protocol)) {
+      if (protocol.equals("classic")) {
+        consumer.subscribe(Pattern.compile("pay-.*"));
+      } else {
+        consumer.subscribe(new SubscriptionPattern("pay-.*"));
+      }
+      Await.until("a record", () -> consumer.poll(POLL), records -> !records.isEmpty());
+      assertThat(consumer.assignment()).map(TopicPartition::topic).containsOnly("pay-card", "pay-own.diverged");
+    }
+  }
+
+  @Test
+  void librdkafkaReadsTheSideTopicOnlyByName() {
+    assertThat(kcat("pattern", "^pay-.*")).containsExactly("kept-0");
+    assertThat(kcat("name", "pay-card.diverged")).containsExactly("saved-0");
+    assertThat(EAST.run("topic list").out()).contains("pay-card.diverged");
+  }
+
+  private static List<String> kcat(String group, String subscription) {
+    return Program.ofSystem("kcat", "kcat", "-b", EAST.node.bootstrap(), "-e", "-X", "auto.offset.reset=earliest", "-G", group, subscription).run().expectSuccess().out().lines().toList();
+  }
+
+  @Test
+  void aRejectedJobGetsItsDeadLetter() {
+    try (var worker = WEST.clients().shareConsumer("jobs", "share.acknowledgement.mode", "explicit")) {
+      worker.subscribe(List.of("pay-card"));
+      Await.until("a job", () -> worker.poll(POLL), jobs -> !jobs.isEmpty()).forEach(job -> worker.acknowledge(job, AcknowledgeType.REJECT));
+      worker.commitSync();
+    }
+    Await.until("the letter", () -> Topics.values(WEST.clients(), "dlq.jobs"), List.of("kept-0")::equals);
+  }
+}
