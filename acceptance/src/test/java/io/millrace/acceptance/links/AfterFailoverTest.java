@@ -1,21 +1,22 @@
 package io.millrace.acceptance.links;
 
-import org.apache.kafka.clients.consumer.AcknowledgeType;
-import org.junit.jupiter.api.AutoClose;
-import io.millrace.acceptance.harness.Await;
-import org.junit.jupiter.api.BeforeAll;
-import java.time.Duration;
-import io.millrace.acceptance.harness.LinkedNode;
-import java.util.List;
-import io.millrace.acceptance.harness.OnlyMillrace;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.apache.kafka.clients.consumer.SubscriptionPattern;
+
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
+import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Subscriptions and queues of real clients after a failover.
 @OnlyMillrace
@@ -29,11 +30,13 @@ class AfterFailoverTest {
   static void failOver() {
     LinkedNode.startPair(EAST, WEST);
     EAST.run("topic create pay-card pay-own.diverged -p 1").expectSuccess();
-    EAST.run("config set group jobs share.auto.offset.reset=earliest errors.deadletterqueue.topic.name=dlq.jobs errors.deadletterqueue.copy.record.enable=true").expectSuccess();
+    EAST.run(
+            "config set group jobs share.auto.offset.reset=earliest errors.deadletterqueue.topic.name=dlq.jobs errors.deadletterqueue.copy.record.enable=true")
+        .expectSuccess();
     Topics.write(EAST.clients(), "pay-card", "kept", 1);
     WEST.mirror("pay-card");
     Topics.awaitEqual(EAST.clients(), WEST.clients(), "pay-card");
-    WEST.awaitOutput("config show group jobs", "dlq.jobs");
+    WEST.awaitOutput("config describe group jobs", "dlq.jobs");
     WEST.execute("pause pay-card");
     WEST.awaitOutput("health", "is paused");
     Topics.write(EAST.clients(), "pay-card", "saved", 1);
@@ -51,7 +54,9 @@ class AfterFailoverTest {
         consumer.subscribe(new SubscriptionPattern("pay-.*"));
       }
       Await.until("a record", () -> consumer.poll(POLL), records -> !records.isEmpty());
-      assertThat(consumer.assignment()).map(TopicPartition::topic).containsOnly("pay-card", "pay-own.diverged");
+      assertThat(consumer.assignment())
+          .map(TopicPartition::topic)
+          .containsOnly("pay-card", "pay-own.diverged");
     }
   }
 
@@ -63,16 +68,34 @@ class AfterFailoverTest {
   }
 
   private static List<String> kcat(String group, String subscription) {
-    return Program.ofSystem("kcat", "kcat", "-b", EAST.node.bootstrap(), "-e", "-X", "auto.offset.reset=earliest", "-G", group, subscription).run().expectSuccess().out().lines().toList();
+    return Program.ofSystem(
+            "kcat",
+            "kcat",
+            "-b",
+            EAST.node.bootstrap(),
+            "-e",
+            "-X",
+            "auto.offset.reset=earliest",
+            "-G",
+            group,
+            subscription)
+        .run()
+        .expectSuccess()
+        .out()
+        .lines()
+        .toList();
   }
 
   @Test
   void aRejectedJobGetsItsDeadLetter() {
-    try (var worker = WEST.clients().shareConsumer("jobs", "share.acknowledgement.mode", "explicit")) {
+    try (var worker =
+        WEST.clients().shareConsumer("jobs", "share.acknowledgement.mode", "explicit")) {
       worker.subscribe(List.of("pay-card"));
-      Await.until("a job", () -> worker.poll(POLL), jobs -> !jobs.isEmpty()).forEach(job -> worker.acknowledge(job, AcknowledgeType.REJECT));
+      Await.until("a job", () -> worker.poll(POLL), jobs -> !jobs.isEmpty())
+          .forEach(job -> worker.acknowledge(job, AcknowledgeType.REJECT));
       worker.commitSync();
     }
-    Await.until("the letter", () -> Topics.values(WEST.clients(), "dlq.jobs"), List.of("kept-0")::equals);
+    Await.until(
+        "the letter", () -> Topics.values(WEST.clients(), "dlq.jobs"), List.of("kept-0")::equals);
   }
 }

@@ -19,8 +19,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
-/// The selected groups that this cluster's clients have used, with their commits on a link's
-/// topics.
+/// The selected groups in this cluster, with their clients' commits on a link's topics.
 ///
 /// @param shards the partitions of the offsets topic that were read
 public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
@@ -52,8 +51,6 @@ public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
                                 groups.stream()
                                     .filter(group -> link.selectsGroup(group.id()))
                                     .map(group -> group.within(topics))
-                                    .filter(group ->
-                                        !group.protocol().isEmpty() || !group.commits().isEmpty())
                                     .toList()),
                         host.loop())
                     .exceptionally(_ -> merge(List.of())))

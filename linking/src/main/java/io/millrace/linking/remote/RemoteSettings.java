@@ -37,14 +37,7 @@ public record RemoteSettings(
     return CREDENTIAL.matcher(key).matches();
   }
 
-  /// The remotes in a broker's current configuration.
-  ///
-  /// @throws ConfigException for an unknown, missing or invalid setting
-  public static List<RemoteSettings> all(AbstractConfig broker) {
-    Map<String, String> properties = properties(broker);
-    return names(properties).stream().map(name -> parse(name, properties)).toList();
-  }
-
+  /// The settings of all remotes in a broker's current configuration.
   public static Map<String, String> properties(AbstractConfig broker) {
     Map<String, String> properties = new TreeMap<>();
     broker

@@ -3,9 +3,11 @@ package io.millrace.linking.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.atomicity.OffsetGate;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.owner.GroupOwners;
+import io.millrace.linking.owner.GroupSurvey;
 import io.millrace.linking.owner.Ownership.Owner;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
@@ -135,7 +137,10 @@ public final class GroupSync {
           Set<String> groups = offsets.stream().map(GroupOffset::group).collect(Collectors.toSet());
           return owners
               .refresh()
-              .thenCompose(survey -> owners.maybeAdopt(survey, groups))
+              .thenCompose(survey -> {
+                forgetDeleted(survey);
+                return owners.maybeAdopt(survey, groups);
+              })
               .thenApply(_ -> {
                 skipped.clear();
                 owners.localGroups().stream().filter(groups::contains).forEach(skipped::add);
@@ -145,6 +150,15 @@ public final class GroupSync {
                 return owned;
               });
         });
+  }
+
+  /// A group that was deleted here is copied again, even if it is idle at the source.
+  private void forgetDeleted(GroupSurvey survey) {
+    if (survey.coversAll(host.image())) {
+      Set<String> existing =
+          survey.groups().stream().map(GroupActivity::id).collect(Collectors.toSet());
+      copied.keySet().removeIf(key -> !existing.contains(key.group));
+    }
   }
 
   private boolean isDue(GroupOffset offset) {

@@ -29,6 +29,9 @@ public final class SourceChecks {
   private static final String USERS = "users";
   private static final String WAY_BACK = "way-back";
 
+  /// The key that shows that the way back has worked. A link may be one-way on purpose.
+  private static final String TWO_WAY = "two-way";
+
   /// After a finding, because the source logs each denial.
   private static final long BACKOFF_NANOS = 60_000_000_000L;
 
@@ -42,20 +45,45 @@ public final class SourceChecks {
   }
 
   public CompletableFuture<?> run(RemoteMetadata source) {
-    // The round does not wait: a firewall can delay this check until its timeout.
-    var _ = maybeRun(WAY_BACK, BACKOFF_NANOS, () -> wayBack(host, link));
+    maybeCheckWayBack();
     return CompletableFuture.allOf(
-        maybeRun(TOPICS, 0, new TopicVisibility(host, link)::check),
-        maybeRun(USERS, 0, new SourceUsers(host, link)::refresh),
-        maybeRun(GROUPS, 0, new SourceGroups(host, link, source)::missing));
+        maybeRun(TOPICS, new TopicVisibility(host, link)::check),
+        maybeRun(USERS, new SourceUsers(host, link)::refresh),
+        maybeRun(GROUPS, new SourceGroups(host, link, source)::missing));
+  }
+
+  /// The round does not wait, because a firewall can delay this check until its timeout.
+  private void maybeCheckWayBack() {
+    if (host.nanos() < dueNanos.getOrDefault(WAY_BACK, Long.MIN_VALUE)) {
+      return;
+    }
+    dueNanos.put(WAY_BACK, host.nanos() + BACKOFF_NANOS);
+    wayBack(host, link)
+        .thenCompose(risks ->
+            record(host, link, WAY_BACK, risks)
+                .thenCompose(
+                    _ -> risks.isEmpty() ? ledger().put(TWO_WAY, "true") : completedFuture(null)))
+        .whenComplete((_, failure) -> {
+          if (failure != null || !brokenWayBack().isEmpty()) {
+            dueNanos.remove(WAY_BACK);
+          }
+        });
+  }
+
+  private List<Risk> brokenWayBack() {
+    return ledger().get(TWO_WAY) == null ? List.of() : findings(WAY_BACK);
+  }
+
+  private LedgerRows ledger() {
+    return new LedgerRows(host, link, TABLE);
   }
 
   private CompletableFuture<?> maybeRun(
-      String name, long intervalNanos, Supplier<CompletableFuture<List<Risk>>> check) {
+      String name, Supplier<CompletableFuture<List<Risk>>> check) {
     if (host.nanos() < dueNanos.getOrDefault(name, Long.MIN_VALUE)) {
       return completedFuture(null);
     }
-    dueNanos.put(name, host.nanos() + intervalNanos);
+
     return check
         .get()
         .thenCompose(risks ->
@@ -105,11 +133,10 @@ public final class SourceChecks {
 
   /// The last findings of all checks.
   public List<Risk> findings() {
-    var ledger = new LedgerRows(host, link, TABLE);
     return Stream.concat(
             findings("").stream(),
             Stream.of(TOPICS, GROUPS, USERS, GROUP_SETTINGS)
-                .filter(check -> ledger.get(check) == null)
+                .filter(check -> ledger().get(check) == null)
                 .map(check ->
                     Risk.of(
                         Risk.Kind.UNKNOWN,
@@ -125,16 +152,16 @@ public final class SourceChecks {
 
   /// The findings that are errors in the link's status.
   public List<String> problems() {
-    return Stream.concat(hiddenTopics().stream(), findings(GROUP_SETTINGS).stream())
+    return Stream.of(hiddenTopics(), findings(GROUP_SETTINGS), brokenWayBack())
+        .flatMap(List::stream)
         .map(Risk::describe)
         .toList();
   }
 
   private List<Risk> findings(String keyPrefix) {
-    return new LedgerRows(host, link, TABLE)
-        .all().entrySet().stream()
-            .filter(row -> row.getKey().startsWith(keyPrefix) && row.getKey().contains(" "))
-            .map(row -> ApiJson.read(Risk.class, row.getValue()))
-            .toList();
+    return ledger().all().entrySet().stream()
+        .filter(row -> row.getKey().startsWith(keyPrefix) && row.getKey().contains(" "))
+        .map(row -> ApiJson.read(Risk.class, row.getValue()))
+        .toList();
   }
 }

@@ -1,8 +1,8 @@
 package io.millrace.server.config;
 
-import io.millrace.linking.remote.RemoteSettings;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.image.ImageListener;
+import io.millrace.server.feature.builtin.Features;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -137,7 +137,7 @@ public final class ConfigView implements ImageListener {
     } catch (NumberFormatException e) {
       throw new ConfigException("A limit of connections is no number: " + e.getMessage());
     }
-    RemoteSettings.all(result.values());
+    Features.ALL.forEach(feature -> feature.validateChange(result.values()));
     checks.forEach(check -> check.check(result));
   }
 

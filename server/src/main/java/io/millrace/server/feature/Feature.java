@@ -3,6 +3,7 @@ package io.millrace.server.feature;
 import io.millrace.network.management.OperationRegistry;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
@@ -15,6 +16,17 @@ public interface Feature {
   default ConfigDef settings() {
     return new ConfigDef();
   }
+
+  /// Whether one of the feature's settings can change while a broker runs. Empty to follow Kafka's
+  /// rules.
+  default Optional<Boolean> isDynamic(String setting) {
+    return Optional.empty();
+  }
+
+  /// Checks a broker's configuration with a proposed dynamic change.
+  ///
+  /// @throws org.apache.kafka.common.config.ConfigException if it is invalid
+  default void validateChange(AbstractConfig proposed) {}
 
   /// Defaults that follow from other settings. They never replace a value that the user has set.
   default Map<String, String> impliedSettings(Map<String, String> properties) {

@@ -63,8 +63,10 @@ public final class GroupOwnerScenes {
 
     it.pair.await(() -> it.east.committed("copied") == 5);
     assertThat(it.east.committed("billing")).isEqualTo(2);
-    it.east.deleteGroup("billing");
-    it.pair.await(() -> it.east.committed("billing") == 5);
+    for (String group : List.of("billing", "copied")) {
+      it.east.deleteGroup(group);
+      it.pair.await(() -> it.east.committed(group) == 5);
+    }
   }
 
   public static void aGroupThatMovesLateStillFollowsThePrimary() {

@@ -108,6 +108,21 @@ public final class LinkPermissionScenes {
     pair.awaitEqual(ORDERS);
   }
 
+  public static void theStatusReportsAWayBackThatNoLongerWorks() {
+    LinkPair pair = trusted();
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    pair.reverseTo(pair.west);
+    pair.runSeconds(3);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+
+    setPassword(west, "expired");
+    pair.runSeconds(30);
+    pair.await(() -> pair.status(pair.east).problems().toString().contains("could not mirror"));
+
+    setPassword(west, USER);
+    pair.await(() -> pair.status(pair.east).problems().isEmpty());
+  }
+
   private static void setPassword(SiteAdmin site, String password) {
     String jaas =
         "%s required username=%s password=%s;"

@@ -13,6 +13,7 @@ import io.millrace.server.feature.FeatureInstance;
 import io.millrace.server.feature.SettingChecks;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -26,6 +27,19 @@ public final class LinkingFeature implements Feature {
   @Override
   public ConfigDef settings() {
     return LinkSettings.DEFINITIONS;
+  }
+
+  @Override
+  public Optional<Boolean> isDynamic(String setting) {
+    return Optional.of(setting)
+        .filter(it -> it.startsWith(RemoteSettings.PREFIX))
+        .map(RemoteSettings::isCredential);
+  }
+
+  @Override
+  public void validateChange(AbstractConfig proposed) {
+    Map<String, String> properties = RemoteSettings.properties(proposed);
+    RemoteSettings.names(properties).forEach(name -> RemoteSettings.parse(name, properties));
   }
 
   @Override
