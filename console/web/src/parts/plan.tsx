@@ -26,22 +26,27 @@ export function ChangeDialog({ title, verb, ask, close, afterwards = close, chil
   const dialog = useRef<HTMLDialogElement>(null);
   const { plan, error, forget } = usePlan(ask);
   const [typed, setTyped] = useState('');
+  // Consent belongs to one plan: a new preview may have other risks.
+  const [acceptedPlan, setAcceptedPlan] = useState<string>();
   const [state, setState] = useState<{ busy?: boolean; progress?: string; done?: Done; error?: string }>({});
   const who = useStore(session);
   // At once: who types right after the click types into the dialog.
   useLayoutEffect(() => dialog.current!.showModal(), []);
 
   const reason = who?.readOnly ? 'This console is read-only.' : plan?.blocked;
-  const ready = plan && !reason && !state.busy && (!plan.confirm || typed === plan.confirm);
+  const risks = plan?.review?.risks ?? [];
+  const accept = [...new Set(risks.filter((risk) => risk.consent_required).map((risk) => risk.kind))];
+  const accepted = accept.length === 0 || acceptedPlan === plan?.plan;
+  const ready = plan && !reason && accepted && !state.busy && (!plan.confirm || typed === plan.confirm);
   const run = async (event: Event) => {
     event.preventDefault();
     if (!ready) return;
     setState({ busy: true });
     try {
-      for await (const line of lines<Done>(await post('do', { plan: plan.plan, confirm: plan.confirm && typed }))) {
+      for await (const line of lines<Done>(await post('do', { plan: plan.plan, confirm: plan.confirm && typed, accept }))) {
         if (line.error) throw new Error(line.error);
         if (line.progress) setState({ busy: true, progress: `${count(line.progress.done)} of ${count(line.progress.total)}` });
-        if (line.done) setState({ done: line });
+        if (line.done) setState({ done: { ...line, undo: line.undo ?? risks.find((risk) => risk.undo)?.undo ?? undefined } });
       }
     } catch (failure) {
       setState({ error: failure instanceof Error ? failure.message : String(failure) });
@@ -73,6 +78,11 @@ export function ChangeDialog({ title, verb, ask, close, afterwards = close, chil
             {children}
             <div aria-live="polite">
               {plan && <PlanRows plan={plan} />}
+              {risks.map((risk) => (
+                <p>
+                  <Say level="warn">{plain(`${risk.kind} (${risk.resource}): ${risk.detail}`)}</Say>
+                </p>
+              ))}
               {(error || state.error) && (
                 <p>
                   <Say level="bad">{plain(state.error ?? error!)}</Say>
@@ -84,6 +94,14 @@ export function ChangeDialog({ title, verb, ask, close, afterwards = close, chil
                 </p>
               )}
             </div>
+            {accept.length > 0 && !reason && (
+              <p>
+                <label>
+                  <input type="checkbox" checked={accepted} onChange={() => setAcceptedPlan(accepted ? undefined : plan?.plan)} /> I accept:{' '}
+                  <b>{accept.join(', ')}</b>
+                </label>
+              </p>
+            )}
             {plan?.confirm && !reason && (
               <p>
                 <label>

@@ -271,6 +271,14 @@ export interface PlanRow {
   loses?: string;
 }
 
+export interface Risk {
+  kind: string;
+  resource: string;
+  detail: string;
+  consent_required: boolean;
+  undo?: string | null;
+}
+
 export interface Plan {
   plan: string;
   title: string;
@@ -278,6 +286,7 @@ export interface Plan {
   command?: string;
   confirm?: string;
   blocked?: string;
+  review?: { risks: Risk[] };
 }
 
 /** One line of a change that is done. */

@@ -105,13 +105,13 @@ class RightsTableTest {
       messages topic=payroll                 | 404   | 403  | all   | all    | all      | all   | all   | all  | all
       message topic=payroll at=0.0           | 404   | 403  | all   | all    | all      | all   | all   | all  | all
       messages/export topic=payroll          | 404   | 403  | all   | all    | all      | all   | all   | all  | all
-      plan {"kind":"set","topic":"payroll","key":"retention.ms","value":"9"} | 404 | all | all | all | 403 | no | all | all | all
-      plan {"kind":"delete-topic","name":"payroll"}                 | 404 | all | all | 403 | all | all | all | all | all
+      plan {"kind":"set","topic":"payroll","key":"retention.ms","value":"9"} | 404 | all | all | all | 403 | no | less | all | all
+      plan {"kind":"delete-topic","name":"payroll"}                 | 404 | all | all | 403 | all | all | less | all | all
       plan {"kind":"send","topic":"payroll","value":"x"}            | 404 | all | 403 | all | all | all | all | all | all
       plan {"kind":"send-back","from":"payroll","to":"open"}        | 404 | 403 | all | all | all | all | all | all | all
       plan {"kind":"send-back","from":"open","to":"payroll"}        | 404 | all | 403 | all | all | all | all | all | all
       plan {"kind":"reset-group","group":"payday","to":"start"}     | 400 | 400 | all | all | all | all | 404 | 403 | all
-      plan {"kind":"empty-topic","name":"payroll"}                  | 404 | all | all | 403 | all | all | all | all | all
+      plan {"kind":"empty-topic","name":"payroll"}                  | 404 | all | all | 403 | all | all | less | all | all
       plan {"kind":"delete-group","group":"payday"}                 | all | all | all | all | all | all | 404 | all | all
       broker/settings id=1                                          | all | all | all | all | all | all | all | all | 403
       plan {"kind":"set-broker","broker":"1","key":"log.retention.ms"} | all | all | all | all | all | all | all | all | 403

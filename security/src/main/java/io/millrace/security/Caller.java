@@ -45,6 +45,10 @@ public record Caller(
     return new Caller(api, principal, listener, protocol, address, clientId, software, name);
   }
 
+  public Caller withClientId(String id) {
+    return new Caller(api, principal, listener, protocol, address, id, software, requestName);
+  }
+
   /// This node itself, for what a client's request makes it do on its own account.
   public Caller node() {
     return new Caller(api, THIS_NODE, listener, protocol, address, clientId, software);

@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.admin.api.OpenApi;
+import io.millrace.admin.change.ChangePlan;
 import io.millrace.admin.group.LagReport;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
@@ -47,6 +48,10 @@ import io.millrace.server.management.QuorumProbe;
 import io.millrace.server.management.ReplicationFactorChange;
 import io.millrace.server.management.TrafficReports;
 import io.millrace.server.management.VoterRackProbe;
+import io.millrace.server.review.ChangeOperation;
+import io.millrace.server.review.ChangeSender;
+import io.millrace.server.review.ConsentCheck;
+import io.millrace.server.review.Reviewer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -73,6 +78,9 @@ final class ManagementAssembly {
   private final OperationDispatcher dispatcher;
   private final HealthService health;
   private final AccessCheck access;
+  private final LagHandler lag;
+  private final Reviewer reviewer;
+  private final ChangeSender sender;
   private final List<Runnable> onClose = new ArrayList<>();
 
   ManagementAssembly(
@@ -102,6 +110,10 @@ final class ManagementAssembly {
     dispatcher =
         new OperationDispatcher(
             new OperationRegistry(fanOut(REPORT_TIMEOUT_MS)), authorization, loop, changes);
+    lag = new LagHandler(dispatcher, fanOut(REPORT_TIMEOUT_MS), image);
+    reviewer = new Reviewer(image, configs.node(), dispatcher, lag);
+    sender = new ChangeSender(apis::call, fanOut(OperationDispatcher.TIMEOUT_MS));
+    dispatcher.registry().change(ChangePlan.OPERATION, new ChangeOperation(reviewer, sender));
     // Its own connections: a slow report must not make a broker appear unresponsive.
     var disks = new DirectoryProbe(apis, fanOut(DirectoryProbe.TIMEOUT_MS));
     var voters =
@@ -176,13 +188,18 @@ final class ManagementAssembly {
         .register(registry);
     new HotKeyOperations(broker.hotPartitions(), fanOut(HOT_TOPICS_TIMEOUT_MS), image)
         .register(registry);
-    registry.read(
-        LagReport.OPERATION, new LagHandler(dispatcher, fanOut(REPORT_TIMEOUT_MS), image));
+    registry.read(LagReport.OPERATION, lag);
     registry.change(
-        ReplicaPlan.OPERATION, new ReplicationFactorChange(apis, health.disks(), image));
+        ReplicaPlan.OPERATION, new ReplicationFactorChange(sender, health.disks(), reviewer));
     registry.read(
         OpenApi.OPERATION,
         (_, _) -> CompletableFuture.completedFuture(OpenApi.of(registry.operations())));
+  }
+
+  /// Goes inside the table's audit handlers, so that a refusal is audited.
+  ApiTable withConsentCheck(ApiTable table) {
+    return table.around(
+        ConsentCheck.APIS, regular -> new ConsentCheck(regular, reviewer, access.authorization()));
   }
 
   /// Serves the operations on the Kafka port. Goes outside the table's audit handlers, which would

@@ -25,7 +25,6 @@ import io.millrace.server.api.controller.ControllerForwarder;
 import io.millrace.server.api.controller.ControllerRoute;
 import io.millrace.server.api.controller.EnvelopeRoute;
 import io.millrace.server.api.controller.LocalRoute;
-import io.millrace.server.api.controller.MirrorGuard;
 import io.millrace.server.api.data.AlterReplicaLogDirsHandler;
 import io.millrace.server.api.data.ClusterTopics;
 import io.millrace.server.api.data.DeleteRecordsHandler;
@@ -113,7 +112,7 @@ final class NodeApis {
         quorum.controllerHost().clock(),
         quotas,
         authorization,
-        new MirrorGuard(quorum::image),
+        quorum::image,
         loggers,
         config);
   }

@@ -194,7 +194,6 @@ public final class NodeAssembly {
               config.roles().controller() ? quorumNode.controllerHost().delegationTokens() : null,
               onFault);
       assemble(identity, logs, quorumNode, peers, users, rights, onReady);
-      observe(observed);
       serveManagement(quorumNode, peers, observed);
     } catch (ConfigException e) {
       abandon();
@@ -222,8 +221,12 @@ public final class NodeAssembly {
 
   /// Before the first request comes.
   private void observe(NodeAudit observed) {
-    brokerApis = brokerApis == null ? null : observed.over(brokerApis);
-    controllerApis = controllerApis == null ? null : observed.over(controllerApis);
+    brokerApis =
+        brokerApis == null ? null : observed.over(management().withConsentCheck(brokerApis));
+    controllerApis =
+        controllerApis == null
+            ? null
+            : observed.over(management().withConsentCheck(controllerApis));
     metrics.add(observed.figures());
   }
 
@@ -240,6 +243,7 @@ public final class NodeAssembly {
             observed::changed,
             userRequests::ask);
     management = assembled;
+    observe(observed);
     if (brokerSide == null) {
       assembled.registerForConsole();
     } else {

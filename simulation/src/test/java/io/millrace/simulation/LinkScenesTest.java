@@ -13,6 +13,7 @@ import io.millrace.simulation.scene.LinkStorageScenes;
 import io.millrace.simulation.scene.LostHistoryScenes;
 import io.millrace.simulation.scene.MirrorGuardScenes;
 import io.millrace.simulation.scene.MirrorScenes;
+import io.millrace.simulation.scene.ReviewScenes;
 import io.millrace.simulation.scene.SeparateClusterScenes;
 import io.millrace.simulation.scene.SwitchScenes;
 import io.millrace.simulation.scene.ThirdClusterScenes;
@@ -38,6 +39,7 @@ class LinkScenesTest {
             LeaseScenes.class,
             MirrorScenes.class,
             MirrorGuardScenes.class,
+            ReviewScenes.class,
             GroupOwnerScenes.class,
             LinkPermissionScenes.class,
             SwitchScenes.class,

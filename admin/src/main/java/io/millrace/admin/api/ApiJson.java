@@ -122,7 +122,8 @@ public final class ApiJson {
             });
   }
 
-  private static TopicPartition partition(String text) {
+  /// Parses `orders-3`.
+  public static TopicPartition partition(String text) {
     int dash = text.lastIndexOf('-');
     if (dash < 1) {
       throw new IllegalArgumentException("expected TOPIC-PARTITION");

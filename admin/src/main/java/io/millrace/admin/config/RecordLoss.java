@@ -8,7 +8,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
 
 /// Says which records a change of a topic's setting deletes.
-final class RecordLoss {
+public final class RecordLoss {
 
   private static final Set<String> LIMITS =
       Set.of(
@@ -21,7 +21,7 @@ final class RecordLoss {
   /// Null where all records stay, and where the value is none that a broker takes.
   ///
   /// @param before what holds now, the brokers' default included; null if unknown
-  static @Nullable String of(String key, @Nullable String before, @Nullable String after) {
+  public static @Nullable String of(String key, @Nullable String before, @Nullable String after) {
     if (before == null || after == null) {
       return LIMITS.contains(key)
           ? "Records may be deleted: the current or inherited value is unknown"

@@ -15,7 +15,18 @@ public record Plan(
     List<Row> rows,
     @Nullable String command,
     @Nullable String confirm,
-    @Nullable String blocked) {
+    @Nullable String blocked,
+    Review review)
+    implements Reviewed {
+  public Plan(
+      String title,
+      List<Row> rows,
+      @Nullable String command,
+      @Nullable String confirm,
+      @Nullable String blocked) {
+    this(title, rows, command, confirm, blocked, Review.SAFE);
+  }
+
   /// One changed item, with its current and its new value.
   ///
   /// @param means the effect
@@ -49,7 +60,20 @@ public record Plan(
 
   /// This plan, blocked for `reason` unless that is null.
   public Plan blockedBy(@Nullable String reason) {
-    return reason == null ? this : new Plan(title, rows, command, confirm, reason);
+    return reason == null ? this : new Plan(title, rows, command, confirm, reason, review);
+  }
+
+  /// This plan with the broker's review. A refusal blocks it.
+  public Plan reviewed(Review result) {
+    return new Plan(
+        title,
+        rows,
+        command,
+        confirm,
+        blocked == null && !result.refusals().isEmpty()
+            ? String.join(" ", result.refusals())
+            : blocked,
+        result);
   }
 
   public PlannedChange with(Work work) {

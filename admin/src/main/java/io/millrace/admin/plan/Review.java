@@ -16,6 +16,8 @@ public record Review(List<String> refusals, List<Risk> risks) {
   /// An error message must fit a protocol string.
   private static final int MAX_RISKS_IN_MESSAGE = 10;
 
+  private static final int MAX_RISK_CHARACTERS = 800;
+
   public static Review of(Risk... risks) {
     return of(List.of(risks));
   }
@@ -76,6 +78,7 @@ public record Review(List<String> refusals, List<Risk> risks) {
                   unaccepted.stream()
                       .limit(MAX_RISKS_IN_MESSAGE)
                       .map(Risk::describe)
+                      .map(text -> text.substring(0, Math.min(text.length(), MAX_RISK_CHARACTERS)))
                       .collect(Collectors.joining(" ")),
                   String.join(",", requiredConsent())));
     }

@@ -83,6 +83,10 @@ public record Risk(
     return new Risk(kind, resource, detail, List.copyOf(offsets), consentRequired, undo);
   }
 
+  public Risk withDetail(String text) {
+    return new Risk(kind, resource, text, ranges, consentRequired, undo);
+  }
+
   public Risk withUndo(@Nullable String command) {
     return new Risk(kind, resource, detail, ranges, consentRequired, command);
   }

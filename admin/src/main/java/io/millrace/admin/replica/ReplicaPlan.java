@@ -2,12 +2,17 @@ package io.millrace.admin.replica;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.plan.Consent;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Reviewed;
 import java.util.List;
+import java.util.Objects;
 
 /// The plan of the `replication-factor` operation.
 ///
 /// @param partitions empty if the topic already has the requested replication factor
-public record ReplicaPlan(String topic, List<Assignment> partitions) {
+public record ReplicaPlan(String topic, List<Assignment> partitions, Review review)
+    implements Reviewed {
 
   public static final Operation<Request, ReplicaPlan> OPERATION =
       Operation.change(
@@ -16,7 +21,16 @@ public record ReplicaPlan(String topic, List<Assignment> partitions) {
           Request.class,
           new TypeReference<>() {});
 
-  public record Request(String topic, int factor) {}
+  /// Earlier releases send no review.
+  public ReplicaPlan {
+    review = Objects.requireNonNullElse(review, Review.SAFE);
+  }
+
+  public record Request(String topic, int factor, List<String> accept) implements Consent {
+    public Request(String topic, int factor) {
+      this(topic, factor, List.of());
+    }
+  }
 
   public record Assignment(int partition, List<Integer> current, List<Integer> target) {}
 }

@@ -31,8 +31,7 @@ public record TopicDeletion(String topic, int partitions, List<LogRange> ranges)
             + Counts.of(ranges.stream().mapToLong(LogRange::records).sum(), "record");
     return new Plan(
         "Delete topic " + topic,
-        List.of(
-            new Plan.Row(topic, count, "deleted", "This cannot be undone.", "Deletes " + count)),
+        List.of(new Plan.Row(topic, count, "deleted", null, "Deletes " + count)),
         new ShellCommand("topic delete", topic).toString(),
         topic,
         null);

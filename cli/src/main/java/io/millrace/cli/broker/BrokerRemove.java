@@ -1,7 +1,8 @@
 package io.millrace.cli.broker;
 
-import io.millrace.cli.client.AdminCommand;
+import io.millrace.admin.change.Change.RemoveBroker;
 import io.millrace.cli.client.Failures;
+import io.millrace.cli.client.ReviewedCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "remove",
     description = "Unregister a broker that is permanently stopped and has no replicas.")
-public final class BrokerRemove extends AdminCommand {
+public final class BrokerRemove extends ReviewedCommand {
   @Parameters(paramLabel = "ID", description = "The broker.")
   int id;
 
@@ -45,6 +46,9 @@ public final class BrokerRemove extends AdminCommand {
     if (!force && !node.isFenced()) {
       throw CommandFailure.failed(
           "broker " + id + " runs and would register again", "stop it first");
+    }
+    if (replicas > 0) {
+      review(admin, new RemoveBroker(id), true);
     }
     Failures.await("broker " + id, admin.unregisterBroker(id).all());
     if (json.wanted()) {

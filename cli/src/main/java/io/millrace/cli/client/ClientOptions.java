@@ -1,5 +1,6 @@
 package io.millrace.cli.client;
 
+import io.millrace.admin.change.ClientConsent;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
@@ -18,7 +19,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// How a command reaches the cluster; the same options everywhere.
 public final class ClientOptions {
@@ -63,6 +67,9 @@ public final class ClientOptions {
       description = "Fail after this long without progress (default: 15).")
   @Nullable Integer timeoutSeconds;
 
+  @Spec(Spec.Target.MIXEE)
+  @Nullable CommandSpec command;
+
   private Profile profiled = new Profile("", "", Map.of());
 
   /// Properties for a client of Kafka's, once at least one bootstrap server accepts a connection: a
@@ -95,6 +102,9 @@ public final class ClientOptions {
     }
     config.putAll(properties);
     config.put("bootstrap.servers", bootstrap);
+    config.put(
+        "client.id",
+        ClientConsent.accepting(String.valueOf(config.get("client.id")), acceptedRisks()));
     Duration limit = limit(config);
     Deadline.current().start(limit, () -> timedOut(limit));
     requireListener();
@@ -103,6 +113,15 @@ public final class ClientOptions {
     } catch (ConfigException e) {
       throw Failures.of("client properties", e);
     }
+  }
+
+  /// The command's `--accept`, which brokers check again when they apply a change.
+  private List<String> acceptedRisks() {
+    return command != null
+            && command.findOption("--accept") instanceof OptionSpec option
+            && option.getValue() instanceof List<?> risks
+        ? risks.stream().map(String::valueOf).toList()
+        : List.of();
   }
 
   /// Without `--timeout`, a longer time-out among the client properties applies.

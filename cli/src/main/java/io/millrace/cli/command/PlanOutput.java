@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the plans of `--dry-run`, with the rows and JSON keys that the console uses.
@@ -53,7 +55,22 @@ public final class PlanOutput {
         Json.object(
             "title", plan.title(), "rows", plan.rows().stream().map(PlanOutput::json).toList());
     put(json, "blocked", plan.blocked());
+    json.put("review", ApiJson.toMap(plan.review()));
     return json;
+  }
+
+  /// For output with one line per partition: omits the ranges of other partitions.
+  public static Map<String, Object> json(Review review, TopicPartition partition) {
+    return ApiJson.toMap(
+        new Review(
+            review.refusals(),
+            review.risks().stream()
+                .map(risk ->
+                    risk.withRanges(
+                        risk.ranges().stream()
+                            .filter(it -> it.partition().equals(partition))
+                            .toList()))
+                .toList()));
   }
 
   private static Map<String, Object> json(Plan.Row row) {
@@ -75,9 +92,16 @@ public final class PlanOutput {
   ///
   /// @param type `topic` or `group`
   public static void result(
-      Console console, boolean json, String type, String name, String result, @Nullable Plan plan) {
+      Console console,
+      boolean json,
+      String type,
+      String name,
+      String result,
+      Review review,
+      @Nullable Plan plan) {
     if (json) {
-      Map<String, Object> line = Json.object(type, name, "result", result);
+      Map<String, Object> line =
+          Json.object(type, name, "result", result, "review", ApiJson.toMap(review));
       if (plan != null) {
         line.put("plan", json(plan));
       }

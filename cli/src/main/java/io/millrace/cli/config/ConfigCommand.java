@@ -1,10 +1,12 @@
 package io.millrace.cli.config;
 
+import io.millrace.admin.change.Change.Configure;
 import io.millrace.admin.config.ConfigChange;
 import io.millrace.admin.plan.Plan;
-import io.millrace.cli.client.AdminCommand;
+import io.millrace.admin.plan.Review;
 import io.millrace.cli.client.Change;
 import io.millrace.cli.client.Failures;
+import io.millrace.cli.client.ReviewedCommand;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
@@ -15,7 +17,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import picocli.CommandLine.Mixin;
 
 /// The common part of `config set` and `config unset`.
-abstract class ConfigCommand extends AdminCommand {
+abstract class ConfigCommand extends ReviewedCommand {
   @Mixin ConfigTarget target = new ConfigTarget();
 
   @Mixin Change mode = new Change();
@@ -31,8 +33,12 @@ abstract class ConfigCommand extends AdminCommand {
     var change =
         Failures.call(
             target.toString(), () -> ConfigChange.read(admin, target.resource(), operations));
-    Failures.await(target.toString(), change.apply(admin, !acts));
-    Plan plan = change.plan();
+    Review review = review(admin, Configure.of(change), acts);
+    // Without consent the broker would refuse the validation too, and a dry run would show no plan.
+    if (review.unaccepted(accept.names()).isEmpty()) {
+      Failures.await(target.toString(), change.apply(admin, !acts));
+    }
+    Plan plan = change.plan().reviewed(review);
     if (json.wanted()) {
       console.json(
           Json.object(
@@ -48,9 +54,6 @@ abstract class ConfigCommand extends AdminCommand {
               PlanOutput.json(plan)));
     } else if (acts) {
       console.line(target + ": " + verb + " " + arguments);
-      plan.rows().stream()
-          .filter(row -> row.loses() != null)
-          .forEach(row -> console.note("warning: " + row.loses()));
     } else {
       console.line(plan.title() + " (dry run)");
       PlanOutput.print(console, plan);

@@ -1,14 +1,18 @@
 package io.millrace.cli.group;
 
+import io.millrace.admin.change.Change.DeleteGroup;
 import io.millrace.admin.group.GroupDeletion;
 import io.millrace.admin.group.GroupReader;
 import io.millrace.admin.group.GroupSnapshot;
-import io.millrace.cli.client.AdminCommand;
+import io.millrace.admin.plan.Review;
 import io.millrace.cli.client.Change;
 import io.millrace.cli.client.Failures;
+import io.millrace.cli.client.ReviewedCommand;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.PlanOutput;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,7 +20,7 @@ import picocli.CommandLine.Parameters;
 
 /// `millrace group delete`.
 @Command(name = "delete", description = "Delete groups without members, and their offsets.")
-public final class GroupDelete extends AdminCommand {
+public final class GroupDelete extends ReviewedCommand {
   @Parameters(arity = "1..*", paramLabel = "GROUP", description = "The groups.")
   List<String> groups = List.of();
 
@@ -31,18 +35,34 @@ public final class GroupDelete extends AdminCommand {
     if (!change.acts()) {
       return each(groups, group -> preview(admin, group));
     }
+    Map<String, Review> reviews = new HashMap<>();
+    groups.forEach(group -> reviews.put(group, review(admin, new DeleteGroup(group), true)));
     var responses = admin.deleteConsumerGroups(groups).deletedGroups();
     return each(
         groups,
         group -> {
           Failures.await("group " + group, responses, group);
-          PlanOutput.result(console, json.wanted(), "group", group, "deleted", null);
+          PlanOutput.result(
+              console,
+              json.wanted(),
+              "group",
+              group,
+              "deleted",
+              reviews.getOrDefault(group, Review.SAFE),
+              null);
         });
   }
 
   private void preview(Admin admin, String id) {
     GroupSnapshot group = Failures.call("group " + id, () -> new GroupReader(admin).read(id));
+    Review review = review(admin, new DeleteGroup(id), false);
     PlanOutput.result(
-        console, json.wanted(), "group", id, "would be deleted", new GroupDeletion(group).plan());
+        console,
+        json.wanted(),
+        "group",
+        id,
+        "would be deleted",
+        review,
+        new GroupDeletion(group).plan().reviewed(review));
   }
 }

@@ -1,10 +1,14 @@
 package io.millrace.cli.group;
 
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.change.Change.DeleteOffsets;
 import io.millrace.admin.group.GroupReader;
 import io.millrace.admin.group.GroupSnapshot;
-import io.millrace.cli.client.AdminCommand;
+import io.millrace.admin.plan.Review;
+import io.millrace.cli.client.Change;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.client.GroupOffsets;
+import io.millrace.cli.client.ReviewedCommand;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
@@ -15,12 +19,13 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `millrace group delete-offsets`.
 @Command(name = "delete-offsets", description = "Delete a group's committed offsets for topics.")
-public final class GroupDeleteOffsets extends AdminCommand {
+public final class GroupDeleteOffsets extends ReviewedCommand {
   @Parameters(paramLabel = "GROUP", description = "The group.")
   String group = "";
 
@@ -30,6 +35,8 @@ public final class GroupDeleteOffsets extends AdminCommand {
       paramLabel = "TOPIC",
       description = "A topic that the group no longer reads. Repeatable.")
   List<String> topics = List.of();
+
+  @Mixin Change change = new Change();
 
   public GroupDeleteOffsets(Console console) {
     super(console);
@@ -46,7 +53,9 @@ public final class GroupDeleteOffsets extends AdminCommand {
             .stream()
             .filter(partition -> topics.contains(partition.topic()))
             .collect(Collectors.toSet());
-    if (!partitions.isEmpty()) {
+    boolean acts = change.acts();
+    Review review = review(admin, new DeleteOffsets(group, topics), acts);
+    if (acts && !partitions.isEmpty()) {
       Failures.await(
           "group " + group,
           share.isPresent()
@@ -58,9 +67,16 @@ public final class GroupDeleteOffsets extends AdminCommand {
               : admin.deleteConsumerGroupOffsets(group, partitions).all());
     }
     if (json.wanted()) {
-      console.json(Json.object("group", group, "deleted", partitions.size()));
+      console.json(
+          Json.object(
+              "group",
+              group,
+              "deleted",
+              acts ? partitions.size() : 0,
+              "review",
+              ApiJson.toMap(review)));
     } else {
-      console.line(partitions.size() + " offsets deleted");
+      console.line(partitions.size() + (acts ? " offsets deleted" : " offsets would be deleted"));
     }
     return ExitCode.OK;
   }

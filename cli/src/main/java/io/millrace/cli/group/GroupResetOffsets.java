@@ -1,17 +1,20 @@
 package io.millrace.cli.group;
 
+import io.millrace.admin.change.Change.ResetOffsets;
 import io.millrace.admin.group.GroupReader;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.OffsetReset;
+import io.millrace.admin.plan.Review;
 import io.millrace.admin.topic.OffsetTarget;
 import io.millrace.admin.topic.TargetOffsets;
-import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Change;
 import io.millrace.cli.client.Failures;
+import io.millrace.cli.client.ReviewedCommand;
 import io.millrace.cli.client.TopicWords;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.PlanOutput;
 import io.millrace.cli.input.TimeText;
 import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;
@@ -38,7 +41,7 @@ import picocli.CommandLine.Parameters;
       "Reset a group's committed offsets; the group must have no members.",
       "Applies at once and prints the old and new offsets; --dry-run only prints them."
     })
-public final class GroupResetOffsets extends AdminCommand {
+public final class GroupResetOffsets extends ReviewedCommand {
   @Parameters(paramLabel = "GROUP", description = "The group.")
   String group = "";
 
@@ -108,10 +111,11 @@ public final class GroupResetOffsets extends AdminCommand {
     }
     OffsetReset reset =
         OffsetReset.of(snapshot, TargetOffsets.read(admin, partitions, target.parse()));
+    Review review = review(admin, ResetOffsets.of(reset), acts);
     if (acts) {
       commit(admin, reset);
     }
-    reset.moves().forEach(move -> print(move, acts));
+    reset.moves().forEach(move -> print(move, review, acts));
     String blocked = acts ? null : reset.plan().blocked();
     if (blocked != null) {
       console.note(blocked);
@@ -135,7 +139,7 @@ public final class GroupResetOffsets extends AdminCommand {
     }
   }
 
-  private void print(OffsetReset.Move move, boolean acted) {
+  private void print(OffsetReset.Move move, Review review, boolean acted) {
     TopicPartition partition = move.partition();
     if (json.wanted()) {
       Map<String, Object> line = new LinkedHashMap<>();
@@ -146,6 +150,7 @@ public final class GroupResetOffsets extends AdminCommand {
       line.put("offset", move.to());
       line.put("skipped", move.skipped());
       line.put("committed", acted);
+      line.put("review", PlanOutput.json(review, partition));
       console.json(line);
     } else {
       String from = Objects.toString(move.from(), "none");

@@ -2,11 +2,12 @@ package io.millrace.cli.partition;
 
 import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.change.Change.ElectUnclean;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.ReplicaConflict;
-import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
+import io.millrace.cli.client.ReviewedCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Parameters;
 
 /// `millrace partition elect`.
 @Command(name = "elect", description = "Elect preferred leaders that are in sync.")
-public final class PartitionElect extends AdminCommand {
+public final class PartitionElect extends ReviewedCommand {
   private static final int REPORT_TIMEOUT_MS = 5_000;
 
   @Parameters(
@@ -43,7 +44,7 @@ public final class PartitionElect extends AdminCommand {
       names = "--unclean",
       description =
           "Elect any available replica of partitions without a leader. Records that only other"
-              + " replicas have are permanently lost. If the logs of all replicas are missing, the"
+              + " replicas have are removed. If the logs of all replicas are missing, the"
               + " partition restarts empty.")
   boolean unclean;
 
@@ -62,6 +63,15 @@ public final class PartitionElect extends AdminCommand {
     Set<TopicPartition> chosen =
         new LinkedHashSet<>(
             cluster.partitions(partitions.isEmpty() ? cluster.topics().keySet() : partitions));
+    if (unclean) {
+      chosen.stream()
+          .collect(
+              Collectors.groupingBy(
+                  TopicPartition::topic,
+                  TreeMap::new,
+                  Collectors.mapping(TopicPartition::partition, Collectors.toList())))
+          .forEach((topic, indexes) -> review(admin, new ElectUnclean(topic, indexes), true));
+    }
     ElectionType type = unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED;
     Map<TopicPartition, Optional<Throwable>> results =
         Failures.await("leaders", admin.electLeaders(type, chosen).partitions());

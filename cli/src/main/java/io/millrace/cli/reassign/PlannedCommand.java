@@ -1,6 +1,9 @@
 package io.millrace.cli.reassign;
 
-import io.millrace.cli.client.AdminCommand;
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.change.Change.Reassign;
+import io.millrace.admin.plan.Review;
+import io.millrace.cli.client.ReviewedCommand;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
@@ -9,12 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Mixin;
 
 /// A command that changes replicas by a plan: shown first, carried out with `--execute`.
-public abstract class PlannedCommand extends AdminCommand {
+public abstract class PlannedCommand extends ReviewedCommand {
   @Mixin protected Execution execution = new Execution();
 
   public PlannedCommand(Console console) {
@@ -30,6 +34,7 @@ public abstract class PlannedCommand extends AdminCommand {
   ///
   /// @param strayed partitions that get their preferred leaders back, beside those of the plan
   protected final int finish(Admin admin, Plan plan, List<TopicPartition> strayed) {
+    Review review = reviewMoves(admin, plan);
     if (execution.execute && !json.wanted()) {
       PlanReport.print(console, plan, strayed, true);
       console.flush();
@@ -46,7 +51,7 @@ public abstract class PlannedCommand extends AdminCommand {
       reassignment.electPreferred(Set.copyOf(strayed));
       outcome = reassignment.run(current, target, execution, mayChangeFactor());
     }
-    report(plan, strayed, outcome);
+    report(plan, review, strayed, outcome);
     if (!plan.stuck().isEmpty()) {
       throw CommandFailure.failed(
           plan.stuck().size() + " partitions have a replica that no open broker can take",
@@ -56,6 +61,20 @@ public abstract class PlannedCommand extends AdminCommand {
       onOutdated(outcome.outdated());
     }
     return ExitCode.OK;
+  }
+
+  private Review reviewMoves(Admin admin, Plan plan) {
+    Map<String, Map<Integer, List<Integer>>> byTopic = new TreeMap<>();
+    for (Plan.Change move : plan.changes()) {
+      if (!Set.copyOf(move.from()).equals(Set.copyOf(move.to()))) {
+        byTopic
+            .computeIfAbsent(move.partition().topic(), _ -> new TreeMap<>())
+            .put(move.partition().partition(), move.to());
+      }
+    }
+    return byTopic.entrySet().stream()
+        .map(it -> review(admin, new Reassign(it.getKey(), it.getValue()), execution.execute))
+        .reduce(Review.SAFE, Review::and);
   }
 
   /// Whether the command may give a partition more or fewer replicas than it has.
@@ -70,9 +89,13 @@ public abstract class PlannedCommand extends AdminCommand {
         partitions + " changed since the plan was made", "run the command again");
   }
 
-  private void report(Plan plan, List<TopicPartition> strayed, Reassignment.Outcome outcome) {
+  private void report(
+      Plan plan, Review review, List<TopicPartition> strayed, Reassignment.Outcome outcome) {
     if (json.wanted()) {
-      console.json(PlanReport.json(plan, strayed, execution.execute, outcome.pending()));
+      Map<String, Object> fields =
+          PlanReport.json(plan, strayed, execution.execute, outcome.pending());
+      fields.put("review", ApiJson.toMap(review));
+      console.json(fields);
     } else if (!execution.execute) {
       PlanReport.print(console, plan, strayed, false);
     } else if (outcome.pending() > 0) {

@@ -1,7 +1,8 @@
 package io.millrace.cli.topic;
 
-import io.millrace.cli.client.AdminCommand;
+import io.millrace.admin.change.Change.AddPartitions;
 import io.millrace.cli.client.Failures;
+import io.millrace.cli.client.ReviewedCommand;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Parameters;
       "Add partitions to a topic. For settings, use `config set topic NAME`.",
       "Keys may then map to other partitions."
     })
-public final class TopicAlter extends AdminCommand {
+public final class TopicAlter extends ReviewedCommand {
   @Parameters(paramLabel = "NAME", description = "The topic.")
   String name = "";
 
@@ -36,6 +37,7 @@ public final class TopicAlter extends AdminCommand {
 
   @Override
   protected int run(Admin admin) {
+    review(admin, new AddPartitions(name, partitions), true);
     Failures.await(
         "topic " + name,
         admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all());

@@ -1,17 +1,21 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.change.Change.Trim;
+import io.millrace.admin.plan.Review;
 import io.millrace.admin.topic.OffsetTarget;
 import io.millrace.admin.topic.RecordDeletion;
 import io.millrace.admin.topic.TargetOffsets;
-import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
+import io.millrace.cli.client.ReviewedCommand;
 import io.millrace.cli.client.TopicWords;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
+import io.millrace.cli.command.PlanOutput;
 import io.millrace.cli.input.TimeText;
 import java.time.ZonedDateTime;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,7 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "trim",
     description = "Delete the oldest records of topics, up to an offset or a time.")
-public final class TopicTrim extends AdminCommand {
+public final class TopicTrim extends ReviewedCommand {
   @Parameters(
       arity = "1..*",
       paramLabel = "TOPIC[:N]",
@@ -76,19 +80,35 @@ public final class TopicTrim extends AdminCommand {
   protected int run(Admin admin) {
     List<TopicPartition> partitions = TopicWords.partitions(admin, names);
     var deletion = RecordDeletion.of(TargetOffsets.read(admin, partitions, target.parse()));
+    Map<String, Review> reviews = new HashMap<>();
+    partitions.forEach(it ->
+        reviews.computeIfAbsent(
+            it.topic(), topic -> review(admin, Trim.of(topic, deletion), execute)));
+    var allowed =
+        new RecordDeletion(
+            deletion.partitions().stream()
+                .filter(it ->
+                    reviews.getOrDefault(it.partition().topic(), Review.SAFE).refusals().isEmpty())
+                .toList());
     Map<TopicPartition, KafkaFuture<DeletedRecords>> responses =
-        execute ? deletion.apply(admin).lowWatermarks() : Map.of();
+        execute ? allowed.apply(admin).lowWatermarks() : Map.of();
     int status =
         each(
             deletion.partitions(),
             trim -> {
+              Review review = reviews.getOrDefault(trim.partition().topic(), Review.SAFE);
+              if (trim.records() > 0 && !review.refusals().isEmpty()) {
+                throw CommandFailure.failed(
+                    "partition " + trim.partition() + ": " + String.join(" ", review.refusals()),
+                    "");
+              }
               boolean trimmed = responses.containsKey(trim.partition());
               if (trimmed) {
                 Failures.await("partition " + trim.partition(), responses, trim.partition());
               }
-              print(trim.partition(), trim.from(), trim.to(), trimmed);
+              print(trim.partition(), trim.from(), trim.to(), trimmed, review);
             });
-    if (!execute && !json.wanted()) {
+    if (!execute && !json.wanted() && status == ExitCode.OK) {
       console.note(
           deletion.records() == 0
               ? "There is nothing to delete."
@@ -97,15 +117,22 @@ public final class TopicTrim extends AdminCommand {
     return status == ExitCode.OK ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private void print(TopicPartition partition, long from, long to, boolean trimmed) {
+  private void print(TopicPartition partition, long from, long to, boolean trimmed, Review review) {
     if (json.wanted()) {
       console.json(
           Json.object(
-              "topic", partition.topic(),
-              "partition", partition.partition(),
-              "from", from,
-              "to", to,
-              "trimmed", trimmed));
+              "topic",
+              partition.topic(),
+              "partition",
+              partition.partition(),
+              "from",
+              from,
+              "to",
+              to,
+              "trimmed",
+              trimmed,
+              "review",
+              PlanOutput.json(review, partition)));
     } else {
       console.line(
           partition

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.change.ChangePlan;
+import io.millrace.admin.change.ChangeRequest;
 import io.millrace.admin.client.Futures;
 import io.millrace.cli.CommandRun;
 import io.millrace.console.WebConsole;
@@ -13,9 +16,11 @@ import io.millrace.server.Node;
 import io.millrace.server.config.NodeConfig;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -196,6 +202,27 @@ public final class ManagedNode implements AutoCloseable {
   /// Presses the button of a plan.
   JsonNode apply(JsonNode plan) throws Exception {
     return post("do", plan.toString());
+  }
+
+  /// Plans a change through the management API.
+  JsonNode plan(ChangeRequest change) throws Exception {
+    StringJoiner query =
+        new StringJoiner("&", "?", "")
+            .add("action=" + change.action())
+            .add("name=" + change.name());
+    change
+        .value()
+        .forEach(it -> query.add("value=" + URLEncoder.encode(it, StandardCharsets.UTF_8)));
+    change.unset().forEach(it -> query.add("unset=" + it));
+    return JSON.readTree(send(request(ChangePlan.OPERATION.path() + query)));
+  }
+
+  JsonNode apply(ChangeRequest change) throws Exception {
+    return JSON.readTree(
+        send(
+            request(ChangePlan.OPERATION.path() + "?id=" + Uuid.randomUuid())
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(ApiJson.write(change)))));
   }
 
   private JsonNode post(String call, String body) throws Exception {

@@ -1,8 +1,11 @@
 package io.millrace.console.access;
 
+import io.millrace.admin.change.ClientConsent;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Visitor;
+import io.millrace.security.Caller;
 import io.millrace.server.NodeView;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -33,8 +36,16 @@ public final class UserRequests {
 
   /// @throws CallFailure with the first error in the response
   public void send(Visitor visitor, ApiMessage request) throws CallFailure, InterruptedException {
-    for (ApiError result :
-        results(ask(visitor, ApiKeys.forId(request.apiKey()), request)).toList()) {
+    send(visitor, List.of(), request);
+  }
+
+  /// @param accept the risks that the user has accepted
+  public void send(Visitor visitor, List<String> accept, ApiMessage request)
+      throws CallFailure, InterruptedException {
+    Caller caller =
+        NodeRights.caller(visitor.principal(), visitor.address(), ApiKeys.forId(request.apiKey()))
+            .withClientId(ClientConsent.accepting(NodeRights.CLIENT, accept));
+    for (ApiError result : results(ask(caller, request)).toList()) {
       if (result.isFailure()) {
         throw failure(result.error(), result.messageWithFallback());
       }
@@ -61,14 +72,13 @@ public final class UserRequests {
     };
   }
 
-  private ApiMessage ask(Visitor visitor, ApiKeys api, ApiMessage request)
+  private ApiMessage ask(Caller caller, ApiMessage request)
       throws CallFailure, InterruptedException {
     try {
-      return node.ask(NodeRights.caller(visitor.principal(), visitor.address(), api), request)
-          .get(TIMEOUT_S, TimeUnit.SECONDS);
+      return node.ask(caller, request).get(TIMEOUT_S, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
-      Errors error = Errors.forException(e.getCause());
-      throw failure(error, error.message());
+      ApiError error = ApiError.fromThrowable(e);
+      throw failure(error.error(), error.messageWithFallback());
     } catch (TimeoutException _) {
       throw new CallFailure(504, "The request timed out. The change may still take effect");
     }

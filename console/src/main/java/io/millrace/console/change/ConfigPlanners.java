@@ -1,9 +1,9 @@
 package io.millrace.console.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.change.Change.Configure;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
-import io.millrace.admin.client.Futures;
 import io.millrace.admin.config.ConfigChange;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
@@ -25,11 +25,13 @@ final class ConfigPlanners {
   private final NodeView node;
   private final ClusterClients clients;
   private final ActionGuard guard;
+  private final BrokerReview review;
 
   ConfigPlanners(NodeView node, ClusterClients clients, ActionGuard guard) {
     this.node = node;
     this.clients = clients;
     this.guard = guard;
+    this.review = new BrokerReview(node, clients);
   }
 
   PlannedChange topic(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
@@ -53,23 +55,30 @@ final class ConfigPlanners {
     }
     AlterConfigOp operation = ConfigChange.operation(key, request.path("value").asText(null));
     var change = ConfigChange.read(clients.admin(), resource, List.of(operation));
-    return change
-        .plan()
-        .blockedBy(Validation.error(() -> apply(visitor, change, true)))
-        .with(_ -> {
-          apply(visitor, change, false);
-          return new Plan.Done(change.plan().title(), change.undo());
-        });
+    PlannedChange reviewed =
+        review.of(
+            visitor,
+            Configure.of(change),
+            change.plan(),
+            accept -> {
+              apply(visitor, change, accept, false);
+              return new Plan.Done(change.plan().title(), change.undo());
+            });
+    Plan plan = reviewed.plan();
+    return plan.blockedBy(
+            Validation.error(() -> apply(visitor, change, plan.review().requiredConsent(), true)))
+        .with(reviewed.work());
   }
 
-  private void apply(Visitor visitor, ConfigChange change, boolean validateOnly)
+  private void apply(
+      Visitor visitor, ConfigChange change, List<String> accept, boolean validateOnly)
       throws CallFailure, InterruptedException {
     ConfigResource resource = change.resource();
     if (!isOtherBroker(resource)) {
       var request =
           new IncrementalAlterConfigsRequest.Builder(
               List.of(resource), Map.of(resource, change.operations()), validateOnly);
-      new UserRequests(node).send(visitor, request.build().data());
+      new UserRequests(node).send(visitor, accept, request.build().data());
       return;
     }
     // Only the broker itself can validate its settings, and only the node's client can reach it.
@@ -77,9 +86,9 @@ final class ConfigPlanners {
         DelegatedAction.alterBrokerConfig(resource.name(), change.plan().rows().getFirst().what());
     if (validateOnly) {
       guard.requirePermissions(visitor, action);
-      Futures.get(change.apply(clients.admin(), true));
+      review.send(accept, admin -> change.apply(admin, true));
     } else {
-      guard.run(visitor, action, () -> Futures.get(change.apply(clients.admin(), false)));
+      guard.run(visitor, action, () -> review.send(accept, admin -> change.apply(admin, false)));
     }
   }
 

@@ -1,9 +1,10 @@
 package io.millrace.console.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.change.Change.DeleteGroup;
+import io.millrace.admin.change.Change.ResetOffsets;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
-import io.millrace.admin.client.Futures;
 import io.millrace.admin.group.GroupDeletion;
 import io.millrace.admin.group.GroupReader;
 import io.millrace.admin.group.GroupSnapshot;
@@ -16,11 +17,10 @@ import io.millrace.console.call.ActionGuard;
 import io.millrace.console.call.DelegatedAction;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.group.GroupWatch;
+import io.millrace.server.NodeView;
 import java.time.Instant;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -32,30 +32,34 @@ import org.apache.kafka.common.resource.ResourceType;
 final class GroupPlanners {
   private final ClusterClients clients;
   private final ActionGuard guard;
+  private final BrokerReview review;
   private final GroupWatch watch;
 
-  GroupPlanners(ClusterClients clients, GroupWatch watch, ActionGuard guard) {
+  GroupPlanners(NodeView node, ClusterClients clients, GroupWatch watch, ActionGuard guard) {
     this.clients = clients;
     this.guard = guard;
+    this.review = new BrokerReview(node, clients);
     this.watch = watch;
   }
 
-  PlannedChange delete(Visitor visitor, JsonNode request) throws CallFailure {
+  PlannedChange delete(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
     GroupSnapshot group = find(visitor, request, AclOperation.DELETE);
     String id = group.id();
-    return new GroupDeletion(group)
-        .plan()
-        .with(_ -> {
+    return review.of(
+        visitor,
+        new DeleteGroup(id),
+        new GroupDeletion(group).plan(),
+        accept -> {
           guard.run(
               visitor,
               DelegatedAction.deleteGroup(id),
-              () -> Futures.get(clients.admin().deleteConsumerGroups(List.of(id)).all()));
+              () -> review.send(accept, admin -> admin.deleteConsumerGroups(List.of(id)).all()));
           watch.forget();
           return new Plan.Done("Deleted group " + id, null);
         });
   }
 
-  PlannedChange reset(Visitor visitor, JsonNode request) throws CallFailure {
+  PlannedChange reset(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
     GroupSnapshot group = find(visitor, request, AclOperation.READ);
     List<TopicPartition> partitions = partitions(visitor, group, request);
     OffsetTarget target = target(request);
@@ -64,17 +68,18 @@ final class GroupPlanners {
     }
     OffsetReset reset =
         OffsetReset.of(group, TargetOffsets.read(clients.admin(), partitions, target));
-    return reset.plan().with(_ -> apply(visitor, reset));
+    return review.of(
+        visitor, ResetOffsets.of(reset), reset.plan(), accept -> apply(visitor, reset, accept));
   }
 
-  private Plan.Done apply(Visitor visitor, OffsetReset reset) throws CallFailure {
+  private Plan.Done apply(Visitor visitor, OffsetReset reset, List<String> accept)
+      throws CallFailure {
     String id = reset.group().id();
-    Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-    reset.moves().forEach(move -> offsets.put(move.partition(), move.to()));
+
     guard.run(
         visitor,
-        DelegatedAction.commitOffsets(id, offsets),
-        () -> Futures.get(reset.apply(clients.admin())));
+        DelegatedAction.commitOffsets(id, ResetOffsets.of(reset).offsets()),
+        () -> review.send(accept, reset::apply));
     watch.forget();
     return new Plan.Done("Reset the offsets of group " + id, reset.undo());
   }

@@ -13,6 +13,7 @@ import io.millrace.console.call.Routes;
 import io.millrace.console.group.GroupWatch;
 import io.millrace.server.NodeView;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /// Registers the management actions, and translates their exceptions into HTTP failures.
@@ -23,7 +24,7 @@ public final class Planners {
       Routes routes, NodeView node, ClusterClients clients, GroupWatch watch, ActionGuard guard) {
     var topics = new TopicPlanners(node, clients, guard);
     var configs = new ConfigPlanners(node, clients, guard);
-    var groups = new GroupPlanners(clients, watch, guard);
+    var groups = new GroupPlanners(node, clients, watch, guard);
     var acls = new AclPlanners(node);
     add(routes, "create-topic", topics::create);
     add(routes, "delete-topic", topics::delete);
@@ -69,6 +70,7 @@ public final class Planners {
 
   private static CallFailure failure(ApiException e) {
     return new CallFailure(
-        e instanceof TimeoutException ? 504 : 409, String.valueOf(e.getMessage()));
+        e instanceof TimeoutException ? 504 : e instanceof AuthorizationException ? 403 : 409,
+        String.valueOf(e.getMessage()));
   }
 }

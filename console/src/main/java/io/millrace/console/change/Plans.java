@@ -1,6 +1,7 @@
 package io.millrace.console.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +54,8 @@ public final class Plans {
       List<Plan.Row> rows,
       @Nullable String command,
       @Nullable String confirm,
-      @Nullable String blocked) {}
+      @Nullable String blocked,
+      Map<String, Object> review) {}
 
   private void plan(Call call) throws CallFailure, IOException, InterruptedException {
     JsonNode wish = call.body();
@@ -70,7 +73,8 @@ public final class Plans {
             plan.rows(),
             plan.command(),
             plan.confirm(),
-            call.visitor().readOnly() ? "This console is read-only" : plan.blocked()));
+            call.visitor().readOnly() ? "This console is read-only" : plan.blocked(),
+            ApiJson.toMap(plan.review())));
   }
 
   private synchronized String keep(Kept plan) {
@@ -86,7 +90,8 @@ public final class Plans {
   }
 
   /// Takes the plan away, so that it is done once. One that is not confirmed stays.
-  private synchronized Kept take(String id, Visitor visitor, String confirmed) throws CallFailure {
+  private synchronized Kept take(String id, Visitor visitor, String confirmed, List<String> accept)
+      throws CallFailure {
     Kept kept = plans.get(id);
     if (kept != null) {
       CallTrace.onChange(kept.kind);
@@ -103,6 +108,11 @@ public final class Plans {
     if (kept.plan.confirm() != null && !kept.plan.confirm().equals(confirmed)) {
       throw new CallFailure(409, "Type the name to confirm it");
     }
+    try {
+      kept.plan.review().requireAccepted(accept);
+    } catch (ApiException e) {
+      throw new CallFailure(409, String.valueOf(e.getMessage()));
+    }
     plans.remove(id);
     return kept;
   }
@@ -110,7 +120,12 @@ public final class Plans {
   private void carryOut(Call call) throws CallFailure, IOException, InterruptedException {
 
     JsonNode body = call.body();
-    Kept plan = take(body.path("plan").asText(), call.visitor(), body.path("confirm").asText());
+    Kept plan =
+        take(
+            body.path("plan").asText(),
+            call.visitor(),
+            body.path("confirm").asText(),
+            body.path("accept").valueStream().map(JsonNode::asText).toList());
     Growing answer = new Growing(call);
     Plan.Done done =
         plan.work()

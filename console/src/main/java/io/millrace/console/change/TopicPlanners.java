@@ -1,10 +1,10 @@
 package io.millrace.console.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.change.Change.DeleteTopic;
+import io.millrace.admin.change.Change.Trim;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
-import io.millrace.admin.client.Futures;
-import io.millrace.admin.config.ConfigSnapshot;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.admin.text.Counts;
@@ -22,16 +22,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.TopicImage;
-import org.jspecify.annotations.Nullable;
 
 /// Plans `create-topic`, `delete-topic` and `empty-topic`.
 final class TopicPlanners {
@@ -43,12 +39,14 @@ final class TopicPlanners {
   private final NodeView node;
   private final ClusterClients clients;
   private final ActionGuard guard;
+  private final BrokerReview review;
   private final UserRequests requests;
 
   TopicPlanners(NodeView node, ClusterClients clients, ActionGuard guard) {
     this.node = node;
     this.clients = clients;
     this.guard = guard;
+    this.review = new BrokerReview(node, clients);
     this.requests = new UserRequests(node);
   }
 
@@ -105,25 +103,25 @@ final class TopicPlanners {
     return request;
   }
 
-  PlannedChange delete(Visitor visitor, JsonNode request) throws CallFailure {
+  PlannedChange delete(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
     String name = request.path("name").asText();
-    TopicImage topic = find(node, visitor, name, AclOperation.DELETE);
+    find(node, visitor, name, AclOperation.DELETE);
     var deletion =
         new DeleteTopicsRequestData()
             .setTimeoutMs(TIMEOUT_MS)
             .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(name)));
-    return TopicDeletion.read(clients.admin(), name)
-        .plan()
-        .blockedBy(isInternal(name) ? "An internal topic cannot be deleted here" : null)
-        .with(_ -> {
-          requireSame(visitor, topic);
-          requests.send(visitor, deletion);
+    return review.of(
+        visitor,
+        new DeleteTopic(name),
+        TopicDeletion.read(clients.admin(), name).plan(),
+        accept -> {
+          requests.send(visitor, accept, deletion);
           return new Plan.Done("Deleted topic " + name, null);
         });
   }
 
   /// The leaders may be other brokers, so the node's own client deletes the records.
-  PlannedChange empty(Visitor visitor, JsonNode request) throws CallFailure {
+  PlannedChange empty(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
     String name = request.path("name").asText();
     TopicImage topic = find(node, visitor, name, AclOperation.DELETE);
     List<TopicPartition> partitions =
@@ -131,43 +129,18 @@ final class TopicPlanners {
     var deletion =
         RecordDeletion.of(
             TargetOffsets.read(clients.admin(), partitions, new OffsetTarget.Latest()));
-    return deletion
-        .planToEmpty(name)
-        .blockedBy(protection(name))
-        .with(_ -> {
-          requireSame(visitor, topic);
+    return review.of(
+        visitor,
+        Trim.of(name, deletion),
+        deletion.planToEmpty(name),
+        accept -> {
           guard.run(
               visitor,
               DelegatedAction.deleteRecords(
                   name, "delete " + Counts.of(deletion.records(), "record")),
-              () -> Futures.get(deletion.apply(clients.admin()).all()));
+              () -> review.send(accept, admin -> deletion.apply(admin).all()));
           return new Plan.Done("Emptied topic " + name, null);
         });
-  }
-
-  /// The reason that records of this topic must not be deleted; null if they may be.
-  private @Nullable String protection(String topic) {
-    if (isInternal(topic)) {
-      return "An internal topic cannot be emptied";
-    }
-    String policy =
-        ConfigSnapshot.read(
-                clients.admin(), new ConfigResource(ConfigResource.Type.TOPIC, topic), false)
-            .effective(TopicConfig.CLEANUP_POLICY_CONFIG);
-    return TopicConfig.CLEANUP_POLICY_COMPACT.equals(policy)
-        ? "A compacted topic can be emptied only if its cleanup.policy includes delete"
-        : null;
-  }
-
-  private static boolean isInternal(String topic) {
-    return Topic.isInternal(topic) || topic.equals("__remote_log_metadata");
-  }
-
-  /// A plan must not destroy a newer topic of the same name.
-  private void requireSame(Visitor visitor, TopicImage planned) throws CallFailure {
-    if (!find(node, visitor, planned.name(), AclOperation.DELETE).id().equals(planned.id())) {
-      throw new CallFailure(409, "The topic was recreated after this plan was made");
-    }
   }
 
   /// A topic that the user may not describe is reported as missing.

@@ -1,5 +1,10 @@
 package io.millrace.server.feature;
 
+import io.millrace.admin.change.Change;
+import io.millrace.admin.change.Facts;
+import io.millrace.admin.change.Rules;
+import io.millrace.admin.change.Usage;
+import io.millrace.admin.plan.Review;
 import io.millrace.network.management.OperationRegistry;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +14,7 @@ import org.apache.kafka.common.config.ConfigDef;
 
 /// An optional capability of a cluster. Stateless: the configuration parser and controllers use its
 /// declarations without a running broker.
-public interface Feature {
+public interface Feature extends Rules {
 
   /// The settings that this feature adds to Kafka's. The parser validates their values and reports
   /// misspelled keys.
@@ -44,6 +49,12 @@ public interface Feature {
 
   default List<InternalTopic> internalTopics() {
     return List.of();
+  }
+
+  /// The refusals and risks that this feature adds to a change.
+  @Override
+  default Review review(Change change, Facts facts, Usage usage) {
+    return Review.SAFE;
   }
 
   /// Registers the operations that the console of a dedicated controller reads from brokers.

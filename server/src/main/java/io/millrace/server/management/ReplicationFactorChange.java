@@ -1,12 +1,16 @@
 package io.millrace.server.management;
 
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.change.Change.Reassign;
+import io.millrace.admin.change.Usage;
 import io.millrace.admin.health.ImageFacts;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.replica.ReplicationFactor;
 import io.millrace.network.management.ChangeHandler;
 import io.millrace.network.management.OperationContext;
-import io.millrace.network.management.OperationDispatcher;
+import io.millrace.server.review.ChangeSender;
+import io.millrace.server.review.MetadataFacts;
+import io.millrace.server.review.Reviewer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,17 +18,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -32,8 +29,7 @@ import org.apache.kafka.image.TopicsImage;
 import org.apache.kafka.metadata.Replicas;
 
 /// Serves `replication-factor`.
-public record ReplicationFactorChange(
-    LocalApis apis, DirectoryProbe disks, Supplier<MetadataImage> image)
+public record ReplicationFactorChange(ChangeSender sender, DirectoryProbe disks, Reviewer reviewer)
     implements ChangeHandler<ReplicaPlan.Request, ReplicaPlan> {
 
   @Override
@@ -44,7 +40,8 @@ public record ReplicationFactorChange(
 
   private ReplicaPlan plan(
       ReplicaPlan.Request request, Map<Integer, Map<String, LogDirDescription>> directories) {
-    MetadataImage now = image.get();
+    MetadataFacts facts = reviewer.facts();
+    MetadataImage now = facts.image();
     TopicImage topic = now.topics().getTopic(request.topic());
     if (topic == null) {
       throw new UnknownTopicOrPartitionException(
@@ -67,7 +64,16 @@ public record ReplicationFactorChange(
             new ReplicaPlan.Assignment(partition.partition(), replicas, target.get(partition)));
       }
     });
-    return new ReplicaPlan(topic.name(), changes);
+    return new ReplicaPlan(
+        topic.name(),
+        changes,
+        Reviewer.review(reassignment(topic.name(), changes), facts, Usage.UNKNOWN));
+  }
+
+  private static Reassign reassignment(String topic, List<ReplicaPlan.Assignment> changes) {
+    Map<Integer, List<Integer>> replicas = new TreeMap<>();
+    changes.forEach(it -> replicas.put(it.partition(), it.target()));
+    return new Reassign(topic, replicas);
   }
 
   @Override
@@ -75,32 +81,11 @@ public record ReplicationFactorChange(
     if (plan.partitions().isEmpty()) {
       return CompletableFuture.completedFuture(plan);
     }
-    var topic = new ReassignableTopic().setName(plan.topic());
-    for (ReplicaPlan.Assignment change : plan.partitions()) {
-      topic
-          .partitions()
-          .add(
-              new ReassignablePartition()
-                  .setPartitionIndex(change.partition())
-                  .setReplicas(change.target()));
-    }
-    var request =
-        new AlterPartitionReassignmentsRequestData()
-            .setTimeoutMs(OperationDispatcher.TIMEOUT_MS)
-            .setTopics(List.of(topic));
-    return apis.call(context.caller().asking(ApiKeys.ALTER_PARTITION_REASSIGNMENTS), request)
-        .thenAccept(response -> requireSuccess((AlterPartitionReassignmentsResponseData) response));
-  }
-
-  private static void requireSuccess(AlterPartitionReassignmentsResponseData response) {
-    Errors.forCode(response.errorCode()).maybeThrow();
-    for (var topic : response.responses()) {
-      for (var partition : topic.partitions()) {
-        if (partition.errorCode() != Errors.NONE.code()) {
-          throw Errors.forCode(partition.errorCode()).exception(partition.errorMessage());
-        }
-      }
-    }
+    return sender.send(
+        context.caller(),
+        plan.review().requiredConsent(),
+        reassignment(plan.topic(), plan.partitions()),
+        reviewer.images().get());
   }
 
   @Override

@@ -13,7 +13,6 @@ import io.millrace.server.api.controller.ControllerCalls;
 import io.millrace.server.api.controller.ControllerForwarder;
 import io.millrace.server.api.controller.FakeController;
 import io.millrace.server.api.controller.LocalRoute;
-import io.millrace.server.api.controller.MirrorGuard;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.InvalidConfiguration;
 import io.millrace.server.config.NodeConfig;
@@ -87,7 +86,7 @@ public final class TestCluster {
             clock,
             ClientQuotas.usual(clock),
             authorization,
-            new MirrorGuard(view::image),
+            view::image,
             brokerLoggers,
             configs.node());
     Forwarder forwarder =

@@ -161,7 +161,7 @@ public final class OperatorHistory {
 
   /// The values that commands may have given to a setting of a topic.
   Stream<String> values(String topic, String setting) {
-    return all("incremental-alter-configs", "alter-configs")
+    return all("incremental-alter-configs", "alter-configs", "change")
         .filter(it -> it.has("topic", topic))
         .map(it -> it.step.options().text("set").split("=", 2))
         .filter(set -> set[0].equals(setting))

@@ -20,6 +20,7 @@ public record Command(String name, int weight, Options parameters, Consumer<Call
       Stream.of(
               ManagementCommands.all(),
               TopicCommands.all(),
+              ReviewCommands.all(),
               GroupCommands.all(),
               ClusterCommands.all())
           .flatMap(List::stream)

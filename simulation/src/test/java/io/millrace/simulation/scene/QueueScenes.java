@@ -50,6 +50,24 @@ public final class QueueScenes {
     assertThat(queue.lag()).isZero();
   }
 
+  public static void aPendingDeadLetterIsNotDiscardedWithoutConsent() {
+    String unset = "errors.deadletterqueue.topic.name=";
+    QueueStage queue = new QueueStage().produce(1);
+    queue.configureLetters("cleanup.policy=compact");
+    var member = queue.member("a");
+    member.fetch(1);
+    member.acknowledge(REJECT, 0);
+    assertThat(queue.configureGroup(unset)).isEqualTo(Errors.POLICY_VIOLATION);
+
+    queue.restart();
+    assertThat(queue.configureGroup(unset)).isEqualTo(Errors.POLICY_VIOLATION);
+
+    queue.configureLetters("cleanup.policy=delete");
+    queue.member("b").fetch(1);
+    assertThat(queue.letters()).containsExactly("job-0");
+    assertThat(queue.configureGroup(unset)).isEqualTo(Errors.NONE);
+  }
+
   public static void anOversizedRecordGetsALetterWithoutItsValue() {
     QueueStage queue =
         new QueueStage().produce(List.of("x".repeat(100_000), "y".repeat(1_900), "small"), 0);

@@ -1,11 +1,15 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.admin.change.Change.Configure;
+import io.millrace.admin.change.SettingChange;
 import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authorization;
 import io.millrace.security.DeadLetterAuthorization;
 import io.millrace.server.api.config.BrokerLoggers;
+import io.millrace.server.review.MetadataFacts;
+import io.millrace.server.review.Reviewer;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,7 +20,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -40,19 +46,19 @@ final class AlterConfigsCalls {
   private final Controller controller;
   private final ControllerContexts contexts;
   private final Authorization authorization;
-  private final MirrorGuard mirrors;
+  private final Supplier<MetadataFacts> facts;
   private final BrokerLoggers loggers;
 
   AlterConfigsCalls(
       Controller controller,
       ControllerContexts contexts,
       Authorization authorization,
-      MirrorGuard mirrors,
+      Supplier<MetadataFacts> facts,
       BrokerLoggers loggers) {
     this.controller = controller;
     this.contexts = contexts;
     this.authorization = authorization;
-    this.mirrors = mirrors;
+    this.facts = facts;
     this.loggers = loggers;
   }
 
@@ -124,7 +130,9 @@ final class AlterConfigsCalls {
           changes.add(new ConfigResource(type, resource.resourceName()), values);
         });
     changes.removeUnauthorized(request, values -> values);
-    changes.refuseIf(mirrors::checkReplacement);
+    MetadataFacts current = facts.get();
+    changes.refuseIf((resource, values) ->
+        Reviewer.refusal(Configure.replacing(resource, values, current), current));
     var decided =
         !body.validateOnly() && namesDeadLetters(changes.accepted)
             ? withAuthor(request).replace(changes.accepted, forwarded)
@@ -179,7 +187,9 @@ final class AlterConfigsCalls {
           }
         });
     changes.removeUnauthorized(request, AlterConfigsCalls::assignedValues);
-    changes.refuseIf(mirrors::checkOperations);
+    MetadataFacts current = facts.get();
+    changes.refuseIf((resource, operations) ->
+        Reviewer.refusal(SettingChange.resolve(resource, asList(operations), current), current));
     var decided =
         !body.validateOnly() && namesDeadLetters(changes.accepted)
             ? withAuthor(request).alter(changes.accepted, forwarded)
@@ -205,6 +215,15 @@ final class AlterConfigsCalls {
                 new SimpleEntry<>(
                     AlterConfigOp.OpType.forId(config.configOperation()), config.value())));
     return operations;
+  }
+
+  private static List<AlterConfigOp> asList(
+      Map<String, Map.Entry<AlterConfigOp.OpType, String>> operations) {
+    return operations.entrySet().stream()
+        .map(it ->
+            new AlterConfigOp(
+                new ConfigEntry(it.getKey(), it.getValue().getValue()), it.getValue().getKey()))
+        .toList();
   }
 
   private static boolean isUnknown(IncrementalAlterConfigsRequestData.AlterableConfig config) {
@@ -253,7 +272,7 @@ final class AlterConfigsCalls {
   }
 
   private DeadLetterAuthorization deadLetters() {
-    return new DeadLetterAuthorization(authorization, mirrors.images().get());
+    return new DeadLetterAuthorization(authorization, facts.get().image());
   }
 
   private static ApiError unknownType(byte type) {

@@ -9,6 +9,7 @@ import io.millrace.runtime.Clock;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.config.BrokerLoggers;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.review.MetadataFacts;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.errors.NotControllerException;
@@ -55,6 +57,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.controller.EligibleLeaders;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerHeartbeatReply;
 import org.apache.kafka.metadata.BrokerRegistrationReply;
 import org.apache.kafka.server.config.ServerConfigs;
@@ -68,7 +71,7 @@ public final class ControllerCalls {
   private final Reassignments reassignments;
   private final ControllerContexts contexts;
   private final Authorization authorization;
-  private final MirrorGuard mirrors;
+  private final Supplier<MetadataFacts> facts;
   private final QuorumAuthorization quorumAuthorization;
   private final NodeConfig config;
   private final QuorumRequests raft;
@@ -98,7 +101,7 @@ public final class ControllerCalls {
       Clock clock,
       ClientQuotas quotas,
       Authorization authorization,
-      MirrorGuard mirrors,
+      Supplier<MetadataImage> images,
       BrokerLoggers loggers,
       NodeConfig config) {
     this.controller = controller;
@@ -108,7 +111,7 @@ public final class ControllerCalls {
     this.raft = raft;
     this.contexts = new ControllerContexts(clock, quotas);
     this.authorization = authorization;
-    this.mirrors = mirrors;
+    this.facts = () -> new MetadataFacts(images.get(), config);
     this.quorumAuthorization = new QuorumAuthorization(authorization);
     this.config = config;
     topics();
@@ -127,7 +130,7 @@ public final class ControllerCalls {
         new DeleteTopicsCall(controller, contexts, authorization, deletion, config.values()));
     put(
         ApiKeys.CREATE_PARTITIONS,
-        new CreatePartitionsCall(reassignments, contexts, authorization, mirrors));
+        new CreatePartitionsCall(reassignments, contexts, authorization, facts));
     this.<ElectLeadersRequestData>put(
         ApiKeys.ELECT_LEADERS,
         (request, body, _) -> {
@@ -150,7 +153,7 @@ public final class ControllerCalls {
 
   private void configs(BrokerLoggers loggers) {
     AlterConfigsCalls alter =
-        new AlterConfigsCalls(controller, contexts, authorization, mirrors, loggers);
+        new AlterConfigsCalls(controller, contexts, authorization, facts, loggers);
     this.<AlterConfigsRequestData>put(ApiKeys.ALTER_CONFIGS, alter::alter);
     this.<IncrementalAlterConfigsRequestData>put(
         ApiKeys.INCREMENTAL_ALTER_CONFIGS, alter::alterIncrementally);

@@ -1,16 +1,18 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.admin.change.Change.AddPartitions;
 import io.millrace.metadata.controller.Reassignments;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authorization;
-import io.millrace.server.feature.InternalTopic;
 import io.millrace.server.feature.builtin.Features;
+import io.millrace.server.review.MetadataFacts;
+import io.millrace.server.review.Reviewer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -37,17 +39,17 @@ final class CreatePartitionsCall implements ControllerCall<CreatePartitionsReque
   private final Reassignments reassignments;
   private final ControllerContexts contexts;
   private final Authorization authorization;
-  private final MirrorGuard mirrors;
+  private final Supplier<MetadataFacts> facts;
 
   CreatePartitionsCall(
       Reassignments reassignments,
       ControllerContexts contexts,
       Authorization authorization,
-      MirrorGuard mirrors) {
+      Supplier<MetadataFacts> facts) {
     this.reassignments = reassignments;
     this.contexts = contexts;
     this.authorization = authorization;
-    this.mirrors = mirrors;
+    this.facts = facts;
   }
 
   @Override
@@ -71,18 +73,19 @@ final class CreatePartitionsCall implements ControllerCall<CreatePartitionsReque
         .forEach(name -> refused.add(refusal(name, Errors.TOPIC_AUTHORIZATION_FAILED, null)));
     List<CreatePartitionsTopic> wanted = new ArrayList<>();
     long partitions = 0;
+    MetadataFacts current = facts.get();
     for (CreatePartitionsTopic topic : body.topics()) {
       if (allowed.contains(topic.name())) {
         partitions += Math.max(0, topic.count());
-        Optional<String> error =
-            topic.name().equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)
-                ? Optional.of("Share groups would no longer find their state.")
-                : Features.internalTopic(topic.name()).flatMap(InternalTopic::expansionError);
-        ApiError mirror = mirrors.checkNewPartitions(topic.name());
-        if (mirror.isFailure()) {
-          refused.add(refusal(topic.name(), mirror.error(), mirror.message()));
-        } else if (error.isPresent()) {
-          refused.add(refusal(topic.name(), Errors.INVALID_PARTITIONS, error.get()));
+        ApiError error = Reviewer.refusal(new AddPartitions(topic.name(), topic.count()), current);
+        if (error.isFailure()) {
+          boolean internal =
+              Topic.isInternal(topic.name()) || Features.internalTopic(topic.name()).isPresent();
+          refused.add(
+              refusal(
+                  topic.name(),
+                  internal ? Errors.INVALID_PARTITIONS : error.error(),
+                  error.message()));
         } else if (partitions > MOST_PARTITIONS) {
           refused.add(refusal(topic.name(), Errors.INVALID_PARTITIONS, TOO_MANY));
         } else {

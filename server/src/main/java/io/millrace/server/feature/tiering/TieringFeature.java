@@ -1,5 +1,10 @@
 package io.millrace.server.feature.tiering;
 
+import io.millrace.admin.change.Change;
+import io.millrace.admin.change.Facts;
+import io.millrace.admin.change.TieringRules;
+import io.millrace.admin.change.Usage;
+import io.millrace.admin.plan.Review;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.runtime.metrics.MetricSource;
@@ -47,6 +52,11 @@ public final class TieringFeature implements Feature {
   @Override
   public void registerRemoteOperations(OperationRegistry registry) {
     registry.remote(BrokerReports.TIERED);
+  }
+
+  @Override
+  public Review review(Change change, Facts facts, Usage usage) {
+    return new TieringRules().review(change, facts, usage);
   }
 
   @Override

@@ -72,7 +72,7 @@ class ControllerForwarderTest {
           STILL,
           ClientQuotas.usual(STILL),
           Authorization.ALLOW_ALL,
-          new MirrorGuard(() -> MetadataImage.EMPTY),
+          () -> MetadataImage.EMPTY,
           new BrokerLoggers(1, Loggers.ofThisProcess()),
           NodeConfig.parse(Map.of()));
     } catch (InvalidConfiguration e) {

@@ -1,0 +1,40 @@
+package io.millrace.admin.change;
+
+import io.millrace.admin.plan.Risk;
+import java.util.Collection;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Carries consent in Kafka's requests. They have no field for it, but every tool can set its
+/// `client.id`, and the audit log records it: `ops accept=loses-records,skips-records`.
+public final class ClientConsent {
+  private static final String MARKER = "accept=";
+  private static final Pattern ADMIN =
+      Pattern.compile("adminclient-\\d+|console-\\d+|millrace-cli");
+  private static final Pattern BROKER = Pattern.compile("management-\\d+");
+
+  private ClientConsent() {}
+
+  public static String accepting(String clientId, Collection<String> risks) {
+    return risks.isEmpty() ? clientId : (clientId + " " + MARKER + String.join(",", risks)).strip();
+  }
+
+  /// Ignores other words, since a client id can be any text.
+  public static List<String> accepted(String clientId) {
+    int start = clientId.lastIndexOf(MARKER);
+    List<String> words =
+        start < 0 ? List.of() : List.of(clientId.substring(start + MARKER.length()).split("[, ]"));
+    return Stream.of(Risk.Kind.values()).map(Risk.Kind::toString).filter(words::contains).toList();
+  }
+
+  /// Only the client id distinguishes a reset from the commit of a consumer with manual assignment.
+  public static boolean isAdminTool(String clientId) {
+    return clientId.contains(MARKER) || ADMIN.matcher(clientId).matches();
+  }
+
+  /// A broker's own request applies a change that it has reviewed, or copies offsets for a link.
+  public static boolean isBroker(String clientId) {
+    return BROKER.matcher(clientId).matches();
+  }
+}

@@ -1,0 +1,92 @@
+package io.millrace.admin.change;
+
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.change.Change.DeleteTopic;
+import io.millrace.admin.client.Futures;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk.Kind;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.utils.Utils;
+
+/// Requests reviews from a broker, and runs the same rules locally if the broker has none. Blocks;
+/// one instance serves one command.
+public final class ReviewClient {
+  private static final int TIMEOUT_MS = 5_000;
+  private static final Rules RULES =
+      Rules.with(List.of(new TieringRules(), new LinkRules(), new QueueRules()));
+
+  /// The request travels in a protocol string.
+  private static final int MAX_REQUEST_BYTES = 32_000;
+
+  private final ManagementClient management;
+  private final ClientFacts facts;
+  private boolean timedOut;
+
+  public ReviewClient(Admin admin) {
+    management = new ManagementClient(admin, TIMEOUT_MS);
+    facts = new ClientFacts(management);
+  }
+
+  /// Leaves errors such as a missing topic or ACL to the change itself, and reports an unknown
+  /// risk.
+  public Review review(Change change) {
+    ConfigResource.Type type = change.resource().type();
+    if (type == ConfigResource.Type.CLIENT_METRICS || type == ConfigResource.Type.BROKER_LOGGER) {
+      return Review.SAFE;
+    }
+    if (timedOut) {
+      return unknown(change, "an earlier review timed out.");
+    }
+    try {
+      return fromBroker(change).orElseGet(() -> locally(change));
+    } catch (UnknownTopicOrPartitionException | GroupIdNotFoundException _) {
+      return Review.SAFE;
+    } catch (TimeoutException _) {
+      timedOut = true;
+      return unknown(change, "the request timed out.");
+    } catch (ApiException e) {
+      return unknown(change, String.valueOf(e.getMessage()));
+    }
+  }
+
+  public boolean hasTimedOut() {
+    return timedOut;
+  }
+
+  /// The review by this process, from facts that any Kafka broker provides.
+  public Review locally(Change change) {
+    return RULES.review(change, facts, facts.usage(change));
+  }
+
+  private Optional<Review> fromBroker(Change change) {
+    ChangeRequest request = ChangeRequest.of(change);
+    if (Utils.utf8(ApiJson.write(request)).length > MAX_REQUEST_BYTES) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Futures.get(management.read(ChangePlan.OPERATION, request)).review());
+    } catch (InvalidTopicException | TopicAuthorizationException | ResourceNotFoundException _) {
+      // Kafka takes the operation's path for a topic name.
+      return Optional.empty();
+    }
+  }
+
+  private static Review unknown(Change change, String reason) {
+    Review review = Review.of(change.risk(Kind.UNKNOWN, "The review is unavailable: " + reason));
+    return change instanceof DeleteTopic(String topic) && Topic.isInternal(topic)
+        ? review.and(Review.of(RecordRules.coordinatorState(change)))
+        : review;
+  }
+}
