@@ -15,6 +15,7 @@ import io.millrace.cli.partition.PartitionReassign;
 import io.millrace.cli.partition.PartitionStatus;
 import io.millrace.cli.quorum.QuorumAdd;
 import io.millrace.cli.quorum.QuorumDescribe;
+import io.millrace.cli.quorum.QuorumRecover;
 import io.millrace.cli.quorum.QuorumRemove;
 import io.millrace.cli.top.TopCommand;
 import picocli.CommandLine;
@@ -57,10 +58,12 @@ public final class OperateCommands {
 
   /// `millrace quorum`.
   public static CommandLine quorum(Console console) {
-    return CommandGroup.of("quorum", "Show the controllers' quorum, add and remove voters.")
+    return CommandGroup.of(
+            "quorum", "Show the controllers' quorum, change its voters, or recover it.")
         .addSubcommand(new QuorumDescribe(console))
         .addSubcommand(new QuorumAdd(console))
-        .addSubcommand(new QuorumRemove(console));
+        .addSubcommand(new QuorumRemove(console))
+        .addSubcommand(new QuorumRecover(console));
   }
 
   private static CommandLine cordon(Console console, boolean cordoned, String description) {

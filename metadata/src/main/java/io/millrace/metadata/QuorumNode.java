@@ -41,6 +41,7 @@ import io.millrace.metadata.peer.ClusterPeers;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.raft.KafkaTime;
 import io.millrace.metadata.raft.RaftHost;
+import io.millrace.metadata.recovery.FormerVoterFence;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.io.IOException;
@@ -88,13 +89,21 @@ public final class QuorumNode {
       BlockedElections elections,
       LeaderRegions leaderRegions,
       RegionSupportWarning regionSupport,
+      FormerVoterFence fence,
       @Nullable AutomaticBalancer balancer) {
 
     List<ImageListener> duties() {
       List<ImageListener> duties =
           new ArrayList<>(
               List.of(
-                  registrar, brokers, leader, silence, elections, leaderRegions, regionSupport));
+                  registrar,
+                  brokers,
+                  leader,
+                  silence,
+                  elections,
+                  leaderRegions,
+                  regionSupport,
+                  fence));
       if (balancer != null) {
         duties.add(balancer);
       }
@@ -106,6 +115,7 @@ public final class QuorumNode {
       brokers.stop();
       leader.stop();
       leaderRegions.stop();
+      fence.stop();
       if (balancer != null) {
         balancer.stop();
       }
@@ -223,6 +233,7 @@ public final class QuorumNode {
                 new BlockedElections(identity.nodeId(), host.controller()),
                 leaderRegions(settings.config(), identity, host),
                 new RegionSupportWarning(config.originals(), locator::mayBeVoter),
+                new FormerVoterFence(controlLoop, raft, peers.controllers()),
                 balancer(world, settings, identity, peers.brokers(), host));
     broker =
         settings.isBroker()

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.metadata.broker.RegionStartCheck;
 import io.millrace.metadata.format.DirectoryChecks;
+import io.millrace.metadata.format.FormatRequest;
 import io.millrace.metadata.identity.IdentityException;
 import io.millrace.network.http.HttpServer;
 import io.millrace.network.http.Limits;
@@ -97,12 +98,18 @@ public final class Node implements AutoCloseable {
 
   /// Why a start would reject the directories or the format options; empty if it would not.
   public static List<String> checkDirectories(NodeConfig config, FormatOptions format) {
-    var controllers = config.listeners().advertisedController(Map.of(), hostName(config));
+
     return DirectoryChecks.dryRun(
         LocalFiles.disk(),
-        format.request(config, controllers),
+        formatRequest(config, format),
         !format.equals(FormatOptions.NONE),
         Uuid::randomUuid);
+  }
+
+  /// The directories and controller endpoints that a start would use.
+  public static FormatRequest formatRequest(NodeConfig config, FormatOptions format) {
+    return format.request(
+        config, config.listeners().advertisedController(Map.of(), hostName(config)));
   }
 
   private void serveMetrics(NodeConfig config) throws NodeStartException {

@@ -18,8 +18,8 @@ import org.apache.kafka.snapshot.RecordsSnapshotWriter;
 import org.apache.kafka.snapshot.Snapshots;
 import org.jspecify.annotations.Nullable;
 
-/// Small checkpoint files, made in memory so that they can be put in place in one durable step.
-final class CheckpointBytes implements RawSnapshotWriter {
+/// Checkpoint files, made in memory so that they can be put in place in one durable step.
+public final class CheckpointBytes implements RawSnapshotWriter {
 
   /// The writer takes a buffer of this size three times a file; the raft client's 8 MB would be
   /// most of the heap of a first start.
@@ -30,8 +30,8 @@ final class CheckpointBytes implements RawSnapshotWriter {
 
   private CheckpointBytes() {}
 
-  /// A snapshot at offset 0 with the given records and, for kraft.version 1, the voters.
-  static byte[] of(
+  /// A snapshot with the given records and, for kraft.version 1, the voters.
+  public static byte[] of(
       Clock clock,
       KRaftVersion kraftVersion,
       @Nullable VoterSet voters,
@@ -47,9 +47,8 @@ final class CheckpointBytes implements RawSnapshotWriter {
             .setKraftVersion(kraftVersion)
             .setVoterSet(Optional.ofNullable(voters))
             .build(new MetadataRecordSerde())) {
-      if (!records.isEmpty()) {
-        writer.append(records);
-      }
+      // One append must fit one batch.
+      records.forEach(record -> writer.append(List.of(record)));
       writer.freeze();
     }
     return bytes.out.toByteArray();

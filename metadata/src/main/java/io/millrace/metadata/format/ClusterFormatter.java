@@ -2,6 +2,7 @@ package io.millrace.metadata.format;
 
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.identity.ClusterMarker;
+import io.millrace.runtime.Disk;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,7 +57,8 @@ public final class ClusterFormatter {
     if (!checks.problems().isEmpty()) {
       return refused();
     }
-    FormatPlan plan = FormatPlan.decide(request, checks.scans(), checks.problems(), this::newId);
+    FormatPlan plan =
+        FormatPlan.decide(request, checks.scans(), checks.problems(), () -> newId(world));
     if (plan != null) {
       checks.content(plan);
     }
@@ -107,7 +109,7 @@ public final class ClusterFormatter {
 
   private void format(Path directory, FormatPlan plan, Uuid id) throws IOException {
     LOG.info("Formatting {} for node {} of cluster {}", directory, plan.nodeId(), plan.clusterId());
-    createDurably(directory);
+    createDurably(world.disk(), directory);
     plan.writeCheckpoints(world, directory, request.users());
     if (request.staticVoters().containsKey(plan.nodeId())
         && request.initialControllers() instanceof InitialControllers.None) {
@@ -118,21 +120,21 @@ public final class ClusterFormatter {
 
   /// Creates a directory and makes its name, and those of the parents made with it, durable: the
   /// disk may otherwise lose it with everything that was synced in it.
-  private void createDurably(Path directory) throws IOException {
+  public static void createDurably(Disk disk, Path directory) throws IOException {
     List<Path> changed = new ArrayList<>();
     Path path = directory.toAbsolutePath();
-    while (path.getParent() != null && !world.disk().exists(path)) {
+    while (path.getParent() != null && !disk.exists(path)) {
       path = path.getParent();
       changed.add(path);
     }
-    world.disk().createDirectories(directory);
+    disk.createDirectories(directory);
     for (Path parent : changed) {
-      world.disk().syncDirectory(parent);
+      disk.syncDirectory(parent);
     }
   }
 
   /// An id that is none of Kafka's reserved ones, and that no command line takes for an option.
-  private Uuid newId() {
+  public static Uuid newId(World world) {
     while (true) {
       java.util.UUID random = world.entropy().uuid();
       Uuid id = new Uuid(random.getMostSignificantBits(), random.getLeastSignificantBits());

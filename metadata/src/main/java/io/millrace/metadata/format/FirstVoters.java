@@ -16,7 +16,7 @@ import org.apache.kafka.raft.VoterSet;
 import org.apache.kafka.server.common.Feature;
 
 /// The voter set that a dynamic quorum is formatted with.
-final class FirstVoters {
+public final class FirstVoters {
 
   private static final SupportedVersionRange KRAFT_VERSIONS =
       Feature.KRAFT_VERSION.supportedVersionRange();
@@ -24,7 +24,7 @@ final class FirstVoters {
   private FirstVoters() {}
 
   /// This node alone.
-  static VoterSet standalone(int nodeId, Uuid directoryId, Iterable<Endpoint> listeners) {
+  public static VoterSet standalone(int nodeId, Uuid directoryId, Iterable<Endpoint> listeners) {
     Map<ListenerName, InetSocketAddress> addresses = new LinkedHashMap<>();
     for (Endpoint listener : listeners) {
       addresses.put(

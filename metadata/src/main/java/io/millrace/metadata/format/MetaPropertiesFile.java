@@ -19,7 +19,7 @@ public record MetaPropertiesFile(String clusterId, int nodeId, @Nullable Uuid di
   /// Null where the directory has none.
   ///
   /// @throws Malformed when there is one that cannot be understood
-  static @Nullable MetaPropertiesFile read(Disk disk, Path directory)
+  public static @Nullable MetaPropertiesFile read(Disk disk, Path directory)
       throws IOException, Malformed {
     Path file = directory.resolve(NAME);
     if (!disk.exists(file)) {
@@ -59,7 +59,7 @@ public record MetaPropertiesFile(String clusterId, int nodeId, @Nullable Uuid di
   }
 
   /// Replaces the directory's file durably.
-  void write(Disk disk, Path directory) throws IOException {
+  public void write(Disk disk, Path directory) throws IOException {
     StringBuilder content = new StringBuilder("#\n");
     content.append("cluster.id=").append(clusterId).append('\n');
     if (directoryId != null) {
@@ -71,7 +71,7 @@ public record MetaPropertiesFile(String clusterId, int nodeId, @Nullable Uuid di
   }
 
   /// The file is there and cannot be understood; the message says which and why.
-  static final class Malformed extends Exception {
+  public static final class Malformed extends Exception {
     private static final long serialVersionUID = 1L;
 
     Malformed(String message) {

@@ -37,6 +37,11 @@ public final class IdentityException extends RuntimeException {
             + " See \"Restore the metadata\" in docs/recovery.md.");
   }
 
+  static IdentityException quorumRecovered() {
+    return new IdentityException(
+        "The quorum was recovered while this node was running. Start the node again: it then compares its logs with the recovered metadata, and joins without a vote.");
+  }
+
   /// For a process that has served, and may have records that the other one lacks.
   public static IdentityException replaced(NodeProcess process, String otherAddress) {
     return new IdentityException(

@@ -22,6 +22,10 @@ public final class NodeHistory {
 
   private final Map<Path, ClusterMarker> markers = new LinkedHashMap<>();
   private boolean used;
+
+  /// Of the last image; -1 before the first.
+  private long generation = -1;
+
   private volatile Uuid incarnation = Uuid.ZERO_UUID;
 
   private NodeHistory() {}
@@ -94,8 +98,13 @@ public final class NodeHistory {
         .max();
   }
 
-  /// @throws IdentityException if the image is of another incarnation
+  /// @throws IdentityException if the image is of another incarnation, or the quorum was recovered
   public void onImage(MetadataImage image) {
+    // A running broker would take the topics that the recovery lacks for deleted ones.
+    if (generation >= 0 && generation != QuorumGeneration.of(image.offset())) {
+      throw IdentityException.quorumRecovered();
+    }
+    generation = QuorumGeneration.of(image.offset());
     Uuid current = ClusterIncarnation.of(image);
     if (ClusterIncarnation.differ(incarnation, current)) {
       throw IdentityException.otherIncarnation(incarnation, current);

@@ -7,6 +7,7 @@ import io.millrace.metadata.identity.NodeHistory;
 import io.millrace.metadata.identity.NodeProcess;
 import io.millrace.metadata.identity.PeerState;
 import io.millrace.metadata.identity.PeerState.Refusal;
+import io.millrace.metadata.identity.QuorumGeneration;
 import io.millrace.metadata.identity.RunningProcesses;
 import io.millrace.runtime.Clock;
 import java.util.List;
@@ -121,6 +122,10 @@ final class PeerVerifier implements RaftQueue.Gate {
       warn(name + " is refused: it belongs to another cluster incarnation, " + peer.incarnation());
       return Refusal.DIVERGED;
     }
+    if (isFormerQuorum(peer)) {
+      warn(name + " is refused: it acts for the quorum from before the recovery");
+      return Refusal.NONE;
+    }
     if (peer.refusal().diverged() || committed.contradicts(peer.commit())) {
       warn(name + " is refused: it has committed different metadata than this node");
       return Refusal.DIVERGED;
@@ -136,6 +141,13 @@ final class PeerVerifier implements RaftQueue.Gate {
     }
     elections.onState(peer, nowMs());
     return null;
+  }
+
+  /// Other nodes of an earlier generation are admitted, so that they can fetch the snapshot.
+  private boolean isFormerQuorum(PeerState peer) {
+    return QuorumGeneration.of(peer.logEnd().offset())
+            < QuorumGeneration.of(log.endOffset().offset())
+        && (peer.leader() || peer.logEnd().epoch() >= log.lastFetchedEpoch());
   }
 
   private boolean accepts(ApiMessage response, @Nullable PeerState peer) {

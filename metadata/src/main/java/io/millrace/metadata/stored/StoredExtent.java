@@ -15,4 +15,9 @@ public record StoredExtent(
     long startOffset,
     long endOffset,
     int lastEpoch,
-    long unreadBytes) {}
+    long unreadBytes) {
+
+  public OffsetAndEpoch end() {
+    return new OffsetAndEpoch(endOffset, Math.max(0, lastEpoch));
+  }
+}

@@ -31,10 +31,18 @@ public final class StoredImage implements RecordVisitor {
   /// @throws IOException when it cannot be read or understood
   public static MetadataImage read(Disk disk, Path directory) throws IOException {
     StoredImage stored = new StoredImage();
-    StoredExtent extent = StoredRecords.walk(disk, directory, stored);
+    return stored.imageAt(StoredRecords.walk(disk, directory, stored));
+  }
+
+  /// The same for a log's folder under any name.
+  public static MetadataImage readFolder(Disk disk, Path folder) throws IOException {
+    StoredImage stored = new StoredImage();
+    return stored.imageAt(StoredRecords.walkFolder(disk, folder, stored));
+  }
+
+  private MetadataImage imageAt(StoredExtent extent) throws IOException {
     try {
-      return stored.delta.apply(
-          new MetadataProvenance(extent.endOffset(), extent.lastEpoch(), 0, true));
+      return delta.apply(new MetadataProvenance(extent.endOffset(), extent.lastEpoch(), 0, true));
     } catch (RuntimeException e) {
       throw new IOException("the metadata log makes no sense: " + e.getMessage(), e);
     }

@@ -47,6 +47,13 @@ public final class StoredQuorum implements RecordVisitor {
     return quorum;
   }
 
+  /// The same for a log's folder under any name.
+  public static StoredQuorum readFolder(Disk disk, Path folder) throws IOException {
+    StoredQuorum quorum = new StoredQuorum();
+    quorum.extent = StoredRecords.walkFolder(disk, folder, quorum);
+    return quorum;
+  }
+
   /// Levels by feature name, `metadata.version` and `kraft.version` among them; those at level 0
   /// are absent.
   public SortedMap<String, Short> features() {

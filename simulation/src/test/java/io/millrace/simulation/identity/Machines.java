@@ -3,10 +3,12 @@ package io.millrace.simulation.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.raft.MetadataLog;
+import io.millrace.metadata.recovery.QuorumRecovery;
 import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.server.FormatOptions;
+import io.millrace.server.Node;
 import io.millrace.server.NodeAssembly;
 import io.millrace.server.NodeStartException;
 import io.millrace.server.config.InvalidConfiguration;
@@ -92,6 +94,7 @@ final class Machines {
     final String host;
     boolean ready;
     boolean joinOnly;
+    int controllerPort = 9093;
     @Nullable String failure;
     private NodeAssembly assembly;
 
@@ -136,7 +139,7 @@ final class Machines {
           "PLAINTEXT://"
               + host
               + ":9092"
-              + (id <= voters ? ",CONTROLLER://" + host + ":9093" : ""));
+              + (id <= voters ? ",CONTROLLER://" + host + ":" + controllerPort : ""));
       properties.put("controller.listener.names", "CONTROLLER");
       properties.put("log.dirs", DATA.toString());
       properties.put("metadata.log.dir", METADATA.toString());
@@ -163,6 +166,20 @@ final class Machines {
       start();
       await(() -> failure != null || ready);
       return failure;
+    }
+
+    void recoverQuorum(List<Path> copies) {
+      DiskChange change =
+          _ -> {
+            try {
+              var node = Node.formatRequest(NodeConfig.parse(properties()), FormatOptions.NONE);
+              var recovery = QuorumRecovery.inspect(world.node(host), node, copies);
+              recovery.apply(recovery.presumedLostBrokers());
+            } catch (InvalidConfiguration e) {
+              throw new AssertionError(e);
+            }
+          };
+      change.applyTo(world.node(host));
     }
 
     MetadataImage image() {

@@ -1,0 +1,31 @@
+package io.millrace.simulation;
+
+import static io.millrace.simulation.SharedLoader.RUNS;
+
+import io.millrace.simulation.identity.QuorumRecoveryScenes;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+@Tag("slow")
+class RecoveryTest {
+  static Stream<Method> quorumScenes() {
+    return scenes(QuorumRecoveryScenes.class);
+  }
+
+  private static Stream<Method> scenes(Class<?> type) {
+    return Stream.of(type.getMethods())
+        .filter(method -> Modifier.isStatic(method.getModifiers()))
+        .sorted(Comparator.comparing(Method::getName));
+  }
+
+  @ParameterizedTest
+  @MethodSource("quorumScenes")
+  void quorumIsRecovered(Method scene) {
+    RUNS.call(scene.getDeclaringClass(), scene.getName(), new Class<?>[0]);
+  }
+}
