@@ -1,6 +1,6 @@
 package io.millrace.cli.node;
 
-import io.millrace.server.config.Secrets;
+import io.millrace.admin.text.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.millrace.server.changes;
 
+import io.millrace.admin.text.Secrets;
 import io.millrace.metadata.identity.ClusterIncarnation;
-import io.millrace.server.config.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.admin.text.Secrets;
 import org.jspecify.annotations.Nullable;
 
 /// One thing that is wrong with a configuration, said so that it can be put right.

@@ -1,4 +1,4 @@
-package io.millrace.server.config;
+package io.millrace.admin.text;
 
 import java.util.regex.Pattern;
 
