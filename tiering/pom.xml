@@ -16,6 +16,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-replication</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-network</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage-api</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>

@@ -69,6 +69,7 @@ final class CommandLines {
           "txn",
           "link",
           "tier",
+          "backup",
           "connect",
           "cdc",
           "profile",
@@ -151,6 +152,7 @@ final class CommandLines {
       case "partition" -> OperateCommands.partition(console);
       case "broker" -> OperateCommands.broker(console);
       case "quorum" -> OperateCommands.quorum(console);
+      case "backup" -> TierCommands.backup(console);
       case "tier" -> TierCommands.commandLine(console);
       case "link" -> LinkCommands.commandLine(console);
       case "txn" -> TxnCommands.commandLine(console);

@@ -140,6 +140,25 @@ public final class LogHead {
     log.inventory.addLostHead(base, end);
     log.logStartOffset = Math.max(base, Math.max(deletedBelow, replicaStart));
     confirm();
+    onHeadAdded(base, end);
+  }
+
+  /// The same for the local start of a tiered log. Blocks.
+  ///
+  /// @param offset the log start offset, or the first offset of a batch
+  public void extendLocalTo(long offset) throws IOException {
+    long end = log.localStartOffset();
+    long base = offset == log.logStartOffset ? placeholderBase(end) : offset;
+    // The next start would take the spare for a sign of local retention, and delete the segment.
+    log.snapshots.deleteSpare(end);
+    log.disk.syncDirectory(log.dir);
+    log.copiedBelow = Math.min(log.copiedBelow, base);
+    log.supersededBelow = Math.min(log.supersededBelow, base);
+    log.inventory.addLostHead(base, end);
+    onHeadAdded(base, end);
+  }
+
+  private void onHeadAdded(long base, long end) throws IOException {
     if (!log.snapshots.has(end)) {
       // Producer state may have been rebuilt without the lost batches. The repair replays the log.
       Segment lost = log.segments.first();

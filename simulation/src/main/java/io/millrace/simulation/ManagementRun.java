@@ -11,6 +11,8 @@ import io.millrace.admin.group.LagReport;
 import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.recovery.BackupContents;
+import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.virtual.VirtualNode;
@@ -43,7 +45,11 @@ public final class ManagementRun {
           "topic-traffic",
           "topic=orders",
           "replication-factor",
-          "topic=orders&factor=3");
+          "topic=orders&factor=3",
+          "backup/restore",
+          ApiJson.write(
+              new RecoveryOperations.RestoreRequest(
+                  "", BackupContents.of(List.of()), null, List.of())));
 
   private final SteadyCluster stage;
   private final SimulatedCluster cluster;

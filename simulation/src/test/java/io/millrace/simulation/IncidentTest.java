@@ -39,7 +39,7 @@ class IncidentTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"RESTORE_METADATA, 1", "RESTORE_METADATA, 3", "RESTORE_CLUSTER, 3"})
+  @CsvSource({"RESTORE_METADATA, 1", "RESTORE_METADATA, 3", "RESTORE_CLUSTER, 3", "LOST_QUORUM, 3"})
   void aRestoredClusterKeepsEveryRecordThatStillHasACopy(FaultKind kind, int nodes) {
     check(1, kind, "workloads=none nodes=" + nodes);
   }

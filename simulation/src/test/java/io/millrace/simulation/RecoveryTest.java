@@ -3,6 +3,7 @@ package io.millrace.simulation;
 import static io.millrace.simulation.SharedLoader.RUNS;
 
 import io.millrace.simulation.identity.QuorumRecoveryScenes;
+import io.millrace.simulation.scene.BackupScenes;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
@@ -17,10 +18,20 @@ class RecoveryTest {
     return scenes(QuorumRecoveryScenes.class);
   }
 
+  static Stream<Method> backupScenes() {
+    return scenes(BackupScenes.class);
+  }
+
   private static Stream<Method> scenes(Class<?> type) {
     return Stream.of(type.getMethods())
         .filter(method -> Modifier.isStatic(method.getModifiers()))
         .sorted(Comparator.comparing(Method::getName));
+  }
+
+  @ParameterizedTest
+  @MethodSource("backupScenes")
+  void backupIsRestored(Method scene) {
+    RUNS.call(scene.getDeclaringClass(), scene.getName(), new Class<?>[0]);
   }
 
   @ParameterizedTest

@@ -70,6 +70,12 @@ class StaleReplicaTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"0", "100"})
+  void aTieredHeadIsRegainedBeforeItsUpload(String offloaded) {
+    run(LostFileScenes.class, "aTieredHeadIsRegainedBeforeItsUpload", offloaded);
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "anUnlinkedActiveSegmentIsWrittenBack",

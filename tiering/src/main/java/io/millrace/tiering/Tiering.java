@@ -13,6 +13,8 @@ import io.millrace.tiering.lead.Leadership;
 import io.millrace.tiering.lead.Sweeper;
 import io.millrace.tiering.lead.Turns;
 import io.millrace.tiering.read.RemoteCache;
+import io.millrace.tiering.restore.OwnerProbe;
+import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,11 +23,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 
 /// Tiered storage of one broker: follows the metadata, and has each tiered replica looked after.
 public final class Tiering {
@@ -69,6 +73,23 @@ public final class Tiering {
   public void start() {
 
     host.control().execute(this::onTick);
+    if (objectStore() instanceof ObjectSegmentStore store && !store.metadata().isReadOnly()) {
+      new OwnerProbe(store.probes(), host.control())
+          .serve(host.settings().clusterId(), this::topicIds);
+    }
+  }
+
+  private Set<String> topicIds() {
+    return replicas().stream()
+        .map(it -> it.partition().id().topicId())
+        .distinct()
+        .map(Uuid::toString)
+        .collect(Collectors.toSet());
+  }
+
+  /// Null with a plugin.
+  public @Nullable ObjectSegmentStore objectStore() {
+    return host.store() instanceof ObjectSegmentStore store ? store : null;
   }
 
   /// When the partitions have followed the image. Any thread.

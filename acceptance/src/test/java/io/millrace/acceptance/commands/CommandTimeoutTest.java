@@ -73,7 +73,8 @@ class CommandTimeoutTest {
           cdc add mariadb://u:p@SERVER/d --tables t -b SERVER URL
           cdc status -b SERVER URL; cdc remove c --keep-slot URL
           cdc verify -b SERVER URL; cdc snapshot t -b SERVER URL
-          tier restore --store file:DIR -b SERVER
+          tier restore --store file:DIR -b SERVER; backup restore --store file:DIR -b SERVER
+          backup create -b SERVER
           """
               .strip()
               .split("; |\n", -1));

@@ -66,7 +66,7 @@ class OwnershipTest {
     Path index = store.objects(".*\\.timeindex").getFirst();
     byte[] intact = Files.readAllBytes(index);
     Files.write(index, new byte[intact.length]);
-    Program.Ended refused = restore(successor, "--execute");
+    Program.Ended refused = restore(successor, "--execute", "--accept", "two-writers");
     assertThat(refused.exitCode()).isEqualTo(1);
     assertThat(refused.err()).contains(index.getFileName() + " is damaged");
     Files.write(index, intact);
@@ -74,7 +74,9 @@ class OwnershipTest {
     assertThat(restore(successor, "--topic-config", "retention.ms=1").expectSuccess().out())
         .contains(
             "takeover from cluster " + formerId, "retention will remove offsets 0.." + (end - 1));
-    assertThat(restore(successor, "--execute").expectSuccess().out())
+    assertThat(restore(successor, "--execute").err())
+        .contains(formerId + " is running", "--accept two-writers");
+    assertThat(restore(successor, "--execute", "--accept", "two-writers").expectSuccess().out())
         .contains("retention.ms=-1", "max.message.bytes=2000000")
         .doesNotContain("warning", "segment.ms");
 

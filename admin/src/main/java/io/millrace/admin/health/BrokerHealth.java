@@ -32,7 +32,7 @@ final class BrokerHealth {
               Problem.of(
                   ProblemKind.NO_CONTROLLER,
                   "no controller is active: leaders cannot be elected, nor topics changed",
-                  "start the controllers that are down: more than half of the voters must run"));
+                  "start the controllers that are down: more than half of the voters must run. If they are lost: millrace quorum recover --help"));
       case QuorumStatus.TimedOut _ -> {
         findings.add(
             Problem.of(

@@ -21,6 +21,7 @@ public record FeatureCheck<Q, R>(
       List.of(
           ConflictHealth.check(),
           RestoreHealth.check(),
+          BackupHealth.check(),
           LinkHealth.check(),
           QueueHealth.check(),
           QueueHealth.limitCheck(),

@@ -15,6 +15,7 @@ import io.millrace.server.config.InvalidConfiguration;
 import io.millrace.server.config.ModuleKeys;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.PluginChecks;
+import io.millrace.tiering.backup.BackupSettings;
 import io.millrace.tiering.store.open.SegmentStores;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,9 +95,12 @@ final class ConfigurationCheck {
   }
 
   private static void checkStore(NodeConfig config) {
-    if (config.roles().broker() && config.values().getBoolean("remote.log.storage.system.enable")) {
+    if (config.roles().broker()) {
       try {
-        SegmentStores.check(config.properties(), LocalFiles.disk());
+        if (config.values().getBoolean("remote.log.storage.system.enable")) {
+          SegmentStores.check(config.properties(), LocalFiles.disk());
+        }
+        BackupSettings.of(config.properties(), LocalFiles.disk());
       } catch (ConfigException e) {
         throw CommandFailure.usage(String.valueOf(e.getMessage()), "");
       }

@@ -1,16 +1,21 @@
 package io.millrace.cli.tier;
 
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Deadline;
 import io.millrace.cli.input.TextInput;
 import io.millrace.runtime.real.RealWorld;
-import io.millrace.tiering.store.Completion;
+import io.millrace.tiering.host.TierLane;
+import io.millrace.tiering.restore.TierRestoreReview;
 import io.millrace.tiering.store.Owner;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.StoreSettings;
+import io.millrace.tiering.store.objects.BackupObjects;
 import io.millrace.tiering.store.objects.Inventory;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
+import io.millrace.tiering.store.objects.ProbeObjects;
 import io.millrace.tiering.store.open.SegmentStores;
 import io.millrace.tiering.store.transfer.Call;
 import java.nio.file.FileSystemException;
@@ -50,6 +55,23 @@ final class OpenStore implements AutoCloseable {
     return await(question.apply(store.inventory()));
   }
 
+  BackupObjects backups() {
+    return store.backups();
+  }
+
+  ProbeObjects probes() {
+    return store.probes();
+  }
+
+  /// For brokers of an earlier release, which cannot review a restore.
+  Review reviewLocally(RecoveryOperations.TierRestoreRequest request) {
+    try (var _ = Deadline.current().pause()) {
+      return new TierRestoreReview(store, new TierLane(world.loops().getFirst()))
+          .review(request)
+          .join();
+    }
+  }
+
   Optional<Owner> owner(TopicIdPartition partition) {
     return await(store.owners().find(partition));
   }
@@ -72,8 +94,7 @@ final class OpenStore implements AutoCloseable {
   }
 
   static <T> T await(Call<T> call) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
-    call.start(Completion.of(answer::complete, answer::completeExceptionally));
+    CompletableFuture<T> answer = call.toFuture();
     Deadline.current().renew();
     try (var _ = Deadline.current().pause()) { // The store has its own time-outs.
       return answer.join();
@@ -87,10 +108,12 @@ final class OpenStore implements AutoCloseable {
     }
   }
 
-  /// The partitions that have any object, grouped by topic id.
-  ///
-  /// @param topics names or ids; empty for all
-  Collection<List<TopicIdPartition>> topics(List<String> topics) {
+  /// Like [#topics], for a store that may have none.
+  Collection<List<TopicIdPartition>> allTopics() {
+    return partitions().isEmpty() ? List.of() : topics(List.of());
+  }
+
+  private Set<TopicIdPartition> partitions() {
     Set<TopicIdPartition> all = new LinkedHashSet<>(ask(Inventory::partitions));
     all.addAll(ask(Inventory::ownedPartitions));
     for (TopicIdPartition each : ask(Inventory::segmentFolders)) {
@@ -98,6 +121,14 @@ final class OpenStore implements AutoCloseable {
         all.add(each);
       }
     }
+    return all;
+  }
+
+  /// The partitions that have any object, grouped by topic id.
+  ///
+  /// @param topics names or ids; empty for all
+  Collection<List<TopicIdPartition>> topics(List<String> topics) {
+    Set<TopicIdPartition> all = partitions();
     if (all.isEmpty()) {
       throw CommandFailure.failed(
           url + " holds no topic",

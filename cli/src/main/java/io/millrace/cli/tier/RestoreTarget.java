@@ -1,14 +1,23 @@
 package io.millrace.cli.tier;
 
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
+import io.millrace.admin.recovery.RecoveryOperations;
+import io.millrace.admin.recovery.RecoveryOperations.TierRestoreRequest;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Deadline;
+import io.millrace.tiering.restore.OwnerProbe;
 import io.millrace.tiering.store.StoreSettings;
+import io.millrace.tiering.store.objects.ProbeObjects;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -21,13 +30,21 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster that topics are restored into.
 record RestoreTarget(Admin admin, String clusterId) {
 
   private static final Duration LEADER_PATIENCE = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final int TIMEOUT_MS = 30_000;
+
+  /// Their ids fit one protocol string.
+  private static final int TOPICS_PER_REVIEW = 1_000;
 
   static RestoreTarget of(Admin admin) {
     return new RestoreTarget(
@@ -60,6 +77,57 @@ record RestoreTarget(Admin admin, String clusterId) {
             name + " has " + StoreSettings.READ_ONLY + "=true",
             "add --drill, or remove the setting for a takeover");
       }
+    }
+  }
+
+  static ManagementClient management(Admin admin) {
+    return new ManagementClient(admin, TIMEOUT_MS);
+  }
+
+  /// Asks a broker for the risks. A marker lets it distinguish the command's store from a copy.
+  Review review(OpenStore store, List<String> topicIds, boolean drill) {
+    Long marker = drill || topicIds.isEmpty() ? null : writeMarker(store.probes());
+    try {
+      return topicIds.stream().gather(Gatherers.windowFixed(TOPICS_PER_REVIEW)).toList().stream()
+          .map(ids -> review(store, new TierRestoreRequest(ids, marker), drill))
+          .reduce(Review.SAFE, Review::and);
+    } finally {
+      if (marker != null) {
+        OpenStore.await(store.probes().deleteMarker(marker));
+      }
+    }
+  }
+
+  private Review review(OpenStore store, TierRestoreRequest request, boolean drill) {
+    Deadline.current().renew();
+    // A request with its own time-out gets half of the remaining time.
+    Deadline.current().extend(OwnerProbe.DURATION.multipliedBy(2));
+    var response =
+        Map.of(request, management(admin).read(RecoveryOperations.REVIEW_TIER_RESTORE, request));
+    if (Stream.of(
+            ResourceNotFoundException.class,
+            InvalidTopicException.class,
+            TopicAuthorizationException.class)
+        .noneMatch(unsupported -> Failures.failedWith(unsupported, response, request))) {
+      return Failures.await("the review", response, request);
+    }
+    return (drill ? Review.SAFE : store.reviewLocally(request))
+        .and(
+            Review.of(
+                Risk.of(
+                    Risk.Kind.UNKNOWN,
+                    "cluster",
+                    "Its release cannot confirm that it uses this store.")));
+  }
+
+  /// Null with read-only credentials, which are enough for a plan.
+  private static @Nullable Long writeMarker(ProbeObjects probes) {
+    long nonce = probes.newNonce();
+    try {
+      OpenStore.await(probes.writeMarker(nonce, ""));
+      return nonce;
+    } catch (CommandFailure _) {
+      return null;
     }
   }
 

@@ -12,12 +12,9 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/// Which store a command reads, and which of its topics.
+/// Which store a command reads.
 final class StoreOptions {
-  @Parameters(paramLabel = "TOPIC", description = "Names or ids (default: all in the store).")
-  List<String> topics = List.of();
 
   @Option(names = "--store", paramLabel = "URL", description = StoreAddress.FORMS + ".")
   @Nullable String url;
@@ -34,8 +31,11 @@ final class StoreOptions {
       description = "A tier.* setting; overrides the file. Repeatable.")
   List<String> assignments = new ArrayList<>();
 
-  /// @throws CommandFailure if they name no store
-  StoreSettings settings() {
+  boolean namesStore() {
+    return !properties().getOrDefault(StoreSettings.STORE, "").isBlank();
+  }
+
+  Map<String, String> properties() {
     Map<String, String> properties = new LinkedHashMap<>();
     NodeProperties.override(properties, assignments);
     for (String key : properties.keySet()) {
@@ -51,13 +51,18 @@ final class StoreOptions {
     if (url != null) {
       properties.put(StoreSettings.STORE, url);
     }
-    if (properties.getOrDefault(StoreSettings.STORE, "").isBlank()) {
+    return properties;
+  }
+
+  /// @throws CommandFailure if they name no store
+  StoreSettings settings() {
+    if (!namesStore()) {
       throw CommandFailure.usage(
           "no store is named",
           "give --store, or -c with a file that sets tier.store; a plugin's objects cannot be read here");
     }
     try {
-      return new StoreSettings(properties);
+      return new StoreSettings(properties());
     } catch (ConfigException e) {
       throw CommandFailure.usage(
           String.valueOf(e.getMessage()), "docs/tier-stores.md lists the settings");

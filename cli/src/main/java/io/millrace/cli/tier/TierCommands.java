@@ -4,7 +4,7 @@ import io.millrace.cli.command.CommandGroup;
 import io.millrace.cli.command.Console;
 import picocli.CommandLine;
 
-/// `millrace tier`.
+/// `millrace tier` and `millrace backup`.
 public final class TierCommands {
   private TierCommands() {}
 
@@ -13,5 +13,12 @@ public final class TierCommands {
         .addSubcommand(new TierStatus(console))
         .addSubcommand(new TierVerify(console))
         .addSubcommand(new TierRestore(console));
+  }
+
+  public static CommandLine backup(Console console) {
+    return CommandGroup.of("backup", "Back up and restore topics, users, ACLs and group offsets.")
+        .addSubcommand(new BackupCreate(console))
+        .addSubcommand(new BackupVerify(console))
+        .addSubcommand(new BackupRestore(console));
   }
 }

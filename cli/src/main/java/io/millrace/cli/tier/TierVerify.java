@@ -14,6 +14,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// `millrace tier verify`.
 @Command(
@@ -28,6 +29,9 @@ final class TierVerify implements Callable<Integer> {
   private volatile String progress = "listing the store";
 
   private boolean sound = true;
+
+  @Parameters(paramLabel = "TOPIC", description = "Names or ids (default: all in the store).")
+  List<String> topics = List.of();
 
   @Mixin StoreOptions source = new StoreOptions();
   @Mixin JsonOption json = new JsonOption();
@@ -45,7 +49,7 @@ final class TierVerify implements Callable<Integer> {
 
     try (OpenStore store = new OpenStore(source.settings());
         var _ = Progress.show(console, () -> progress)) {
-      for (List<TopicIdPartition> topic : store.topics(source.topics)) {
+      for (List<TopicIdPartition> topic : store.topics(topics)) {
         progress = "reading " + topic.getFirst().topic();
         try {
           Verification.ofTopic(store, topic, !quick, this::report);

@@ -138,11 +138,15 @@ public final class SnapshotFiles {
     }
   }
 
-  public void delete(long offset) throws IOException {
+  public void deleteSpare(long offset) throws IOException {
     if (spares.remove(offset)) {
       unsyncedSpares.remove(offset);
       disk.delete(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT));
     }
+  }
+
+  public void delete(long offset) throws IOException {
+    deleteSpare(offset);
     if (offsets.remove(offset)) {
       unsynced.remove(offset);
       disk.delete(LogFiles.file(dir, offset, LogFiles.SNAPSHOT));

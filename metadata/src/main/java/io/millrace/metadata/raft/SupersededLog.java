@@ -1,8 +1,6 @@
 package io.millrace.metadata.raft;
 
 import io.millrace.metadata.identity.QuorumGeneration;
-/// Keeps a copy of a metadata log that a recovered quorum replaces. It may have changes that the
-/// recovery lacked. The copy is a subfolder of the log, where Kafka ignores it.
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
@@ -11,6 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+/// Keeps a copy of a metadata log that a recovered quorum replaces. It may have changes that the
+/// recovery lacked. The copy is a subfolder of the log, where Kafka ignores it.
 public final class SupersededLog {
   private static final int BUFFER_BYTES = 1 << 20;
 

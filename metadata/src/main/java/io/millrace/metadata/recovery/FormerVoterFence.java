@@ -13,11 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-/// Announces the leader of a recovered quorum to all registered controllers that do not vote.
-/// Returning voters may not know its address, and could otherwise elect a second leader. They
-/// follow the higher epoch instead, and fetch a voter set that excludes them.
-///
-/// The state belongs to one connection loop.
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -26,6 +21,11 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
 
+/// Announces the leader of a recovered quorum to all registered controllers that do not vote.
+/// Returning voters may not know its address, and could otherwise elect a second leader. They
+/// follow the higher epoch instead, and fetch a voter set that excludes them.
+///
+/// The state belongs to one connection loop.
 public final class FormerVoterFence implements ImageListener {
   private static final long INTERVAL_NANOS = 500_000_000L;
   private static final int TIMEOUT_MS = 2_000;

@@ -16,12 +16,6 @@ import io.millrace.metadata.stored.StoredQuorum;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.World;
-/// Makes a stopped node the only voter of its cluster, by writing one snapshot that begins the next
-/// [QuorumGeneration]. All methods block.
-///
-/// @param node the configuration of the new voter
-/// @param source the metadata to continue with
-/// @param highest the highest offset and epoch of all inspected logs
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,6 +36,12 @@ import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.Snapshots;
 
+/// Makes a stopped node the only voter of its cluster, by writing one snapshot that begins the next
+/// [QuorumGeneration]. All methods block.
+///
+/// @param node the configuration of the new voter
+/// @param source the metadata to continue with
+/// @param highest the highest offset and epoch of all inspected logs
 public record QuorumRecovery(
     World world,
     FormatRequest node,

@@ -5,7 +5,6 @@ import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.identity.NodeHistory;
 import java.util.List;
 import java.util.Set;
-/// The content of a recovered quorum's first snapshot.
 import java.util.stream.IntStream;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.metadata.PartitionRecord;
@@ -17,6 +16,7 @@ import org.apache.kafka.image.writer.RecordListWriter;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
+/// The content of a recovered quorum's first snapshot.
 final class RecoveredRecords {
   private RecoveredRecords() {}
 

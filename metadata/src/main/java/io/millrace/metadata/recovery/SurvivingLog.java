@@ -4,9 +4,6 @@ import io.millrace.metadata.format.MetaPropertiesFile;
 import io.millrace.metadata.raft.MetadataLog;
 import io.millrace.metadata.stored.StoredImage;
 import io.millrace.metadata.stored.StoredQuorum;
-/// The metadata log of a stopped controller or broker, including its uncommitted end.
-///
-/// @param owner null if the folder was copied without its `meta.properties`
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +11,9 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
 
+/// The metadata log of a stopped controller or broker, including its uncommitted end.
+///
+/// @param owner null if the folder was copied without its `meta.properties`
 public record SurvivingLog(
     Path folder, @Nullable MetaPropertiesFile owner, StoredQuorum quorum, MetadataImage image) {
 

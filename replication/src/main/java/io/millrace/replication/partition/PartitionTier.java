@@ -5,6 +5,7 @@ import io.millrace.log.StartReason;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.LeaderState;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Where a partition meets tiered storage. Any thread.
@@ -139,6 +140,22 @@ public final class PartitionTier {
       }
       if (!replica.isLogStartDurable()) {
         replica.effects.storeLogStart();
+      }
+    });
+  }
+
+  /// Has the offsets just before the local start copied from another replica. Blocks.
+  ///
+  /// @param localStart nothing happens if the log's local start has changed
+  public void regainLocal(long from, long localStart) {
+    tellReaders(() -> {
+      try {
+        if (replica.log.localStartOffset() == localStart && replica.log.logStartOffset() <= from) {
+          replica.log.head().extendLocalTo(from);
+          replica.effects.repair(replica.log.corruption());
+        }
+      } catch (IOException e) {
+        replica.effects.failDisk(e);
       }
     });
   }

@@ -1,8 +1,10 @@
 package io.millrace.simulation.cluster;
 
+import io.millrace.metadata.format.FormatRequest;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.server.FormatOptions;
+import io.millrace.server.Node;
 import io.millrace.server.NodeAssembly;
 import io.millrace.server.NodeStartException;
 import io.millrace.server.config.InvalidConfiguration;
@@ -105,6 +107,15 @@ public final class SimulatedNode {
         .map(Path::of)
         .filter(path -> !path.equals(METADATA_DIRECTORY))
         .toList();
+  }
+
+  /// Its configuration, as offline commands see it.
+  public FormatRequest formatRequest() {
+    try {
+      return Node.formatRequest(NodeConfig.parse(properties), format);
+    } catch (InvalidConfiguration e) {
+      throw new AssertionError("settings of the simulation", e);
+    }
   }
 
   /// Applies a change to the disk just before the node next starts.

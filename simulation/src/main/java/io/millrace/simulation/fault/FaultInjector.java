@@ -187,6 +187,7 @@ public final class FaultInjector {
     switch (fault.kind()) {
       case RESTORE_DIRECTORY, RESTORE_NODE -> begin(new NodeRestore(context, fault));
       case RESTORE_METADATA -> begin(OutdatedMetadata.of(context, fault));
+      case LOST_QUORUM -> begin(new LostQuorum(context, fault));
       case RESTORE_CLUSTER -> begin(new ClusterRestore(context, fault));
       case MISSING_FILE, SHORT_FILE -> begin(new FileLoss(context, fault));
       case CLONE -> begin(new NodeClone(context, fault));
@@ -337,7 +338,7 @@ public final class FaultInjector {
       case WRONG_CLOCK, STALL, HANGING_DISK, PERMANENT_CRASH, PERMANENT_CUT -> incidentRefusal();
       case PERMANENT_FULL_DISK, PERMANENT_SLOW_DISK, PERMANENT_HANGING_DISK -> incidentRefusal();
       case COORDINATOR_CLOCK, SUSPEND, UNREADABLE_COMMIT, FULL_TRANSACTION_LOG -> incidentRefusal();
-      case LOST_REPLICAS, RESTORE_FILES ->
+      case LOST_REPLICAS, RESTORE_FILES, LOST_QUORUM ->
           cluster.nodes().size() > cluster.size() ? "brokers were added" : incidentRefusal();
       case KILL, PAUSE, SLOW_PROCESS -> node.isUp() ? null : "it is down";
       case RESTART -> node.isReady() ? null : "it is not ready";

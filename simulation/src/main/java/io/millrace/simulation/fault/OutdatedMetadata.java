@@ -4,14 +4,12 @@ import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.report.MetadataStatus;
 import io.millrace.log.format.LogFiles;
-import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.bucket.StoreWeather;
 import io.millrace.simulation.bucket.VirtualObjectStore;
 import io.millrace.simulation.client.Requests;
-import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
@@ -22,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 
 /// Restores metadata from before a change to a topic, and then follows docs/recovery.md. The
@@ -173,7 +170,7 @@ final class OutdatedMetadata extends ClusterRestore {
     steps.await("an upload", () -> segments.addAll(remoteSegments()));
     steps.pause(1, 2);
     restoreMetadata();
-    confirm();
+    steps.confirmRestore();
     steps.pause(30, 50);
     steps.run(() -> {
       segments.removeAll(remoteSegments());
@@ -232,19 +229,8 @@ final class OutdatedMetadata extends ClusterRestore {
     steps.startAll();
   }
 
-  private void confirm() {
-    steps.change(
-        () -> {
-          int restores = MetadataRestores.count(Requests.present(cluster.image()));
-          return AdminRequests.set(
-              new ConfigResource(ConfigResource.Type.BROKER, ""),
-              Map.of(MetadataRestores.CONFIRMED, Integer.toString(restores)));
-        },
-        image -> !MetadataRestores.isUnconfirmed(image));
-  }
-
   private void confirmAndAudit() {
-    confirm();
+    steps.confirmRestore();
     steps.run(this::produceAgain);
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.simulation.fault;
 
+import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.runtime.World;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.client.ClusterClient;
@@ -128,6 +129,18 @@ final class Procedure {
                 Replicas.toList(
                     Requests.present(image.topics().getTopic(topic).partitions().get(partition))
                         .replicas)));
+  }
+
+  /// Resumes retention and compaction.
+  void confirmRestore() {
+    change(
+        () -> {
+          int restores = MetadataRestores.count(Requests.present(incident.cluster.image()));
+          return AdminRequests.set(
+              new ConfigResource(ConfigResource.Type.BROKER, ""),
+              Map.of(MetadataRestores.CONFIRMED, Integer.toString(restores)));
+        },
+        image -> !MetadataRestores.isUnconfirmed(image));
   }
 
   /// Shuts nodes down cleanly, until [SimulatedNode#release].

@@ -137,6 +137,20 @@ public final class Call {
         });
   }
 
+  /// Calls a read operation. The command ends if that fails.
+  <Q, R> void read(Operation<Q, R> operation, Q request, Consumer<R> then) {
+    client.toAny(
+        ApiKeys.DESCRIBE_CONFIGS,
+        KafkaTransport.read(operation, request),
+        response -> {
+          if (response instanceof DescribeConfigsResponseData data && error(data) == Errors.NONE) {
+            then.accept(KafkaTransport.response(operation, data));
+          } else {
+            finish("no " + operation.name());
+          }
+        });
+  }
+
   /// Reads the plan, and then applies the change, as `--execute` does.
   <Q> void apply(Operation<Q, ?> operation, Q request) {
     WireClient broker = client.any();

@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
+// `GROUP`, `SHARE_GROUP` and `LINK` with names from the program
+
 /// A changing operation, with the arguments to draw for it.
 ///
 /// @param parameters each with its choices, separated by `|`. The generator replaces `TOPIC`,
@@ -19,6 +21,7 @@ public record Command(String name, int weight, Options parameters, Consumer<Call
   public static final List<Command> ALL =
       Stream.of(
               ManagementCommands.all(),
+              BackupCommands.all(),
               TopicCommands.all(),
               ReviewCommands.all(),
               GroupCommands.all(),

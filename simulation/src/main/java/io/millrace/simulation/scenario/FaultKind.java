@@ -124,7 +124,9 @@ public enum FaultKind {
   /// A coordinator cannot decode its copy of an idle group's last commit.
   UNREADABLE_COMMIT,
   /// The transaction logs of a node run out of space for short periods.
-  FULL_TRANSACTION_LOG;
+  FULL_TRANSACTION_LOG,
+  /// The quorum is recovered from one voter, and the others return later.
+  LOST_QUORUM;
 
   /// The kinds that `all` selects.
   public static EnumSet<FaultKind> general() {

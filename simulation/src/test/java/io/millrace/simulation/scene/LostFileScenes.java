@@ -8,12 +8,19 @@ import static io.millrace.simulation.scene.Stage.check;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.SegmentManifest;
+import io.millrace.simulation.bucket.Bucket;
+import io.millrace.simulation.bucket.StoreWeather;
+import io.millrace.simulation.bucket.VirtualObjectStore;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.tier.TieredWork;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -115,6 +122,58 @@ public final class LostFileScenes {
     PartitionLog log = replica(damaged).hosted().log();
     check(log.logStartOffset() == offset && log.inventory().isComplete(), "the head is missing");
     check(log.epochs().epochForOffset(offset) == 0, "the head has no leader epoch");
+  }
+
+  /// @param offloaded how many records are in the store, before the lost segment
+  public static void aTieredHeadIsRegainedBeforeItsUpload(String offloaded) {
+    Map<String, String> settings = new TreeMap<>(TieredWork.SETTINGS);
+    settings.putAll(
+        Map.of(
+            "log.journal.bytes",
+            "1048576",
+            "log.initial.task.delay.ms",
+            "0",
+            "rlmm.config.remote.log.metadata.topic.min.isr",
+            "1"));
+    var clusters = new LinkedClusters(2, 1, settings, "east");
+    var bucket = new Bucket(_ -> {});
+    var weather = new StoreWeather(clusters.world, new Random(1), clusters.timeline, false);
+    clusters.world.objectStores(
+        node -> new VirtualObjectStore(clusters.world, node, bucket, weather));
+    ReplicaPair pair = new ReplicaPair(1, clusters);
+    pair.set("segment.ms", "1000");
+    pair.set("remote.storage.enable", "true");
+    pair.set("local.retention.bytes", "1");
+    int base = Integer.parseInt(offloaded);
+    pair.write(base);
+    pair.run(2);
+    pair.write(10);
+    clusters.await(
+        "the offload", () -> localStart(pair.first) >= base && localStart(pair.second) >= base);
+    pair.set("local.retention.bytes", "-2");
+    pair.set("remote.log.copy.disable", "true");
+    for (int i = 0; i < 3; i++) {
+      pair.write(100);
+      pair.run(2);
+    }
+    long lost = replica(pair.first).tier().remote().lastOffset() + 1;
+    check(lost == localStart(pair.first), "the first local segment is uploaded");
+    pair.end(pair.second, "stop");
+    pair.end(pair.first, "stop");
+    pair.first.beforeNextStart(lose(lost, "all"));
+    pair.first.beforeNextStart(disk -> disk.delete(FOLDER.resolve(SegmentManifest.NAME)));
+    pair.start(pair.first);
+    pair.set("remote.log.copy.disable", "false");
+    pair.run(10);
+
+    pair.start(pair.second);
+    clusters.await(
+        "the upload", () -> replica(pair.first).tier().remote().lastOffset() > lost + 100);
+    expectRepair(pair, pair.written);
+  }
+
+  private static long localStart(SimulatedNode node) {
+    return replica(node).hosted().log().localStartOffset();
   }
 
   public static void theLostSegmentSpansTheLogStart() {

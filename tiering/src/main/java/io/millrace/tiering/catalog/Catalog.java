@@ -18,6 +18,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.log.remote.metadata.storage.RemoteLogMetadataTopicPartitioner;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -103,6 +104,22 @@ public final class Catalog {
   /// undecodable record.
   public boolean isOriginal(TopicIdPartition partition) {
     return shardOf(partition) instanceof Shard shard && shard.isOriginal();
+  }
+
+  /// Sends ListOffsets to any replica of a partition.
+  public void replicaOffset(
+      int broker, TopicPartition partition, long timestamp, Completion<Long> then) {
+    wire.listOffset(broker, ListOffsetsRequest.DEBUGGING_REPLICA_ID, partition, timestamp, then);
+  }
+
+  /// Whether any existing topic has a live segment, as far as the catalog is read.
+  public boolean hasLiveSegments() {
+    return reader.shards().stream()
+        .filter(Shard::isLoaded)
+        .flatMap(shard -> shard.partitions().stream())
+        .anyMatch(segments ->
+            segments.all().stream().anyMatch(RemoteSegment::isLive)
+                && image.topics().getTopic(segments.partition().topicId()) != null);
   }
 
   /// The partitions in the shards that this broker leads.

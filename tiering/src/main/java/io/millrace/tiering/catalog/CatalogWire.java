@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -114,24 +115,38 @@ final class CatalogWire {
                   .next()
                   .partitionResponses()
                   .getFirst();
-          finish(shard, answer.errorCode(), answer.baseOffset(), then);
+          finish(
+              new TopicPartition(Catalog.TOPIC, shard),
+              answer.errorCode(),
+              answer.baseOffset(),
+              then);
         });
   }
 
   /// @param then gets the shard's log start
   void startOf(int broker, int shard, Completion<Long> then) {
-    var earliest =
+    listOffset(
+        broker,
+        ListOffsetsRequest.CONSUMER_REPLICA_ID,
+        new TopicPartition(Catalog.TOPIC, shard),
+        ListOffsetsRequest.EARLIEST_TIMESTAMP,
+        then);
+  }
+
+  void listOffset(
+      int broker, int replicaId, TopicPartition partition, long timestamp, Completion<Long> then) {
+    var wanted =
         new ListOffsetsRequestData.ListOffsetsPartition()
-            .setPartitionIndex(shard)
-            .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP);
+            .setPartitionIndex(partition.partition())
+            .setTimestamp(timestamp);
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
-            .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
+            .setReplicaId(replicaId)
             .setTopics(
                 List.of(
                     new ListOffsetsRequestData.ListOffsetsTopic()
-                        .setName(Catalog.TOPIC)
-                        .setPartitions(List.of(earliest))));
+                        .setName(partition.topic())
+                        .setPartitions(List.of(wanted))));
     send(
         writes,
         broker,
@@ -140,16 +155,16 @@ final class CatalogWire {
         response -> {
           var answer =
               ((ListOffsetsResponseData) response).topics().getFirst().partitions().getFirst();
-          finish(shard, answer.errorCode(), answer.offset(), then);
+          finish(partition, answer.errorCode(), answer.offset(), then);
         });
   }
 
-  private static void finish(int shard, short error, long offset, Completion<Long> then) {
+  private static void finish(
+      TopicPartition partition, short error, long offset, Completion<Long> then) {
     if (error == Errors.NONE.code()) {
       then.onDone(offset);
     } else {
-      then.onFailed(
-          new IOException(Catalog.TOPIC + "-" + shard + " answers " + Errors.forCode(error)));
+      then.onFailed(new IOException(partition + " answers " + Errors.forCode(error)));
     }
   }
 

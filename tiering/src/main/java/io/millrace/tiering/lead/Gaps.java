@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A gap may be legitimate: a crash has brought back a log start below what was deleted, an
 /// election was unclean, or tiering was switched off and on. Its offsets are given up only if the
-/// store confirms that it never had them or has deleted them. Otherwise reads of them fail, the
-/// manifest stays, and the recovery is repeated.
+/// store confirms that it never had them or has deleted them, and no replica has them. Otherwise
+/// reads of them fail, the manifest stays, and the recovery is repeated.
 final class Gaps implements Duty {
 
   private static final Logger LOG = LoggerFactory.getLogger(Gaps.class);
@@ -96,7 +96,50 @@ final class Gaps implements Duty {
         || hasUncommittedCopy(view)) {
       then.onFailed(unreadable(view, "the store has segments that no intact manifest lists"));
     } else {
+      searchReplicas(ReplicaSearch.Gap.lastOf(view), then);
+    }
+  }
+
+  private void searchReplicas(ReplicaSearch.Gap gap, Completion<Done> then) {
+    new ReplicaSearch(reign)
+        .find(gap)
+        .start(
+            Completion.of(
+                holder -> onSearched(gap, holder.orElse(null), then),
+                failure -> {
+                  // Further uploads would move the local start away from the gap, and prevent its
+                  // repair.
+                  invalidate();
+                  then.onFailed(failure);
+                }));
+  }
+
+  private void onSearched(
+      ReplicaSearch.Gap gap, ReplicaSearch.@Nullable Holder holder, Completion<Done> then) {
+    TierView view = reign.view();
+    if (view == null
+        || !isReconciled()
+        || !hasGap(view)
+        || !gap.equals(ReplicaSearch.Gap.lastOf(view))) {
+      then.onDone(Done.DONE);
+    } else if (holder == null) {
       giveUp(view, then);
+    } else if (gap.from() == view.log().logStartOffset() && holder.start() > gap.from()) {
+      raiseStart(view, holder.start());
+      then.onDone(Done.DONE);
+    } else if (gap.to() < view.localStartOffset()) {
+      then.onFailed(
+          unreadable(view, "broker " + holder.broker() + " has them on disk. Make it the leader"));
+    } else {
+      reign
+          .host()
+          .files()
+          .submit(
+              () -> {
+                view.partition().tier().regainLocal(Math.max(gap.from(), holder.start()), gap.to());
+                return Done.DONE;
+              },
+              then);
     }
   }
 

@@ -142,14 +142,23 @@ public final class Leadership {
   private void checkOwner() {
     if (store.isReadOnly() || !reign.lasts()) {
       beginNext(null);
+    } else if (!(reign.view() instanceof TierView view) || hasRemoteRecords(view)) {
+      claim(true);
+    } else if (!view.uncopied().isEmpty() && reign.catalog().hasLiveSegments()) {
+      // Before a first upload, only the segments of other partitions reveal a bare mount point.
+      store.checkHasSegments(reign.host().control().then(_ -> claim(false), this::beginNext));
     } else {
-      store.claim(
-          reign.partition().id(),
-          reign.host().settings().clusterId(),
-          reign.leaderEpoch(),
-          !(reign.view() instanceof TierView view) || hasRemoteRecords(view),
-          reign.host().control().then(_ -> beginNext(null), this::beginNext));
+      claim(false);
     }
+  }
+
+  private void claim(boolean hasRemoteRecords) {
+    store.claim(
+        reign.partition().id(),
+        reign.host().settings().clusterId(),
+        reign.leaderEpoch(),
+        hasRemoteRecords,
+        reign.host().control().then(_ -> beginNext(null), this::beginNext));
   }
 
   /// A gap alone counts only if the catalog may have lost its segments; see [Gaps].

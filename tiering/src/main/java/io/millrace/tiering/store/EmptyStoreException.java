@@ -2,7 +2,7 @@ package io.millrace.tiering.store;
 
 import java.io.IOException;
 
-/// A partition has remote records, but the store has none of its objects.
+/// The catalog lists remote records of a partition or its cluster, but the store has none.
 public final class EmptyStoreException extends IOException {
 
   private static final long serialVersionUID = 1L;

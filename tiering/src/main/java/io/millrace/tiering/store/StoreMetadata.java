@@ -44,6 +44,11 @@ public interface StoreMetadata {
     then.onDone(Done.DONE);
   }
 
+  /// Fails with [EmptyStoreException] unless the store has a segment of any partition.
+  default void checkHasSegments(Completion<Done> then) {
+    then.onDone(Done.DONE);
+  }
+
   /// Reads the latest manifest that is not damaged.
   default void readManifest(
       TopicIdPartition partition, Completion<Optional<PartitionManifest>> then) {

@@ -57,6 +57,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.controller.EligibleLeaders;
+import org.apache.kafka.controller.RestoredUsers;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerHeartbeatReply;
 import org.apache.kafka.metadata.BrokerRegistrationReply;
@@ -173,6 +174,11 @@ public final class ControllerCalls {
         ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
         (request, body, _) -> {
           authorization.requireOnCluster(request.caller(), AclOperation.ALTER);
+          if (RestoredUsers.isIn(body)) {
+            // Only brokers send it, after they have audited the restore.
+            authorization.requireOnCluster(request.caller(), AclOperation.CLUSTER_ACTION);
+            return RestoredUsers.write(controller, contexts.of(request), body);
+          }
           return controller.alterUserScramCredentials(contexts.of(request), body);
         });
     this.<AlterClientQuotasRequestData>put(

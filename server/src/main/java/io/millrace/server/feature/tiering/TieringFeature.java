@@ -5,6 +5,7 @@ import io.millrace.admin.change.Facts;
 import io.millrace.admin.change.TieringRules;
 import io.millrace.admin.change.Usage;
 import io.millrace.admin.plan.Review;
+import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.runtime.metrics.MetricSource;
@@ -14,6 +15,7 @@ import io.millrace.server.feature.FeatureInstance;
 import io.millrace.server.feature.InternalTopic;
 import io.millrace.server.feature.SettingChecks;
 import io.millrace.tiering.Tiering;
+import io.millrace.tiering.backup.BackupSettings;
 import io.millrace.tiering.store.StoreSettings;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,7 @@ public final class TieringFeature implements Feature {
 
   @Override
   public ConfigDef settings() {
-    return StoreSettings.DEFINITIONS;
+    return BackupSettings.define(StoreSettings.DEFINITIONS);
   }
 
   @Override
@@ -52,6 +54,7 @@ public final class TieringFeature implements Feature {
   @Override
   public void registerRemoteOperations(OperationRegistry registry) {
     registry.remote(BrokerReports.TIERED);
+    registry.remote(RecoveryOperations.STATUS);
   }
 
   @Override
@@ -62,14 +65,19 @@ public final class TieringFeature implements Feature {
   @Override
   public FeatureInstance create(BrokerContext broker) {
     boolean enabled = broker.settings().get().values().getBoolean(TierChecks.ENABLE);
-    return enabled ? new Enabled(new TierAssembly(broker).open()) : new Disabled();
+    if (!enabled) {
+      return new Disabled(new RecoveryAssembly(broker, null));
+    }
+    Tiering tiering = new TierAssembly(broker).open();
+    return new Enabled(tiering, new RecoveryAssembly(broker, tiering.objectStore()));
   }
 
-  private record Enabled(Tiering tiering) implements FeatureInstance {
+  private record Enabled(Tiering tiering, RecoveryAssembly recovery) implements FeatureInstance {
 
     @Override
     public void registerOperations(OperationRegistry registry) {
       new TierReports(tiering).register(registry);
+      recovery.registerOperations(registry);
     }
 
     @Override
@@ -80,6 +88,7 @@ public final class TieringFeature implements Feature {
     @Override
     public void start() {
       tiering.start();
+      recovery.start();
     }
 
     @Override
@@ -89,16 +98,23 @@ public final class TieringFeature implements Feature {
 
     @Override
     public void stop() {
+      recovery.stop();
       tiering.close();
     }
   }
 
   /// Health checks and alerts query every broker, so one without a store reports empty values.
-  private static final class Disabled implements FeatureInstance {
+  private record Disabled(RecoveryAssembly recovery) implements FeatureInstance {
 
     @Override
     public void registerOperations(OperationRegistry registry) {
       new TierReports(null).register(registry);
+      recovery.registerOperations(registry);
+    }
+
+    @Override
+    public void stop() {
+      recovery.stop();
     }
 
     @Override

@@ -121,7 +121,7 @@ final class Blocks {
     return (block.getInt(0) & LAST) != 0;
   }
 
-  private boolean isEncrypted() {
+  boolean isEncrypted() {
     return block.getInt(KEY_AT) != KeyRing.NO_KEY;
   }
 

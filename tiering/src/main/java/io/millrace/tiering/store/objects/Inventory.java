@@ -10,9 +10,11 @@ import io.millrace.tiering.store.transfer.Lane;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -65,6 +67,22 @@ public final class Inventory {
 
   private static List<TopicIdPartition> partitionsOf(Stream<String> keys) {
     return keys.flatMap(key -> ObjectNames.partitionOf(key).stream()).distinct().toList();
+  }
+
+  /// The key of the latest manifest of each partition of these topics.
+  public Call<Map<TopicIdPartition, String>> latestManifestKeys(Set<String> topicIds) {
+    return objects
+        .keysIn(lane, ObjectNames.MANIFESTS)
+        .map(keys -> {
+          Map<TopicIdPartition, String> latest = new LinkedHashMap<>();
+          for (String key : keys) {
+            ObjectNames.partitionOf(key)
+                .filter(
+                    id -> ObjectNames.isManifest(key) && topicIds.contains(id.topicId().toString()))
+                .ifPresent(id -> latest.put(id, key));
+          }
+          return latest;
+        });
   }
 
   /// The latest manifest. Fails if it is missing or damaged.

@@ -54,6 +54,14 @@ public final class ObjectSegmentStore implements SegmentStore {
     return new Inventory(objects, lanes.downloads());
   }
 
+  public BackupObjects backups() {
+    return new BackupObjects(objects, lanes.chores());
+  }
+
+  public ProbeObjects probes() {
+    return new ProbeObjects(objects, lanes.probes());
+  }
+
   public OwnerRecords owners() {
     return new OwnerRecords(objects, lanes.chores());
   }

@@ -2,6 +2,7 @@ package io.millrace.tiering.store.objects;
 
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.DamagedObjectException;
+import io.millrace.tiering.store.EmptyStoreException;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.StoreMetadata;
@@ -44,6 +45,20 @@ record ObjectStoreMetadata(SealedObjects objects, Lane lane) implements StoreMet
       Completion<Done> then) {
     var claim = hasRemoteRecords ? OwnerRecords.Claim.UNLESS_EMPTY : OwnerRecords.Claim.ALWAYS;
     new OwnerRecords(objects, lane).check(partition, clusterId, leaderEpoch, claim).start(then);
+  }
+
+  @Override
+  public void checkHasSegments(Completion<Done> then) {
+    objects
+        .folders(lane, ObjectNames.SEGMENTS)
+        .start(
+            then.after(topics -> {
+              if (topics.isEmpty()) {
+                then.onFailed(new EmptyStoreException());
+              } else {
+                then.onDone(Done.DONE);
+              }
+            }));
   }
 
   @Override

@@ -38,7 +38,9 @@ public final class SegmentStores {
   public static void check(Map<String, String> nodeSettings, Disk disk) {
     StoreSettings settings = new StoreSettings(nodeSettings);
     if (settings.text(StoreSettings.STORE).isPresent()) {
-      settings.text(StoreSettings.KEY_FILE).ifPresent(file -> keys(file, disk));
+      settings
+          .text(StoreSettings.KEY_FILE)
+          .ifPresent(file -> keys(StoreSettings.KEY_FILE, file, disk));
       settings.text(StoreSettings.S3_CA_FILE).ifPresent(Authorities::in);
       if (StoreAddress.parse(settings.getString(StoreSettings.STORE))
           instanceof StoreAddress.Bucket bucket) {
@@ -54,7 +56,7 @@ public final class SegmentStores {
     KeyRing keys =
         settings
             .text(StoreSettings.KEY_FILE)
-            .map(file -> keys(file, world.disk()))
+            .map(file -> keys(StoreSettings.KEY_FILE, file, world.disk()))
             .orElse(KeyRing.EMPTY);
     return new ObjectSegmentStore(
         world.objectStore().orElseGet(() -> named(settings, world)), keys, settings, world);
@@ -67,7 +69,8 @@ public final class SegmentStores {
     };
   }
 
-  private static KeyRing keys(String file, Disk disk) {
+  /// @param setting the property that names the file
+  public static KeyRing keys(String setting, String file, Disk disk) {
     try {
       if (!disk.exists(Path.of(file))) {
         throw new IOException("there is no such file");
@@ -75,7 +78,7 @@ public final class SegmentStores {
       return KeyRing.parse(new String(disk.read(Path.of(file)), StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new ConfigException(
-          StoreSettings.KEY_FILE,
+          setting,
           file,
           e.getMessage()
               + ". Name a readable file with one key a line, as `openssl rand -base64 32` prints it");

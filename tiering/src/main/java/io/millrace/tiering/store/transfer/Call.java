@@ -3,6 +3,7 @@ package io.millrace.tiering.store.transfer;
 import io.millrace.tiering.store.Completion;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -43,6 +44,13 @@ public interface Call<T> {
 
   default <R> Call<R> flatMap(Function<T, Call<R>> next) {
     return then -> start(then.after(result -> next.apply(result).start(then)));
+  }
+
+  /// Starts the call.
+  default CompletableFuture<T> toFuture() {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    start(Completion.of(result::complete, result::completeExceptionally));
+    return result;
   }
 
   /// Continues with `fallback` after a failure of this type.

@@ -1,0 +1,29 @@
+package io.millrace.admin.health;
+
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.recovery.RecoveryOperations;
+import io.millrace.admin.recovery.RecoveryOperations.BackupStatus;
+import java.util.List;
+
+/// Finds periodic backups that fail.
+final class BackupHealth {
+  private BackupHealth() {}
+
+  static FeatureCheck<?, ?> check() {
+    return new FeatureCheck<>(
+        "backups", RecoveryOperations.STATUS, new Operation.NoParameters(), BackupHealth::problems);
+  }
+
+  private static List<Problem> problems(ClusterReport<BackupStatus> report) {
+    return report.brokers().entrySet().stream()
+        .filter(broker -> broker.getValue().failure() != null)
+        .map(broker ->
+            Problem.of(
+                    ProblemKind.BACKUP_FAILING,
+                    "the periodic backup fails: " + broker.getValue().failure(),
+                    "check the tier store and the group coordinators, then run: millrace backup create")
+                .at(List.of(broker.getKey())))
+        .toList();
+  }
+}

@@ -1,0 +1,107 @@
+package io.millrace.admin.recovery;
+
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.recovery.BackupItem.Acl;
+import io.millrace.admin.recovery.BackupItem.Offset;
+import io.millrace.admin.recovery.BackupItem.Quota;
+import io.millrace.admin.recovery.BackupItem.Setting;
+import io.millrace.admin.recovery.BackupItem.Topic;
+import io.millrace.admin.recovery.BackupItem.User;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+
+/// The items of a backup, or some of them.
+public record BackupContents(
+    List<User> users,
+    List<Acl> acls,
+    List<Quota> quotas,
+    List<Setting> settings,
+    List<Topic> topics,
+    List<Offset> offsets) {
+  /// The request of a change is one protocol string of at most 32,767 bytes.
+  private static final int PART_BYTES = 30_000;
+
+  public BackupContents {
+    users = List.copyOf(users);
+    acls = List.copyOf(acls);
+    quotas = List.copyOf(quotas);
+    settings = List.copyOf(settings);
+    topics = List.copyOf(topics);
+    offsets = List.copyOf(offsets);
+  }
+
+  public static BackupContents of(List<? extends BackupItem> items) {
+    return new BackupContents(
+        select(items, User.class),
+        select(items, Acl.class),
+        select(items, Quota.class),
+        select(items, Setting.class),
+        select(items, Topic.class),
+        select(items, Offset.class));
+  }
+
+  private static <T> List<T> select(List<? extends BackupItem> items, Class<T> type) {
+    return items.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  /// Whether the item protects or configures topics, and so is restored before them.
+  public static boolean precedesTopics(BackupItem item) {
+    return switch (item) {
+      case User _, Acl _, Quota _ -> true;
+      case Setting setting -> setting.isBrokerDefault();
+      case Topic _, Offset _ -> false;
+    };
+  }
+
+  /// In the order of a restore. A group's settings may name a topic.
+  public List<BackupItem> items() {
+    return Stream.of(users, acls, quotas, topics, settings, offsets)
+        .<BackupItem>flatMap(List::stream)
+        .sorted(Comparator.comparing(item -> !precedesTopics(item)))
+        .toList();
+  }
+
+  public BackupContents filter(Predicate<BackupItem> selected) {
+    return of(items().stream().filter(selected).toList());
+  }
+
+  /// Splits the items into requests, in the order of a restore.
+  public List<BackupContents> parts() {
+    List<List<BackupItem>> parts = new ArrayList<>();
+    int free = 0;
+    for (BackupItem item : items()) {
+      int bytes = Utils.utf8Length(ApiJson.write(item)) + 1;
+      if (bytes > free || isNewResource(parts.getLast().getLast(), item)) {
+        parts.add(new ArrayList<>());
+        free = PART_BYTES;
+      }
+      parts.getLast().add(item);
+      free -= bytes;
+    }
+    return parts.stream().map(BackupContents::of).toList();
+  }
+
+  /// The settings of a resource may be valid only together, so they begin a part.
+  private static boolean isNewResource(BackupItem previous, BackupItem item) {
+    return item instanceof Setting next
+        && !(previous instanceof Setting last && last.resource().equals(next.resource()));
+  }
+
+  /// The items by the name of their kind.
+  public Map<String, List<? extends BackupItem>> byKind() {
+    Map<String, List<? extends BackupItem>> kinds = new LinkedHashMap<>();
+    kinds.put("topics", topics);
+    kinds.put("settings", settings);
+    kinds.put("acls", acls);
+    kinds.put("users", users);
+    kinds.put("quotas", quotas);
+    kinds.put("offsets", offsets);
+    return kinds;
+  }
+}

@@ -1,0 +1,157 @@
+package io.millrace.admin.recovery;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/// One unit of a [Backup]. A restore creates it if it is absent, and never changes it otherwise.
+public sealed interface BackupItem {
+  /// Identifies the item for people, without secrets.
+  String describe();
+
+  /// @param credential salt, iterations and SCRAM keys, encrypted
+  record User(String name, String mechanism, String credential) implements BackupItem {
+    public User {
+      requirePresent(name, mechanism, credential);
+    }
+
+    @Override
+    public String describe() {
+      return "user " + name + " (" + mechanism + ")";
+    }
+  }
+
+  record Acl(
+      String principal,
+      String host,
+      AclPermissionType permission,
+      AclOperation operation,
+      ResourceType resourceType,
+      PatternType patternType,
+      String resource)
+      implements BackupItem {
+    public Acl {
+      requirePresent(principal, host, permission, operation, resourceType, patternType, resource);
+    }
+
+    @Override
+    public String describe() {
+      return "ACL %s %s from %s %s %s %s %s"
+          .formatted(permission, principal, host, operation, patternType, resourceType, resource);
+    }
+  }
+
+  record Quota(List<Entity> entity, String key, double value) implements BackupItem {
+    /// @param name null for the default
+    public record Entity(String type, @Nullable String name) {
+      public Entity {
+        requireNonNull(type);
+      }
+
+      @Override
+      public String toString() {
+        return type + " " + (name == null ? "<default>" : name);
+      }
+    }
+
+    public Quota {
+      requirePresent(entity, key);
+    }
+
+    @Override
+    public String describe() {
+      return "quota " + key + " of " + entity;
+    }
+  }
+
+  /// A dynamic setting of all brokers, a group or a client metrics subscription.
+  record Setting(
+      ConfigResource.Type type, String resource, String key, String value, boolean encrypted)
+      implements BackupItem {
+    public Setting {
+      requirePresent(type, resource, key, value);
+      if (!covers(new ConfigResource(type, resource))) {
+        throw new InvalidRequestException("A backup has no separate settings of this resource.");
+      }
+    }
+
+    public static boolean covers(ConfigResource resource) {
+      return switch (resource.type()) {
+        case BROKER -> resource.isDefault();
+        case GROUP, CLIENT_METRICS -> true;
+        case TOPIC, BROKER_LOGGER, UNKNOWN -> false;
+      };
+    }
+
+    public boolean isBrokerDefault() {
+      return type == ConfigResource.Type.BROKER;
+    }
+
+    @Override
+    public String describe() {
+      return type.name().toLowerCase(Locale.ROOT)
+          + " "
+          + (isBrokerDefault() ? "default" : resource)
+          + ": setting "
+          + key;
+    }
+  }
+
+  record Topic(
+      String name, String id, int partitions, int replicas, SortedMap<String, String> settings)
+      implements BackupItem {
+    public Topic {
+      requirePresent(name, id, settings);
+    }
+
+    public boolean isTiered() {
+      return Boolean.parseBoolean(
+          settings.getOrDefault(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "").strip());
+    }
+
+    @Override
+    public String describe() {
+      return "topic " + name;
+    }
+  }
+
+  /// A committed offset, or the start offset of a share group.
+  ///
+  /// @param leaderEpoch of the partition at the backup. The group has read no record of a later one
+  record Offset(
+      String group,
+      boolean share,
+      TopicPartition partition,
+      String topicId,
+      int leaderEpoch,
+      long offset,
+      String metadata)
+      implements BackupItem {
+    public Offset {
+      requirePresent(group, partition, topicId, metadata);
+    }
+
+    @Override
+    public String describe() {
+      return "offset of group " + group + " in " + partition;
+    }
+  }
+
+  /// The JSON parser does not check the fields of nested records.
+  private static void requirePresent(Object... fields) {
+    for (Object field : fields) {
+      requireNonNull(field, "a field is missing");
+    }
+  }
+}

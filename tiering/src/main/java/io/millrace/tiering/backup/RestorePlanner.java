@@ -1,0 +1,188 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
+import io.millrace.admin.recovery.BackupContents;
+import io.millrace.admin.recovery.BackupItem;
+import io.millrace.admin.recovery.RecoveryOperations.RestorePlan;
+import io.millrace.admin.recovery.RecoveryOperations.RestoreRequest;
+import io.millrace.admin.text.Secrets;
+import io.millrace.metadata.controller.TopicOrigin;
+import io.millrace.metadata.identity.ClusterIncarnation;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.controller.RestoredUsers;
+import org.apache.kafka.image.ClientQuotaImage;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+
+/// Compares a backup with a cluster. Pure.
+final class RestorePlanner {
+  private enum State {
+    MISSING,
+    EQUAL,
+    DIFFERENT
+  }
+
+  private final MetadataImage image;
+  private final BackupSecrets secrets;
+  private final Set<BackupItem.Acl> acls;
+  private final Map<String, Long> offsets = new HashMap<>();
+
+  /// @param committed the cluster's offsets of the backup's groups
+  RestorePlanner(MetadataImage image, BackupSecrets secrets, List<BackupItem.Offset> committed) {
+    this.image = image;
+    this.secrets = secrets;
+    this.acls = new HashSet<>(ImageBackup.acls(image));
+    committed.forEach(it -> offsets.put(it.describe(), it.offset()));
+  }
+
+  RestorePlan plan(RestoreRequest request, boolean hasAuthorizer) {
+    List<BackupItem> absent = new ArrayList<>();
+    List<String> different = new ArrayList<>();
+    for (BackupItem item : request.contents().items()) {
+      switch (stateOf(item)) {
+        case MISSING ->
+            absent.add(
+                item instanceof BackupItem.Topic topic
+                        && request.replicationFactor() instanceof Integer replicas
+                    ? new BackupItem.Topic(
+                        topic.name(), topic.id(), topic.partitions(), replicas, topic.settings())
+                    : item);
+        case DIFFERENT -> different.add(item.describe());
+        case EQUAL -> {}
+      }
+    }
+    var missing = BackupContents.of(absent);
+    return new RestorePlan(
+        missing,
+        different,
+        new Review(refusals(missing, hasAuthorizer), risks(missing, request.incarnationId())));
+  }
+
+  private State stateOf(BackupItem item) {
+    return switch (item) {
+      case BackupItem.User user -> {
+        var mechanism = ScramMechanism.fromMechanismName(user.mechanism());
+        yield compare(
+            image.scram().mechanisms().getOrDefault(mechanism, Map.of()).get(user.name()),
+            it ->
+                Arrays.equals(
+                    RestoredUsers.encode(it.toRecord(user.name(), mechanism)),
+                    secrets.credential(user).orElse(null)));
+      }
+      case BackupItem.Acl acl -> acls.contains(acl) ? State.EQUAL : State.MISSING;
+      case BackupItem.Quota quota -> {
+        Map<String, @Nullable String> entity = new HashMap<>();
+        quota.entity().forEach(part -> entity.put(part.type(), part.name()));
+        yield compare(
+            image
+                .clientQuotas()
+                .entities()
+                .getOrDefault(new ClientQuotaEntity(entity), ClientQuotaImage.EMPTY)
+                .quotas()
+                .get(quota.key()),
+            it -> it == quota.value());
+      }
+      // A comparison with plain text would let a caller guess a secret.
+      case BackupItem.Setting setting ->
+          compare(
+              image
+                  .configs()
+                  .configMapForResource(new ConfigResource(setting.type(), setting.resource()))
+                  .get(setting.key()),
+              it ->
+                  setting.encrypted() == Secrets.has(setting.key())
+                      && secrets.value(setting).equals(Optional.of(it)));
+      case BackupItem.Topic topic ->
+          compare(
+              image.topics().getTopic(topic.name()),
+              it ->
+                  it.partitions().size() == topic.partitions()
+                      && ImageBackup.topic(image, it)
+                          .settings()
+                          .entrySet()
+                          .containsAll(topic.settings().entrySet()));
+      case BackupItem.Offset offset ->
+          compare(offsets.get(offset.describe()), it -> it == offset.offset());
+    };
+  }
+
+  private static <T> State compare(@Nullable T current, Predicate<T> equal) {
+    return current == null ? State.MISSING : equal.test(current) ? State.EQUAL : State.DIFFERENT;
+  }
+
+  private List<String> refusals(BackupContents missing, boolean hasAuthorizer) {
+    List<String> refusals = new ArrayList<>();
+    if (!secrets.unreadable(missing).isEmpty()) {
+      refusals.add(
+          "The brokers cannot decrypt the backup's credentials. Add its key to "
+              + BackupSettings.KEY_FILE
+              + " and restart them, or use --skip users,settings.");
+    }
+    if (!hasAuthorizer && !missing.acls().isEmpty()) {
+      refusals.add(
+          "The backup has ACLs, but this cluster has no authorizer. Set authorizer.class.name, or use --skip acls.");
+    }
+    if (missing.topics().stream()
+        .anyMatch(it ->
+            ImageBackup.isInternal(it.name()) || it.settings().containsKey(TopicOrigin.KEY))) {
+      refusals.add("A backup cannot contain internal topics or " + TopicOrigin.KEY + ".");
+    }
+    int brokers = image.cluster().brokers().size();
+    if (missing.topics().stream().anyMatch(it -> it.replicas() > brokers)) {
+      refusals.add(
+          "Some topics have more replicas than this cluster has brokers. Add brokers, or use --replication-factor "
+              + brokers
+              + ".");
+    }
+    return refusals;
+  }
+
+  private List<Risk> risks(BackupContents missing, String incarnationId) {
+    List<Risk> risks = new ArrayList<>();
+    boolean inUse =
+        ClusterIncarnation.of(image).toString().equals(incarnationId)
+            || Backups.hasUserTopics(image);
+    if (inUse && !(missing.acls().isEmpty() && missing.users().isEmpty())) {
+      risks.add(
+          Risk.of(
+              Risk.Kind.EXPOSES_DATA,
+              "cluster",
+              "The cluster is in use, and gets users or ACLs that may have been removed on purpose."));
+    }
+    for (BackupItem.Setting setting : missing.settings()) {
+      if (inUse
+          && setting.isBrokerDefault()
+          && setting.key().matches("log\\.(retention|cleanup)\\..*")) {
+        risks.add(
+            Risk.of(
+                Risk.Kind.LOSES_RECORDS,
+                "cluster",
+                "The default "
+                    + setting.key()
+                    + " also applies to the topics that the cluster already has."));
+      }
+    }
+    for (BackupItem.Topic topic : missing.topics()) {
+      if (topic.isTiered()) {
+        risks.add(
+            Risk.of(
+                Risk.Kind.LOSES_RECORDS,
+                topic.describe(),
+                "It would be created without its remote records. Name the store that has them."));
+      }
+    }
+    return risks.stream().map(Risk::requiringConsent).toList();
+  }
+}
