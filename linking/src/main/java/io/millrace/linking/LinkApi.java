@@ -8,6 +8,7 @@ import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.plan.Consent;
 import io.millrace.linking.atomicity.MirrorLeaders;
 import io.millrace.linking.coordinator.LinkCoordinator;
 import io.millrace.linking.host.LinkHost;
@@ -16,18 +17,21 @@ import io.millrace.linking.lease.LeaseRemoval;
 import io.millrace.linking.operation.HandshakeHandler;
 import io.millrace.linking.operation.LinkAccess;
 import io.millrace.linking.operation.LinkChanges;
+import io.millrace.linking.operation.LinkWriter;
 import io.millrace.linking.operation.PeerHandler;
 import io.millrace.linking.operation.ReportReader;
 import io.millrace.linking.operation.StatusReader;
 import io.millrace.linking.operation.WayBackCheck;
 import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.GroupSurvey;
+import io.millrace.linking.peer.MirrorRegistry;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations;
 import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PartitionChanges;
 import io.millrace.linking.state.PeerOperations;
 import io.millrace.linking.sync.OffsetImporter;
 import io.millrace.linking.sync.OffsetRewinder;
@@ -38,6 +42,7 @@ import io.millrace.network.management.OperationContext;
 import io.millrace.network.management.OperationHandler;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.network.request.ErrorResponses;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -51,6 +56,7 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
 
   void register(
       Function<String, BrokerStatus> brokerStatus,
+      Function<PartitionChanges.Since, PartitionChanges.Delta> partitionChanges,
       MirrorLeaders leaders,
       LinkCoordinator coordinator) {
     change(LinkOperations.CREATE, LinkSpec::name, LinkChanges::create);
@@ -64,6 +70,11 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
         LinkName::name,
         (changes, request) -> changes.failover(request.name()));
     read(LinkOperations.STATUS, new StatusReader(host)::read);
+    var mirrors = new MirrorRegistry(host);
+    read(LinkOperations.MIRRORS, (_, query) -> mirrors.mirrors(query));
+    read(MirrorRegistry.HEARTBEAT, mirrors::onHeartbeat);
+    read(MirrorRegistry.RECEIVED, (_, query) -> completedFuture(mirrors.received(query)));
+    read(BrokerOperations.CHANGES, (_, known) -> completedFuture(partitionChanges.apply(known)));
     read(LinkOperations.REPORT, new ReportReader(host)::read);
 
     read(
@@ -157,7 +168,14 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
           public CompletionStage<LinkPlan> plan(OperationContext context, Q request) {
             return completedFuture(request)
                 .thenComposeAsync(
-                    _ -> planner.apply(new LinkChanges(host, context), request), host.loop())
+                    _ ->
+                        planner.apply(
+                            new LinkChanges(
+                                host,
+                                context,
+                                request instanceof Consent consent ? consent.accept() : List.of()),
+                            request),
+                    host.loop())
                 .exceptionallyCompose(failure ->
                     CompletableFuture.failedFuture(
                         ErrorResponses.unwrap(failure) instanceof InvalidRequestException refusal
@@ -174,7 +192,7 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
           @Override
           public CompletionStage<?> apply(OperationContext context, String id, LinkPlan plan) {
             return completedFuture(plan)
-                .thenComposeAsync(_ -> new LinkChanges(host, context).apply(plan), host.loop());
+                .thenComposeAsync(_ -> new LinkWriter(host).apply(plan), host.loop());
           }
 
           @Override

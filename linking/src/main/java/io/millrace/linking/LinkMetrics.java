@@ -6,13 +6,19 @@ import io.millrace.runtime.metrics.Labels;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSource;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /// The metrics of this broker's part in each link.
 final class LinkMetrics implements MetricSource {
 
-  /// @param coordinatorProblems 0 unless this broker is the coordinator
-  record Row(LinkMirror mirror, int coordinatorProblems, long cutDelayMs) {}
+  /// The values are 0 unless this broker is the coordinator
+  record Row(
+      LinkMirror mirror,
+      int coordinatorProblems,
+      long cutDelayMs,
+      long sourceRpoMs,
+      LongSupplier gapOffsets) {}
 
   private volatile List<Row> rows = List.of();
 
@@ -34,16 +40,33 @@ final class LinkMetrics implements MetricSource {
         row -> row.mirror.lag());
     samples(
         out.family(
+            "millrace_link_lag_unknown_partitions",
+            MetricSink.Kind.GAUGE,
+            "Mirror partitions of this broker whose current lag is unknown."),
+        row -> row.mirror.partitionsWithUnknownLag());
+    samples(
+        out.family(
+            "millrace_link_gap_records",
+            MetricSink.Kind.GAUGE,
+            "Offsets that the source deleted before they were mirrored, until acknowledged."),
+        row -> row.gapOffsets.getAsLong());
+    samples(
+        out.family(
             "millrace_link_rpo_ms",
             MetricSink.Kind.GAUGE,
             "Time since this broker's mirror partitions were last known to be complete."),
-        row -> BrokerOperations.LinkProgress.rpoMs(row.mirror.rpoMs(), row.cutDelayMs));
+        row ->
+            BrokerOperations.LinkProgress.rpoMs(row.mirror.rpoMs(), row.cutDelayMs)
+                + row.sourceRpoMs);
     samples(
         out.family(
             "millrace_link_problems",
             MetricSink.Kind.GAUGE,
-            "Failing partitions and failing steps of a cluster link."),
-        row -> row.mirror.failingPartitions() + row.coordinatorProblems);
+            "Failing partitions, failing steps and unacknowledged gaps of a cluster link."),
+        row ->
+            row.mirror.failingPartitions()
+                + row.coordinatorProblems
+                + Long.signum(row.gapOffsets.getAsLong()));
     samples(
         out.family(
             "millrace_link_fetched_bytes_total",

@@ -1,6 +1,6 @@
 package io.millrace.linking;
 
-import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkGap;
 import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.linking.atomicity.MirrorLeaders;
 import io.millrace.linking.coordinator.LinkCoordinator;
@@ -9,6 +9,7 @@ import io.millrace.linking.host.LinkSettings;
 import io.millrace.linking.host.LocalBroker;
 import io.millrace.linking.lease.Lease;
 import io.millrace.linking.lease.LeaseRenewer;
+import io.millrace.linking.ledger.Gaps;
 import io.millrace.linking.mirror.LinkMirror;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteSettings;
@@ -16,6 +17,7 @@ import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PartitionChanges;
 import io.millrace.linking.tail.TailSaver;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
@@ -82,6 +84,10 @@ public final class Links {
                     mirrors.get(name) instanceof LinkMirror mirror ? mirror.status() : List.of(),
                     coordinator.progress(name),
                     leases.isMissing(name)),
+            known ->
+                mirrors.get(known.name()) instanceof LinkMirror mirror
+                    ? mirror.changes(known)
+                    : PartitionChanges.Delta.of(List.of()),
             new MirrorLeaders(host, tails),
             coordinator);
   }
@@ -146,24 +152,26 @@ public final class Links {
     }
     mirrors.values().forEach(LinkMirror::close);
     mirrors = next;
+    host.brokers().retain(next.keySet());
     coordinator.update(links);
     leases.update();
-    metrics.publish(
-        next.values().stream()
-            .map(mirror ->
-                new LinkMetrics.Row(
-                    mirror,
-                    coordinator.progress(mirror.link().name()) instanceof LinkProgress progress
-                        ? progress.problems().size()
-                        : 0,
-                    coordinator.progress(mirror.link().name()) instanceof LinkProgress progress
-                        ? progress.cutDelayMs()
-                        : 0))
-            .toList());
+    metrics.publish(next.values().stream().map(this::metricsRow).toList());
     if (!ticking && isInUse(image)) {
       ticking = true;
       host.after(TICK_MS, () -> onTick(led));
     }
+  }
+
+  private LinkMetrics.Row metricsRow(LinkMirror mirror) {
+    Link link = mirror.link();
+    return coordinator.progress(link.name()) instanceof LinkProgress progress
+        ? new LinkMetrics.Row(
+            mirror,
+            progress.problems().size(),
+            progress.cutDelayMs(),
+            Math.max(0, progress.sourceRpoMs()),
+            () -> LinkGap.unacknowledgedOffsets(new Gaps(host.image(), link).all()))
+        : new LinkMetrics.Row(mirror, 0, 0, 0, () -> 0);
   }
 
   private Map<String, List<Partition>> ledByLink(MetadataImage image) {
@@ -192,7 +200,7 @@ public final class Links {
     fenced =
         mirrors.values().stream()
             .map(LinkMirror::link)
-            .filter(link -> link.state() == LinkState.FENCED || link.state() == LinkState.DEMOTED)
+            .filter(link -> link.state().hasYielded())
             .map(Link::name)
             .collect(Collectors.toSet());
   }

@@ -164,6 +164,7 @@ final class BrokerAssembly {
             coordinators.transactions(),
             coordinators.shares(),
             clients::image,
+            clients.leases(),
             authorization,
             request -> local.askAsNode(configs.node().listeners().interBroker(), request),
             dutyLoop);

@@ -7,6 +7,7 @@ import io.millrace.simulation.scene.DeletedLinkScenes;
 import io.millrace.simulation.scene.GroupOwnerScenes;
 import io.millrace.simulation.scene.IncompleteMirrorScenes;
 import io.millrace.simulation.scene.LeaseScenes;
+import io.millrace.simulation.scene.LedgerScenes;
 import io.millrace.simulation.scene.LinkPermissionScenes;
 import io.millrace.simulation.scene.LinkSecurityScenes;
 import io.millrace.simulation.scene.LinkStorageScenes;
@@ -37,6 +38,7 @@ class LinkScenesTest {
             SeparateClusterScenes.class,
             ClosedCutScenes.class,
             LeaseScenes.class,
+            LedgerScenes.class,
             MirrorScenes.class,
             MirrorGuardScenes.class,
             ReviewScenes.class,

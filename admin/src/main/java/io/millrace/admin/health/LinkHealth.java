@@ -1,7 +1,9 @@
 package io.millrace.admin.health;
 
+import io.millrace.admin.link.LinkGap;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkStatus;
+import io.millrace.admin.plan.Risk;
 import io.millrace.admin.text.Counts;
 import io.millrace.admin.text.Durations;
 import io.millrace.admin.text.ShellCommand;
@@ -42,10 +44,24 @@ public final class LinkHealth {
               "reports " + Counts.of(link.problems().size(), "error"),
               "status"));
     }
+    long missed = LinkGap.unacknowledgedOffsets(link.gaps());
+    if (missed > 0) {
+      String name = link.link().name();
+      problems.add(
+          Problem.of(
+              ProblemKind.LINK_GAP,
+              "link "
+                  + name
+                  + " has never mirrored "
+                  + Counts.of(missed, "offset")
+                  + " that the source deleted",
+              new ShellCommand("link resume", name) + " --accept " + Risk.Kind.LOSES_RECORDS));
+    }
     Problem ofState =
         switch (link.state()) {
           case MIRRORING -> lagging(link);
-          case PAUSED -> problem(link, ProblemKind.LINK_PAUSED, "is paused", "resume");
+          case PAUSED ->
+              problem(link, ProblemKind.LINK_PAUSED, "is paused, so its lag is unknown", "resume");
           case PROMOTING, REVERSING, CANCELLING, FAILING_OVER, FENCED, DEMOTED ->
               problem(
                   link,
@@ -73,6 +89,9 @@ public final class LinkHealth {
     }
     if (rpoMs == null) {
       return problem(link, ProblemKind.LINK_LAGGING, "has an unknown RPO", "status");
+    }
+    if (link.lag() == null && rpoMs <= MAX_RPO_MS) {
+      return problem(link, ProblemKind.LINK_LAGGING, "has an unknown lag", "status");
     }
     return rpoMs > MAX_RPO_MS
         ? problem(

@@ -2,12 +2,18 @@ package io.millrace.admin.link;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.plan.Consent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The operations on cluster links. Changes go to the cluster that has the mirror topics.
 public final class LinkOperations {
-  public record LinkName(String name) {}
+  /// @param accept the risks that a change may take
+  public record LinkName(String name, List<String> accept) implements Consent {
+    public LinkName(String name) {
+      this(name, List.of());
+    }
+  }
 
   /// @param name null for all links
   public record LinkQuery(@Nullable String name) {}
@@ -40,6 +46,13 @@ public final class LinkOperations {
       Operation.status(
           "links/status",
           "State, lag and RPO of cluster links.",
+          LinkQuery.class,
+          new TypeReference<>() {});
+
+  public static final Operation<LinkQuery, List<MirrorStatus>> MIRRORS =
+      Operation.status(
+          "links/mirrors",
+          "The clusters that mirror this one.",
           LinkQuery.class,
           new TypeReference<>() {});
 

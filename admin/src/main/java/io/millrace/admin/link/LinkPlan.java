@@ -1,16 +1,21 @@
 package io.millrace.admin.link;
 
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Reviewed;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The plan of a change to a link. A change that is not possible has no plan: it fails with the
 /// reason. Applying a plan stores the state `to`, and the brokers continue from there.
 ///
 /// @param from null if the link does not exist
-/// @param to null if the link is deleted; equal to `from` if there is nothing to do
+/// @param to null if the link is deleted
 /// @param epoch the link epoch before the change
 /// @param topics the affected topics, by their names in this cluster
-/// @param warnings data or guarantees that the change can lose
+/// @param warnings the risks as text, and further notes
+/// @param entry the entry that the change adds to the link's ledger; null if there is none
+/// @param assessment null except for a failover
 public record LinkPlan(
     LinkSpec link,
     String remoteClusterId,
@@ -20,4 +25,29 @@ public record LinkPlan(
     int epoch,
     List<String> topics,
     List<String> steps,
-    List<String> warnings) {}
+    List<String> warnings,
+    Review review,
+    @Nullable LedgerEntry entry,
+    @Nullable Assessment assessment)
+    implements Reviewed {
+
+  /// @param lag the offsets that a failover now leaves behind; null if unknown
+  /// @param lastKnownLag the same at the last contact, which is a lower bound
+  /// @param rpoMs older records are kept; null if unknown
+  /// @param atomicity as in [LinkStatus]
+  public record Assessment(
+      boolean sourceReachable,
+      @Nullable Long lag,
+      long lastKnownLag,
+      @Nullable Long rpoMs,
+      String atomicity) {}
+
+  /// Earlier releases send no review.
+  public LinkPlan {
+    review = Objects.requireNonNullElse(review, Review.SAFE);
+  }
+
+  public boolean changesLink() {
+    return from != to || entry != null;
+  }
+}

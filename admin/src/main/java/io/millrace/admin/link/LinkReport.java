@@ -1,17 +1,31 @@
 package io.millrace.admin.link;
 
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The records that failovers have removed from the topics of a link, in both clusters.
 ///
-/// @param complete false while more records may be added to the report
+/// @param complete false while more records may be added to the report, or a loss is unknown
 /// @param pending why the report is not complete
 /// @param records the distinct saved records, except those of transactions that were still open
 public record LinkReport(
-    String name, boolean complete, List<String> pending, long records, List<SavedTail> tails) {
+    String name,
+    boolean complete,
+    List<String> pending,
+    long records,
+    List<SavedTail> tails,
+    List<LinkGap> gaps,
+    List<SwitchOffsets> switches) {
+
+  /// Earlier releases send neither gaps nor switches.
+  public LinkReport {
+    gaps = Objects.requireNonNullElse(gaps, List.of());
+    switches = Objects.requireNonNullElse(switches, List.of());
+  }
 
   /// A side topic has the name of its topic with this suffix, and the same partitions.
   public static final String SIDE_TOPIC_SUFFIX = ".diverged";
@@ -48,20 +62,72 @@ public record LinkReport(
       String sideTopic,
       long savedAtMs) {}
 
+  /// The part of one cluster.
+  public static LinkReport of(
+      String name,
+      List<String> pending,
+      List<SavedTail> tails,
+      List<LinkGap> gaps,
+      List<SwitchOffsets> switches) {
+    return new LinkReport(
+        name, pending.isEmpty(), pending, count(List.of(tails)), tails, gaps, switches);
+  }
+
+  public static LinkReport of(String name, List<String> pending) {
+    return of(name, pending, List.of(), List.of(), List.of());
+  }
+
+  /// For the part of one cluster.
+  public LinkReport filter(Predicate<String> topics) {
+    return of(
+        name,
+        pending,
+        tails.stream().filter(it -> topics.test(it.topic)).toList(),
+        gaps.stream().filter(it -> topics.test(it.topic())).toList(),
+        switches.stream().map(it -> it.filter(topics)).toList());
+  }
+
+  /// Adds the part of the other cluster.
+  public LinkReport and(LinkReport other) {
+    return new LinkReport(
+        name,
+        complete && other.complete,
+        concat(pending, other.pending),
+        count(List.of(tails, other.tails)),
+        concat(tails, other.tails),
+        concat(gaps, other.gaps),
+        concat(switches, other.switches));
+  }
+
+  public LinkReport withPending(List<String> reasons) {
+    return new LinkReport(
+        name,
+        complete && reasons.isEmpty(),
+        concat(pending, reasons),
+        records,
+        tails,
+        gaps,
+        switches);
+  }
+
+  private static <T> List<T> concat(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+
   /// Both clusters save the records that a closed cut removes. A leader epoch has one writer and
   /// both truncate at the same offset, so the larger copy of an epoch contains the smaller.
-  public static LinkReport of(String name, List<String> pending, List<SavedTail> tails) {
+  private static long count(List<List<SavedTail>> byCluster) {
     record Epoch(String topic, int partition, int leaderEpoch) {}
-    Map<Epoch, Map<String, Long>> copies = new HashMap<>();
-    for (SavedTail tail : tails) {
-      tail.recordsByLeaderEpoch.forEach((epoch, count) ->
-          copies
-              .computeIfAbsent(new Epoch(tail.topic, tail.partition, epoch), _ -> new HashMap<>())
-              .merge(tail.clusterId, count, Long::sum));
+    Map<Epoch, Long> largest = new HashMap<>();
+    for (List<SavedTail> tails : byCluster) {
+      Map<Epoch, Long> saved = new HashMap<>();
+      for (SavedTail tail : tails) {
+        tail.recordsByLeaderEpoch.forEach((epoch, count) ->
+            saved.merge(new Epoch(tail.topic, tail.partition, epoch), count, Long::sum));
+      }
+      saved.forEach((epoch, count) -> largest.merge(epoch, count, Math::max));
     }
-    long records =
-        copies.values().stream().mapToLong(byCluster -> Collections.max(byCluster.values())).sum();
-    return new LinkReport(name, pending.isEmpty(), pending, records, tails);
+    return largest.values().stream().mapToLong(Long::longValue).sum();
   }
 
   public static String sideTopicOf(String topic) {

@@ -44,4 +44,14 @@ public enum LinkState {
   public boolean acceptsWrites() {
     return this == FAILED_OVER || this == PRIMARY || this == STOPPED;
   }
+
+  /// Whether this cluster is the primary, or becomes it without the remote cluster's agreement.
+  public boolean claimsPrimary() {
+    return acceptsWrites() || this == FAILING_OVER;
+  }
+
+  /// Whether this cluster has stopped writing for the remote cluster, and does not mirror it.
+  public boolean hasYielded() {
+    return this == FENCED || this == DEMOTED;
+  }
 }

@@ -1,18 +1,21 @@
 package io.millrace.admin.link;
 
 import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// A link as this cluster sees it. Lag and RPO are null if unknown for any partition.
 ///
 /// @param epoch rises with each attempt to change the primary cluster
 /// @param writable whether the leaders of all partitions accept writes
-/// @param lag offsets that the source had at the last contact, and that the mirror lacks
+/// @param lag offsets that the mirror lacks; unknown while the link is paused or cut off
 /// @param rpoMs a failover now would keep all records that the source committed this long ago
 /// @param atomicity of transactions at a failover
 /// @param waitingFor the condition for leaving a transitional state
 /// @param problems errors that need attention; empty for a healthy link
 /// @param skipped selected topics and groups that are not copied, each with the reason
+/// @param history the latest entries of the ledger, oldest first
 public record LinkStatus(
     LinkSpec link,
     String remoteClusterId,
@@ -26,7 +29,15 @@ public record LinkStatus(
     @Nullable String waitingFor,
     List<String> problems,
     List<String> skipped,
-    List<LinkedTopicStatus> topics) {
+    List<LinkedTopicStatus> topics,
+    List<LinkGap> gaps,
+    List<LedgerEntry> history) {
+
+  /// Earlier releases send neither gaps nor history.
+  public LinkStatus {
+    gaps = Objects.requireNonNullElse(gaps, List.of());
+    history = Objects.requireNonNullElse(history, List.of());
+  }
 
   public static final String WHOLE_TRANSACTIONS = "whole transactions";
 
@@ -47,6 +58,7 @@ public record LinkStatus(
   /// @param switchOffset the first offset that this cluster wrote after it became the primary
   /// @param drained writes are refused, all records are replicated, and no transaction is open
   /// @param verified the source has confirmed that this log is a prefix of its own
+  /// @param sourceEndOffset the source's high watermark at the last contact
   public record LinkedPartitionStatus(
       String topic,
       int partition,
@@ -57,5 +69,11 @@ public record LinkStatus(
       boolean writable,
       boolean drained,
       boolean verified,
-      @Nullable String error) {}
+      @Nullable String error,
+      @Nullable Long sourceEndOffset) {
+
+    public TopicPartition id() {
+      return new TopicPartition(topic, partition);
+    }
+  }
 }

@@ -23,13 +23,15 @@ class LinkHealthTest {
         0,
         0,
         state.acceptsWrites(),
-        null,
+        0L,
         rpoMs,
         LinkStatus.PER_PARTITION,
         null,
         List.of(problems),
         List.of(),
-        List.of(topic));
+        List.of(topic),
+        List.of(),
+        List.of());
   }
 
   @ParameterizedTest

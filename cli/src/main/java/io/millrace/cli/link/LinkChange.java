@@ -2,6 +2,7 @@ package io.millrace.cli.link;
 
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LinkClient;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkPlan;
@@ -16,6 +17,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.command.TerminalText;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,7 +62,7 @@ abstract class LinkChange<Q> extends LinkCommand {
       console.json(result);
     } else if (execute) {
       print("link " + name + " is " + (status == null ? "deleted" : status.state()));
-    } else if (plan.from() != plan.to()) {
+    } else if (plan.changesLink()) {
       console.note("Nothing was changed. Add --execute to apply this plan.");
     }
     return ExitCode.OK;
@@ -85,8 +87,26 @@ abstract class LinkChange<Q> extends LinkCommand {
             + (topics.isEmpty() ? "" : ": ")
             + String.join(", ", topics.stream().limit(NAMED_TOPICS).toList())
             + (topics.size() > NAMED_TOPICS ? ", ... (--json lists all)" : ""));
+    if (plan.assessment() instanceof LinkPlan.Assessment it) {
+      print("  source: " + (it.sourceReachable() ? "reachable" : "unreachable"));
+      print(
+          "  not mirrored: "
+              + (it.lag() instanceof Long lag
+                  ? Counts.of(lag, "offset")
+                  : "unknown, at least " + Counts.of(it.lastKnownLag(), "offset"))
+              + "; rpo_ms "
+              + Objects.toString(it.rpoMs(), "unknown"));
+    }
     plan.steps().forEach(step -> print("  - " + step));
-    plan.warnings().forEach(warning -> print("  warning: " + warning));
+    Map<String, String> labels = new HashMap<>();
+    plan.review()
+        .risks()
+        .forEach(risk ->
+            labels.put(
+                risk.detail(),
+                (risk.consentRequired() ? " [requires --accept " : " [") + risk.kind() + "]"));
+    plan.warnings()
+        .forEach(warning -> print("  warning: " + warning + labels.getOrDefault(warning, "")));
     console.flush();
   }
 
@@ -121,8 +141,14 @@ abstract class LinkChange<Q> extends LinkCommand {
                   status.state() + (condition == null ? "" : ", waiting for " + condition));
           started |=
               plan.from() == target
+                  // The broker plans again, and changes nothing if the mirror has responded
+                  // meanwhile.
+                  || (plan.from() == LinkState.PRIMARY && operation.equals(LinkOperations.FAILOVER))
                   || status.state() != plan.from()
-                  || status.epoch() > plan.epoch();
+                  || status.epoch() > plan.epoch()
+                  || (plan.entry() instanceof LedgerEntry entry
+                      && status.history().stream()
+                          .anyMatch(it -> it.sequence() >= entry.sequence()));
           return started && isComplete(plan, target, status);
         });
   }

@@ -4,9 +4,11 @@ import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkPlan;
+import io.millrace.cli.command.AcceptOption;
 import io.millrace.cli.command.CommandGroup;
 import io.millrace.cli.command.Console;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 
 /// The group `millrace link`.
 public final class LinkCommands {
@@ -55,9 +57,11 @@ public final class LinkCommands {
     var line =
         new CommandLine(
             new LinkChange<>(console, operation) {
+              @Mixin final AcceptOption accept = new AcceptOption();
+
               @Override
               LinkName request() {
-                return new LinkName(name);
+                return new LinkName(name, accept.names());
               }
             });
     line.getCommandSpec().usageMessage().description(description);

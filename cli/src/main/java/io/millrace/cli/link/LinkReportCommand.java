@@ -46,6 +46,7 @@ final class LinkReportCommand extends LinkCommand {
                 + " saved by both clusters, or in transactions that were still open");
       }
       report.pending().forEach(reason -> print("  pending: " + reason));
+      report.gaps().forEach(gap -> print("  gap: " + gap.describe()));
       report.tails().forEach(this::print);
     }
     return report.complete() ? ExitCode.OK : ExitCode.FAILED;

@@ -1,13 +1,16 @@
 package io.millrace.cli.link;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LinkClient;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.text.Counts;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
+import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,6 +33,9 @@ final class LinkStatusCommand extends LinkCommand {
 
   @Option(names = "--partitions", description = "Also list every partition.")
   boolean partitions;
+
+  @Option(names = "--history", description = "Also list the latest entries of the link's ledger.")
+  boolean history;
 
   LinkStatusCommand(Console console) {
     super(console);
@@ -67,6 +73,10 @@ final class LinkStatusCommand extends LinkCommand {
     }
     link.problems().forEach(problem -> print("  error: " + problem));
     link.skipped().forEach(skipped -> print("  skipped: " + skipped));
+    link.gaps().forEach(gap -> print("  gap: " + gap.describe()));
+    if (history) {
+      link.history().forEach(this::print);
+    }
     if (name != null || partitions) {
       link.topics().forEach(topic -> print(link, topic));
     }
@@ -93,6 +103,20 @@ final class LinkStatusCommand extends LinkCommand {
                 + (it.error() == null ? "" : "  error: " + it.error()));
       }
     }
+  }
+
+  private void print(LedgerEntry entry) {
+    print(
+        "  %s  %s  epoch %d  cause %s  remote cluster %s%s"
+            .formatted(
+                Instant.ofEpochMilli(entry.timeMs()),
+                entry.state(),
+                entry.epoch(),
+                entry.cause().name().toLowerCase(Locale.ROOT),
+                entry.remote().qualifiedId(),
+                entry.accepted().isEmpty()
+                    ? ""
+                    : "  accepted " + String.join(",", entry.accepted())));
   }
 
   private static String access(LinkStatus link) {

@@ -3,6 +3,7 @@ package io.millrace.linking.atomicity;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.plan.Risk;
 import io.millrace.linking.atomicity.MirrorLeaders.Truncated;
 import io.millrace.linking.cut.CutSnapshot;
 import io.millrace.linking.host.LinkHost;
@@ -27,8 +28,12 @@ import org.slf4j.LoggerFactory;
 public final class CutFailover {
   private static final Logger LOG = LoggerFactory.getLogger(CutFailover.class);
 
-  /// After so long without progress, the failover gives up atomicity rather than availability.
+  /// After so long without progress, the failover may give up atomicity.
   private static final long TIMEOUT_NANOS = 60_000_000_000L;
+
+  private static final String CONSENT =
+      ". To continue although transactions may be split, repeat the failover with --accept "
+          + Risk.Kind.WEAKENS_GUARANTEE;
 
   private final LinkHost host;
   private final Link link;
@@ -60,7 +65,8 @@ public final class CutFailover {
     }
     CutSnapshot cut = CutStore.load(host.image(), link.name());
     progressNanos = Objects.requireNonNullElse(progressNanos, host.nanos());
-    if (host.nanos() - progressNanos > TIMEOUT_NANOS) {
+    boolean overdue = host.nanos() - progressNanos > TIMEOUT_NANOS;
+    if (overdue && maySplitTransactions(cut)) {
       LOG.error(
           "Link {} fails over without its closed cut, because partitions are unavailable. Transactions may be split.",
           link.name());
@@ -72,6 +78,11 @@ public final class CutFailover {
           List<Truncated> results =
               report.brokers().values().stream().flatMap(List::stream).toList();
           if (cut.guarantee().established() && results.stream().anyMatch(Truncated::lostRecords)) {
+            if (!maySplitTransactions(cut)) {
+              return completedFuture(
+                  Optional.of(
+                      "consent: this cluster has lost records below the closed cut" + CONSENT));
+            }
             LOG.error(
                 "Link {} has lost records below its closed cut. Transactions may be split.",
                 link.name());
@@ -84,14 +95,31 @@ public final class CutFailover {
               cut.partitions().keySet().stream()
                   .filter(id -> !Topic.isInternal(id.topic()) && !truncated.contains(id))
                   .findFirst()
-                  .map(id -> "the replicas of " + id + " to end at the closed cut");
+                  .map(id ->
+                      "the replicas of "
+                          + id
+                          + " to end at the closed cut"
+                          + (overdue ? CONSENT : ""));
           return missing.isPresent()
               ? completedFuture(missing)
               : commit
                   .apply(groupOffsets(cut))
                   .thenApply(done ->
-                      done ? Optional.empty() : Optional.of("the group offsets of the closed cut"));
+                      done
+                          ? Optional.empty()
+                          : Optional.of(
+                              "the group offsets of the closed cut" + (overdue ? CONSENT : "")));
         });
+  }
+
+  /// No consent is needed if the plan promised nothing, or the source has never had a transaction.
+  private boolean maySplitTransactions(CutSnapshot cut) {
+    return !cut.guarantee().established()
+        || cut.partitions().entrySet().stream()
+            .noneMatch(it ->
+                it.getKey().topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME)
+                    && it.getValue().offset() > 0)
+        || host.ledger(link).last().accepts(Risk.Kind.WEAKENS_GUARANTEE);
   }
 
   private static List<GroupOffset> groupOffsets(CutSnapshot cut) {

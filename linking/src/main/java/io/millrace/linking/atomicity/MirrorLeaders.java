@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.ledger.LedgerInvariants;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.tail.TailSaver;
@@ -107,6 +108,7 @@ public final class MirrorLeaders {
           if (target.offset >= log.endOffset()) {
             return partition.link().isReplicated(log);
           }
+          LedgerInvariants.checkCut(log.topic(), cut, target.offset);
           if (truncating.add(id)) {
             tails
                 .truncate(partition, log, target.offset, target.aborted)

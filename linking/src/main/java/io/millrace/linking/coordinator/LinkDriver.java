@@ -7,6 +7,7 @@ import io.millrace.linking.atomicity.CutTracker;
 import io.millrace.linking.atomicity.OffsetGate;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.LeaseCoordinator;
+import io.millrace.linking.peer.LinkObserver;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +57,7 @@ final class LinkDriver {
   private final GroupSync groups;
   private final SourceChecks checks;
   private final Switchover switchover;
+  private final LinkObserver observer;
   private final @Nullable OffsetGate gate;
 
   /// Passed on to the next driver while the topics are mirrors.
@@ -87,6 +90,12 @@ final class LinkDriver {
     }
     this.gate = cut == null ? null : new OffsetGate(host, cut);
     this.switchover = new Switchover(host, link, groups, cut);
+    this.observer = new LinkObserver(host, link, previous == null ? null : previous.observer);
+    if (previous != null && link.state() == LinkState.PAUSED) {
+      // A pause resolves nothing.
+      problems.putAll(previous.problems);
+      selection = previous.selection;
+    }
     LOG.info("Link {} is {} in epoch {}", link.name(), link.state(), link.epoch());
     host.after(0, this::run);
     if (link.state() == LinkState.MIRRORING && !link.remoteSupportsLinks()) {
@@ -104,6 +113,7 @@ final class LinkDriver {
 
   void stop() {
     stopped = true;
+    observer.stop();
     if (cut != null) {
       cut.close();
     }
@@ -120,17 +130,19 @@ final class LinkDriver {
 
   LinkProgress progress() {
     List<String> all = new ArrayList<>(problems.values());
+    all.addAll(observer.problems());
     if (!selection.unprotected().isEmpty()) {
       all.add(
           selection.unprotected().size()
               + " skipped topic(s) would be missing after a failover. Remove the cause, or exclude them from the link.");
     }
-    if (link.state().fetches() && !groups.denied().isEmpty()) {
+    if ((link.state().fetches() || link.state() == LinkState.PAUSED)
+        && !groups.denied().isEmpty()) {
       all.add(
           groups.denied().size()
               + " skipped group(s) would have no offsets after a failover. Grant DESCRIBE on them, or exclude them from the link.");
     }
-    if (link.state().fetches()) {
+    if (link.state().fetches() || link.state() == LinkState.PAUSED) {
       all.addAll(checks.problems());
       all.addAll(new AclSync(host, link).describeRevoked());
     }
@@ -140,7 +152,9 @@ final class LinkDriver {
         Stream.concat(selection.describeSkipped().stream(), groups.describeSkipped().stream())
             .toList(),
         selection.failures(),
-        cut == null ? 0 : cut.delayMs());
+        cut == null ? 0 : cut.delayMs(),
+        observer.sourceRpoMs(),
+        observer.sourceResponds());
   }
 
   private void run() {
@@ -159,17 +173,48 @@ final class LinkDriver {
 
   private CompletableFuture<?> advance() {
     return switch (link.state()) {
-      case MIRRORING -> host.metadata(link).thenCompose(this::sync);
+      case MIRRORING -> source().thenCompose(this::sync);
       case PROMOTING, REVERSING ->
-          host.metadata(link)
-              .thenCompose(source -> sync(source).thenCompose(_ -> maybeSwitch(source)));
+          source().thenCompose(source -> sync(source).thenCompose(_ -> maybeSwitch(source)));
       case CANCELLING -> switchover.cancel();
       case FAILING_OVER -> switchover.failOver();
-      case FAILED_OVER -> switchover.demoteRemote();
+      case FAILED_OVER ->
+          knowsIncarnation()
+              ? switchover.demoteRemote()
+              : source().thenCompose(_ -> switchover.demoteRemote());
       case DEMOTED -> switchover.becomeMirror();
       case PRIMARY -> new OutdatedPrimary(host, link).report();
-      case PAUSED, STOPPED, FENCED -> completedFuture(null);
+      case PAUSED -> source().thenCompose(this::inspect);
+      case STOPPED, FENCED -> completedFuture(null);
     };
+  }
+
+  private CompletableFuture<RemoteMetadata> source() {
+    return host.metadata(link)
+        .thenApply(source -> {
+          boolean identified = source.identity().incarnation() != null && knowsIncarnation();
+          if (!identified && host.sharesNoTopic(link, source)) {
+            selection = TopicSelection.of(link, host.image(), source, Set.of());
+            throw new InvalidRequestException(
+                "The source has none of the link's topics, and may have lost its data. The link changes nothing. To keep the topics, fail over and delete the link. Otherwise delete them here.");
+          }
+          return source;
+        });
+  }
+
+  private boolean knowsIncarnation() {
+    return host.ledger(link).last().remote().incarnation() != null;
+  }
+
+  /// The checks of [#sync] that change nothing.
+  private CompletableFuture<?> inspect(RemoteMetadata source) {
+    return new TopicSync(host, link, source)
+        .select()
+        .thenAccept(selected -> selection = selected)
+        .thenCompose(_ ->
+            CompletableFuture.allOf(
+                attempt("source role", this::checkSourceRole),
+                attempt("lost records", new LostRecords(host, link)::report)));
   }
 
   private CompletableFuture<?> maybeSwitch(RemoteMetadata source) {
@@ -235,7 +280,7 @@ final class LinkDriver {
 
   /// During a switch, this link itself makes the source read-only.
   private CompletableFuture<?> checkSourceRole() {
-    return link.state() == LinkState.MIRRORING
+    return !link.state().isSwitching()
         ? host.sourceInfo(link)
             .thenAccept(info -> new SourceRole(link, info, selection.mirrored()).verify())
         : completedFuture(null);
@@ -246,17 +291,7 @@ final class LinkDriver {
     host.metadata(link)
         .thenCompose(_ -> host.handshake(link))
         .thenCompose(_ ->
-            host.update(
-                LinkUpdate.of(
-                    link.replace(
-                        host.image(),
-                        new Link(
-                            link.spec(),
-                            link.remoteClusterId(),
-                            true,
-                            link.state(),
-                            link.epoch(),
-                            link.stateSinceMs())))));
+            host.update(LinkUpdate.of(link.replace(host.image(), link.withRemoteSupport(true)))));
   }
 
   /// Never fails.

@@ -2,13 +2,19 @@ package io.millrace.linking.coordinator;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.admin.link.SwitchOffsets;
+import io.millrace.admin.link.SwitchOffsets.PartitionEnd;
+import io.millrace.admin.plan.Risk;
 import io.millrace.linking.atomicity.CutFailover;
 import io.millrace.linking.atomicity.CutStore;
 import io.millrace.linking.atomicity.CutTracker;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.LeaseCoordinator;
+import io.millrace.linking.ledger.Ledger;
+import io.millrace.linking.ledger.LinkEvent;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.state.LeaderEpochSteps;
@@ -72,7 +78,7 @@ final class Switchover {
   }
 
   private CompletableFuture<?> fence(RemoteMetadata source, List<TopicIdPartition> partitions) {
-    return host.notifyRemote(link, false)
+    return host.notifyRemote(link, last(), false)
         .thenCompose(result -> {
           if (result.waitingFor() instanceof String condition) {
             return waitFor(condition);
@@ -144,19 +150,31 @@ final class Switchover {
               .syncLast(link, source)
               .thenCombine(groups.syncShareGroups(link, source, true), (complete, _) -> complete)
               .thenCompose(complete ->
-                  complete
-                      ? moveTo(
-                          link.state() == LinkState.REVERSING
-                              ? LinkState.FAILED_OVER
-                              : LinkState.STOPPED)
-                      : waitFor("the last group offsets"));
+                  complete ? completeIfAccepted(source, logs) : waitFor("the last group offsets"));
+        });
+  }
+
+  private CompletableFuture<Void> completeIfAccepted(
+      RemoteMetadata source, Map<TopicPartition, LinkedPartitionStatus> logs) {
+    return new SwitchRisks(host, link)
+        .review(source)
+        .thenCompose(review -> {
+          List<Risk> open = review.unaccepted(last().accepted());
+          return open.isEmpty()
+              ? completeSwitch(link, logs)
+              : waitFor(
+                  "consent to a new risk, "
+                      + open.getFirst().describe()
+                      + " Repeat the command with --accept "
+                      + String.join(",", review.requiredConsent())
+                      + ", or cancel with resume");
         });
   }
 
   /// CANCELLING.
   CompletableFuture<?> cancel() {
     waitingFor = "the source to accept writes again";
-    return host.notifyRemote(link, false).thenCompose(_ -> moveTo(LinkState.MIRRORING));
+    return host.notifyRemote(link, last(), false).thenCompose(_ -> complete(last()));
   }
 
   /// FAILING_OVER.
@@ -170,17 +188,19 @@ final class Switchover {
         .thenCompose(condition ->
             condition.isPresent()
                 ? waitFor(condition.get())
-                : moveTo(link.controlsRemote() ? LinkState.FAILED_OVER : LinkState.STOPPED));
+                : host.brokers().partitions(link).thenCompose(logs -> completeSwitch(link, logs)));
   }
 
   /// FAILED_OVER.
   CompletableFuture<?> demoteRemote() {
     waitingFor = Objects.requireNonNullElse(waitingFor, "the former primary to become the mirror");
-    return host.notifyRemote(link, false)
+    // A later decision needs its own notice, so the completion is conditional on this entry.
+    LedgerEntry announced = last();
+    return host.notifyRemote(link, announced, false)
         .thenCompose(result ->
             result.waitingFor() instanceof String condition
                 ? waitFor(condition)
-                : host.update(link, cover(result)).thenCompose(_ -> moveTo(LinkState.PRIMARY)));
+                : host.update(link, cover(result)).thenCompose(_ -> complete(announced)));
   }
 
   /// The former primary finds its divergence only in partitions that exist here with a higher
@@ -218,16 +238,11 @@ final class Switchover {
             }
           }
           waitingFor = "a remote that leads to the new primary";
-          return host.findRemote(link.remoteClusterId())
+          return host.findRemote(last().remote())
               .thenCompose(remote ->
-                  store(
-                      new Link(
-                          link.spec().withRemote(remote.name()),
-                          link.remoteClusterId(),
-                          true,
-                          LinkState.MIRRORING,
-                          link.epoch(),
-                          host.nowMs())));
+                  completeSwitch(
+                      link.withSpec(link.spec().withRemote(remote.name())).withRemoteSupport(true),
+                      logs));
         });
   }
 
@@ -236,13 +251,44 @@ final class Switchover {
     return completedFuture(null);
   }
 
-  private CompletableFuture<Void> moveTo(LinkState state) {
-    return store(link.to(state, host.nowMs()));
+  private LedgerEntry last() {
+    Ledger ledger = host.ledger(link);
+    link.requireCurrent(ledger.image());
+    return ledger.last();
   }
 
-  private CompletableFuture<Void> store(Link next) {
+  private LedgerEntry completion(LedgerEntry last) {
+    return host.decide(link, last, new LinkEvent.Completed(), List.of()).next();
+  }
+
+  private CompletableFuture<Void> complete(LedgerEntry last) {
+    return host.update(host.ledger(link).append(completion(last)));
+  }
+
+  private SwitchOffsets offsets(
+      MetadataImage image, Map<TopicPartition, LinkedPartitionStatus> logs) {
+    List<PartitionEnd> ends = new ArrayList<>();
+    Map<String, LinkedTopic> topics = link.topics(image);
+    for (TopicIdPartition id : link.partitions(image)) {
+      boolean changesRole =
+          Objects.requireNonNull(topics.get(id.topic())).isMirror()
+              != (link.state() == LinkState.DEMOTED);
+      ends.add(
+          changesRole && logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log
+              ? new PartitionEnd(log.id(), log.endOffset(), log.sourceEndOffset())
+              : new PartitionEnd(id.topicPartition(), null, null));
+    }
+    return new SwitchOffsets(link.epoch(), link.state(), host.nowMs(), ends);
+  }
+
+  /// Changes the role of this cluster, and records the offsets at which it did.
+  private CompletableFuture<Void> completeSwitch(
+      Link definition, Map<TopicPartition, LinkedPartitionStatus> logs) {
+    LedgerEntry next = completion(last());
     MetadataImage image = host.image();
-    List<LinkUpdate> updates = new ArrayList<>(List.of(LinkUpdate.of(link.replace(image, next))));
+    var ledger = new Ledger(image, definition);
+    List<LinkUpdate> updates =
+        new ArrayList<>(List.of(ledger.append(next), ledger.addSwitch(next, offsets(image, logs))));
     if (link.state() == LinkState.DEMOTED) {
       updates.add(CutStore.delete(image, link.name()));
       updates.add(

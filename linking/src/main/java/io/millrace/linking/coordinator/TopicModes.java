@@ -2,6 +2,8 @@ package io.millrace.linking.coordinator;
 
 import io.millrace.admin.link.LinkState;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.ledger.Ledger;
+import io.millrace.linking.ledger.LedgerInvariants;
 import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkUpdate;
@@ -25,6 +27,7 @@ public record TopicModes(LinkHost host, Link link) {
 
   CompletableFuture<?> apply() {
     MetadataImage image = host.image();
+    link.requireCurrent(image);
     List<LinkUpdate> updates = new ArrayList<>();
     link.topics(image)
         .forEach((name, topic) -> {
@@ -49,6 +52,7 @@ public record TopicModes(LinkHost host, Link link) {
 
   private LinkUpdate change(MetadataImage image, TopicImage topic, LinkedTopic before) {
     Mode mode = mode(before);
+    LedgerInvariants.checkMode(new Ledger(image, link).last(), mode);
     boolean newEpoch = before.isMirror() != (mode == Mode.MIRROR);
     // The random part separates two mirrors of one source that both fail over.
     int step =

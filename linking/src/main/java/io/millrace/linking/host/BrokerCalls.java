@@ -1,18 +1,24 @@
 package io.millrace.linking.host;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations;
 import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.BrokerOperations.RemoteName;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PartitionChanges;
 import io.millrace.network.management.BrokerFanOut;
 import io.millrace.runtime.EventLoop;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -32,6 +38,9 @@ public final class BrokerCalls {
   // Separate connections, because responses arrive in order.
   private final BrokerFanOut quick;
   private final BrokerFanOut slow;
+
+  /// The partitions that each broker has last reported, by link.
+  private final Map<String, Map<Integer, PartitionChanges.Snapshot>> reported = new HashMap<>();
 
   BrokerCalls(LocalBroker broker, EventLoop loop, Supplier<MetadataImage> image) {
     this.broker = broker;
@@ -62,10 +71,39 @@ public final class BrokerCalls {
     return slow.collect(id -> call(id, BrokerOperations.PROBE, new RemoteName(remote)));
   }
 
-  /// The partitions of a link whose leaders have responded.
+  /// The partitions of a link whose leaders have responded, with RPOs rounded up to a second.
   public CompletableFuture<Map<TopicPartition, LinkedPartitionStatus>> partitions(Link link) {
-    return collect(BrokerOperations.STATUS, new LinkName(link.name()))
-        .thenApply(BrokerCalls::partitions);
+    return quick
+        .collect(id -> partitions(link.name(), id))
+        .thenApply(report -> {
+          reported.put(link.name(), report.brokers());
+          Map<TopicPartition, LinkedPartitionStatus> all = new LinkedHashMap<>();
+          report.brokers().values().forEach(snapshot -> all.putAll(snapshot.rows()));
+          return all;
+        });
+  }
+
+  private CompletableFuture<PartitionChanges.Snapshot> partitions(String link, int brokerId) {
+    var known =
+        reported
+            .getOrDefault(link, Map.of())
+            .getOrDefault(brokerId, PartitionChanges.Snapshot.EMPTY);
+    return call(
+            quick,
+            brokerId,
+            BrokerOperations.CHANGES,
+            new PartitionChanges.Since(link, known.session(), known.version()))
+        .exceptionallyCompose(failure ->
+            Requests.isUnknownOperation(failure)
+                ? call(quick, brokerId, BrokerOperations.STATUS, new LinkName(link))
+                    .thenApply(status -> PartitionChanges.Delta.of(status.partitions()))
+                : failedFuture(failure))
+        .thenApply(known::apply);
+  }
+
+  /// Drops the cached partitions of deleted links.
+  public void retain(Set<String> links) {
+    reported.keySet().retainAll(links);
   }
 
   public static Map<TopicPartition, LinkedPartitionStatus> partitions(

@@ -4,9 +4,16 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.ClusterIdentity;
+import io.millrace.admin.link.LedgerEntry;
+import io.millrace.linking.ledger.Ledger;
+import io.millrace.linking.ledger.LinkEvent;
+import io.millrace.linking.ledger.Transitions;
+import io.millrace.linking.ledger.Transitions.Transition;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Claim;
 import io.millrace.linking.state.Handovers;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
@@ -14,13 +21,20 @@ import io.millrace.linking.state.PeerOperations.Handshake;
 import io.millrace.linking.state.PeerOperations.Notice;
 import io.millrace.linking.state.PeerOperations.NoticeResult;
 import io.millrace.linking.state.PeerOperations.PeerInfo;
+import io.millrace.metadata.identity.ClusterIncarnation;
+import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.network.management.Deadlines;
 import io.millrace.runtime.EventLoop;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -70,6 +84,24 @@ public final class LinkHost {
     return broker.quorum().clusterId();
   }
 
+  public ClusterIdentity identity() {
+    return Requests.identity(
+        clusterId(), ClusterIncarnation.of(image), MetadataRestores.count(image));
+  }
+
+  public Ledger ledger(Link link) {
+    return new Ledger(image, link);
+  }
+
+  /// @throws InvalidRequestException if the event is refused
+  public Transition decide(Link link, LedgerEntry last, LinkEvent event, List<String> accepted) {
+    return Transitions.decide(
+            last,
+            event,
+            new Transitions.Inputs(link.name(), link.controlsRemote(), nowMs(), accepted))
+        .orThrow();
+  }
+
   public long nowMs() {
     return broker.world().clock().wallMs();
   }
@@ -114,8 +146,8 @@ public final class LinkHost {
     return remote(link.spec().remote());
   }
 
-  /// The first remote that responds with this cluster id.
-  public CompletableFuture<RemoteCluster> findRemote(String clusterId) {
+  /// The first remote that leads to this other cluster.
+  public CompletableFuture<RemoteCluster> findRemote(ClusterIdentity cluster) {
     CompletableFuture<RemoteCluster> found = new CompletableFuture<>();
     Requests.forAll(
             remotes.values(),
@@ -123,7 +155,8 @@ public final class LinkHost {
                 remote
                     .metadata(Requests.clusterId(), null)
                     .thenAccept(metadata -> {
-                      if (metadata.clusterId().equals(clusterId)) {
+                      if (cluster.isSameCluster(metadata.identity())
+                          && !identity().isSameCluster(metadata.identity())) {
                         found.complete(remote);
                       }
                     }))
@@ -133,45 +166,100 @@ public final class LinkHost {
                     "Cluster "
                         + clusterId()
                         + " has no remote that leads to cluster "
-                        + clusterId
+                        + cluster.qualifiedId()
                         + ". Set link.remote.NAME.bootstrap.servers on its brokers."
                         + (failure == null ? "" : " " + Requests.reason(failure)))));
     return found;
   }
 
+  /// Fails unless the remote cluster has the history that the ledger names.
   public CompletableFuture<RemoteMetadata> metadata(Link link) {
-    return completedFuture(link).thenCompose(_ -> remote(link).metadata(link.remoteClusterId()));
+    ClusterIdentity expected = ledger(link).last().remote();
+    return resolve(link, expected).thenCompose(remote -> remote.metadata(expected));
   }
 
-  /// Calls an operation in the link's remote cluster, after checking its cluster id.
+  /// Without incarnations, this is the only sign that a source has returned empty.
+  public boolean sharesNoTopic(Link link, RemoteMetadata remote) {
+    Collection<LinkedTopic> topics = link.topics(image).values();
+    return !topics.isEmpty()
+        && topics.stream().noneMatch(topic -> remote.topics().containsKey(topic.topicId()));
+  }
+
+  /// The current identity of the cluster that has the link's remote cluster id.
+  public CompletableFuture<ClusterIdentity> identifyRemote(Link link) {
+    var any = ClusterIdentity.of(link.remoteClusterId());
+    return resolve(link, ledger(link).last().remote())
+        .exceptionallyCompose(_ -> resolve(link, any))
+        .thenCompose(remote -> remote.metadata(Requests.clusterId(), any))
+        .thenApply(RemoteMetadata::identity);
+  }
+
+  /// A link has no remote if the other cluster created it, and this one has never mirrored.
+  private CompletableFuture<RemoteCluster> resolve(Link link, ClusterIdentity cluster) {
+    return link.spec().remote().isEmpty()
+        ? findRemote(cluster)
+        : completedFuture(link).thenApply(this::remote);
+  }
+
+  /// Calls an operation in the link's remote cluster, after checking its identity.
   public <Q, R> CompletableFuture<R> callRemote(Link link, Operation<Q, R> operation, Q request) {
-    if (link.spec().remote().isEmpty()) {
-      // The other cluster created this link, and this one has never mirrored.
-      return findRemote(link.remoteClusterId())
-          .thenCompose(remote -> remote.call(operation, request));
-    }
-    return completedFuture(link)
-        .thenCompose(_ -> remote(link).metadata(Requests.clusterId(), link.remoteClusterId()))
-        .thenCompose(_ -> remote(link).call(operation, request));
+    return call(link, ledger(link).last().remote(), operation, _ -> request);
   }
 
-  /// Tells the remote cluster the state of this link.
-  public CompletableFuture<NoticeResult> notifyRemote(Link link, boolean dryRun) {
+  private <Q, R> CompletableFuture<R> call(
+      Link link,
+      ClusterIdentity expected,
+      Operation<Q, R> operation,
+      Function<ClusterIdentity, Q> request) {
+    return resolve(link, expected)
+        .thenCompose(remote ->
+            remote
+                .metadata(Requests.clusterId(), expected)
+                .thenCompose(found -> remote.call(operation, request.apply(found.identity()))));
+  }
+
+  /// Tells the remote cluster that the link has the state of this entry.
+  public CompletableFuture<NoticeResult> notifyRemote(
+      Link link, LedgerEntry entry, boolean dryRun) {
     List<String> ids =
-        Stream.concat(
-                link.topics(image).values().stream().map(topic -> topic.topicId().toString()),
-                new Handovers(image).topicIds(link))
+        Stream.concat(link.topicIds(image).stream(), new Handovers(image).topicIds(link))
             .distinct()
             .toList();
-    return callRemote(link, PeerOperations.NOTIFY, new Notice(link, clusterId(), ids, dryRun));
+    return call(
+        link,
+        entry.remote(),
+        PeerOperations.NOTIFY,
+        receiver ->
+            new Notice(
+                link.at(entry),
+                clusterId(),
+                ids,
+                dryRun,
+                receiver.keepsLedger() ? Claim.of(identity(), entry) : null));
   }
 
   public CompletableFuture<PeerInfo> handshake(Link link) {
-    return remote(link)
-        .call(
-            PeerOperations.HANDSHAKE,
+    return handshake(link, ledger(link).last().remote());
+  }
+
+  public CompletableFuture<PeerInfo> handshake(Link link, ClusterIdentity cluster) {
+    return call(
+        link,
+        cluster,
+        PeerOperations.HANDSHAKE,
+        receiver ->
             new Handshake(
-                link.name(), clusterId(), !link.prefix().isEmpty(), settings.tierStore()));
+                link.name(),
+                clusterId(),
+                !link.prefix().isEmpty(),
+                settings.tierStore(),
+                receiver.keepsLedger() ? identity().incarnation() : null));
+  }
+
+  /// Empty if the work fails or takes too long.
+  public <T> CompletableFuture<Optional<T>> within(
+      int timeoutMs, Supplier<CompletableFuture<T>> work) {
+    return Deadlines.run(loop, timeoutMs, work).handle((result, _) -> Optional.ofNullable(result));
   }
 
   /// Like [#handshake], but also for a source without links, such as after its rollback.

@@ -3,6 +3,7 @@ package io.millrace.linking.host;
 import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.metadata.QuorumNode;
+import io.millrace.metadata.link.CommitLeases;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.runtime.World;
@@ -24,5 +25,6 @@ public record LocalBroker(
     Partitions partitions,
     GroupCoordinatorHost groups,
     TransactionCoordinator transactions,
+    CommitLeases leases,
     Supplier<Map<String, String>> topicDefaults,
     Function<ApiMessage, CompletableFuture<ApiMessage>> apis) {}

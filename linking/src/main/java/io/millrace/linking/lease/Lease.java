@@ -1,6 +1,7 @@
 package io.millrace.linking.lease;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// mirror or the witness granted. A failover stops the mirror's grants, claims the witness with a
 /// higher link epoch, and then waits for longer than that. Clock rates may differ by 10 %.
 ///
-/// @param clusterIds of the link's two clusters, sorted
+/// @param clusterIds of the link's two clusters, sorted. If two of the three clusters have the same
+///   id, all ids are [qualified][ClusterIdentity#qualifiedId]
 public record Lease(String link, List<String> clusterIds, String witnessId, int durationMs) {
 
   /// By [#key], in both clusters of the link.
@@ -40,7 +42,8 @@ public record Lease(String link, List<String> clusterIds, String witnessId, int 
   }
 
   private boolean belongsTo(Link candidate) {
-    return candidate.name().equals(link) && clusterIds.contains(candidate.remoteClusterId());
+    return candidate.name().equals(link)
+        && includes(ClusterIdentity.of(candidate.remoteClusterId()));
   }
 
   /// Null in a primary that has never switched.
@@ -52,8 +55,20 @@ public record Lease(String link, List<String> clusterIds, String witnessId, int 
     return key().equals(LinkStore.get(image, LinkConstraints.LEASED_TABLE, topicId));
   }
 
-  public String peerOf(String clusterId) {
-    return clusterIds.get(clusterIds.getFirst().equals(clusterId) ? 1 : 0);
+  public boolean includes(ClusterIdentity cluster) {
+    return clusterIds.stream().anyMatch(id -> names(id, cluster));
+  }
+
+  String idOf(ClusterIdentity cluster) {
+    return clusterIds.get(names(clusterIds.getFirst(), cluster) ? 0 : 1);
+  }
+
+  public String peerOf(ClusterIdentity cluster) {
+    return clusterIds.get(names(clusterIds.getFirst(), cluster) ? 1 : 0);
+  }
+
+  static boolean names(String id, ClusterIdentity cluster) {
+    return ClusterIdentity.of(id).isSameCluster(cluster);
   }
 
   /// Empty if the topics are already subject to this lease. Fails for a topic of another lease.

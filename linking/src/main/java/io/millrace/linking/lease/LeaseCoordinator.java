@@ -2,6 +2,7 @@ package io.millrace.linking.lease;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,24 +64,36 @@ public final class LeaseCoordinator {
     LeaseGrantor.require(
         durationMs >= MIN_DURATION_MS && durationMs <= MAX_DURATION_MS,
         "A lease lasts " + MIN_DURATION_MS + " to " + MAX_DURATION_MS + " ms.");
-    List<String> clusterIds = Stream.of(host.clusterId(), link.remoteClusterId()).sorted().toList();
     return host.remote(witness)
         .metadata(Requests.clusterId(), null)
-        .thenApply(metadata -> {
-          LeaseGrantor.require(
-              !clusterIds.contains(metadata.clusterId()), "The witness must be a third cluster.");
-          return new Lease(link.name(), clusterIds, metadata.clusterId(), durationMs);
-        });
+        .thenCombine(
+            host.identifyRemote(link),
+            (metadata, source) -> {
+              ClusterIdentity third = metadata.identity();
+              LeaseGrantor.require(
+                  !third.isSameCluster(source) && !third.isSameCluster(host.identity()),
+                  "The witness must be a third cluster.");
+              boolean distinct =
+                  Stream.of(host.identity(), source, third)
+                          .map(ClusterIdentity::clusterId)
+                          .distinct()
+                          .count()
+                      == 3;
+              Function<ClusterIdentity, String> id =
+                  distinct ? ClusterIdentity::clusterId : ClusterIdentity::qualifiedId;
+              return new Lease(
+                  link.name(),
+                  Stream.of(host.identity(), source).map(id).sorted().toList(),
+                  id.apply(third),
+                  durationMs);
+            });
   }
 
   /// Restores a lease that either cluster has dropped.
   public CompletableFuture<?> enrollTopics() {
     return link.spec().witness() == null
         ? completedFuture(null)
-        : enroll(
-            link.topics(host.image()).values().stream()
-                .map(topic -> topic.topicId().toString())
-                .toList());
+        : enroll(link.topicIds(host.image()));
   }
 
   /// The primary enrolls first, so a topic that has the lease here has it there too.
@@ -120,7 +134,10 @@ public final class LeaseCoordinator {
               : Optional.of("the former primary's lease to expire"));
     }
     return LeaseGrantor.request(
-            host, lease, lease.witnessId(), new LeaseGrantor.Holder(link.epoch(), host.clusterId()))
+            host,
+            lease,
+            lease.witnessId(),
+            new LeaseGrantor.Holder(link.epoch(), lease.idOf(host.identity())))
         .handle((decision, failure) -> {
           if (decision == LeaseGrantor.Decision.GRANTED) {
             claimedNanos = host.nanos();

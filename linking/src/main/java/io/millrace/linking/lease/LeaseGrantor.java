@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.Operation;
-import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record LeaseGrantor(LinkHost host) {
   private static final String TABLE = "grants";
 
-  /// Ordered like the claims of two primaries.
+  /// The higher epoch wins, then the higher cluster id.
   public record Holder(int epoch, String clusterId) {
     boolean precedes(Holder other) {
       return epoch != other.epoch ? epoch < other.epoch : clusterId.compareTo(other.clusterId) < 0;
@@ -57,7 +57,7 @@ public record LeaseGrantor(LinkHost host) {
 
   static CompletableFuture<Decision> request(
       LinkHost host, Lease lease, String grantorId, @Nullable Holder holder) {
-    return host.findRemote(grantorId)
+    return host.findRemote(ClusterIdentity.of(grantorId))
         .thenCompose(remote ->
             remote.call(
                 ACQUIRE, new LeaseRequest(lease, grantorId, holder, host.broker().nodeId())));
@@ -65,14 +65,15 @@ public record LeaseGrantor(LinkHost host) {
 
   public CompletableFuture<Decision> acquire(LeaseRequest request) {
     require(
-        request.grantorId.equals(host.clusterId()), "The lease request is for another cluster.");
+        Lease.names(request.grantorId, host.identity()),
+        "The lease request is for another cluster.");
     host.broker().quorum().refusal(Capability.LINKS).ifPresent(reason -> require(false, reason));
     MetadataImage image = host.image();
     Lease lease = request.lease;
     if (!(request.holder instanceof Holder holder)) {
       return completedFuture(Decision.REFUSED);
     }
-    if (lease.witnessId().equals(host.clusterId())) {
+    if (Lease.names(lease.witnessId(), host.identity())) {
       return LinkStore.get(image, TABLE, lease.key()) instanceof String json
               && holder.precedes(ApiJson.read(Holder.class, json))
           ? completedFuture(Decision.REFUSED)
@@ -82,7 +83,7 @@ public record LeaseGrantor(LinkHost host) {
     Put unchanged =
         Put.of(image, Link.TABLE, lease.link(), LinkStore.get(image, Link.TABLE, lease.link()));
     if (lease.findLink(image) instanceof Link link) {
-      return link.state().acceptsWrites() || link.state() == LinkState.FAILING_OVER
+      return link.state().claimsPrimary()
           ? completedFuture(Decision.REFUSED)
           : commit(
               request,
@@ -112,7 +113,7 @@ public record LeaseGrantor(LinkHost host) {
     Lease lease = request.lease;
     require(
         lease.clusterIds().size() == 2
-            && lease.clusterIds().contains(host.clusterId())
+            && lease.includes(host.identity())
             && lease.durationMs() >= LeaseCoordinator.MIN_DURATION_MS,
         "The lease is not valid for this cluster.");
     host.broker().quorum().refusal(Capability.LINKS).ifPresent(reason -> require(false, reason));
@@ -126,7 +127,7 @@ public record LeaseGrantor(LinkHost host) {
     List<String> unchecked =
         Lease.all(host.image()).contains(lease)
             ? List.of()
-            : List.of(lease.witnessId(), lease.peerOf(host.clusterId()));
+            : List.of(lease.witnessId(), lease.peerOf(host.identity()));
     return puts.isEmpty()
         ? completedFuture(0)
         : Requests.forAll(unchecked, grantor -> request(host, lease, grantor, null))

@@ -1,5 +1,6 @@
 package io.millrace.linking.lease;
 
+import io.millrace.admin.link.LinkState;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkConstraints;
@@ -40,8 +41,9 @@ public final class LeaseRenewer {
       if (link != null && !link.state().acceptsWrites()) {
         endNanos.remove(lease.key());
       } else {
-        var holder = new LeaseGrantor.Holder(link == null ? 0 : link.epoch(), host.clusterId());
-        maybeRenew(lease, holder, lease.peerOf(host.clusterId()));
+        var holder =
+            new LeaseGrantor.Holder(link == null ? 0 : link.epoch(), lease.idOf(host.identity()));
+        maybeRenew(lease, holder, lease.peerOf(host.identity()));
         maybeRenew(lease, holder, lease.witnessId());
         if (host.nanos() < endNanos.getOrDefault(lease.key(), Long.MAX_VALUE)) {
           expired.remove(lease.key());
@@ -83,7 +85,23 @@ public final class LeaseRenewer {
         });
   }
 
+  /// Groups may read a mirror, and a planned switch waits for the transactions of a fenced source.
+  private void publishToCoordinators() {
+    Map<String, Long> ends = new TreeMap<>();
+    for (Lease lease : Lease.all(host.image())) {
+      boolean exempt =
+          lease.findLink(host.image()) instanceof Link link
+              && !link.state().claimsPrimary()
+              && link.state() != LinkState.DEMOTED;
+      ends.put(
+          lease.key(),
+          exempt ? Long.MAX_VALUE : endNanos.getOrDefault(lease.key(), Long.MIN_VALUE));
+    }
+    host.broker().leases().publish(ends, host::nanos);
+  }
+
   private void publish(Lease lease) {
+    publishToCoordinators();
     long end = endNanos.getOrDefault(lease.key(), Long.MIN_VALUE);
     for (HostedTopic topic : host.broker().partitions().table().topics()) {
       if (lease.key().equals(LinkConstraints.lease(host.image(), topic.name()))) {

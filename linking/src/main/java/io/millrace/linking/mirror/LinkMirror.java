@@ -5,7 +5,9 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PartitionChanges;
 import io.millrace.linking.tail.TailSaver;
+import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionLink;
@@ -19,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
 
 /// The partitions of one link that this broker leads.
@@ -30,6 +33,7 @@ public final class LinkMirror {
 
   private final LinkHost host;
   private final TailSaver tails;
+  private final PartitionChanges changes;
   private final List<MirrorShard> shards = new ArrayList<>();
   private final LongAdder fetchedBytes = new LongAdder();
   private final AtomicBoolean refreshing = new AtomicBoolean();
@@ -43,6 +47,7 @@ public final class LinkMirror {
     this.host = host;
     this.link = link;
     this.tails = tails;
+    this.changes = new PartitionChanges(host.broker().world().entropy().uuid().toString());
     List<EventLoop> loops = host.broker().world().loops();
     for (int i = 0; i < host.settings().fetchers(); i++) {
       shards.add(
@@ -125,7 +130,16 @@ public final class LinkMirror {
 
   Truncation truncation(
       Partition partition, PartitionLink.Position position, RemoteMetadata metadata) {
-    return new Truncation(host, link, metadata, tails, partition, position);
+    link.requireCurrent(host.image());
+    if (!link.state().fetches()) {
+      throw new InvalidRequestException("The link has stopped mirroring.");
+    }
+    if (MetadataRestores.isUnconfirmed(host.image())) {
+      throw new InvalidRequestException(
+          "This cluster's metadata was restored, and may lack a switch, so nothing is truncated. If it was the primary, run failover. Otherwise confirm the restore; health shows the command.");
+    }
+    return new Truncation(
+        host, link, host.ledger(link).last(), metadata, tails, partition, position);
   }
 
   public List<LinkedPartitionStatus> status() {
@@ -139,15 +153,24 @@ public final class LinkMirror {
                 partition.id().partition(),
                 log.highWatermark(),
                 log.switchOffset() < 0 ? null : log.switchOffset(),
-                mirror == null ? null : mirror.lag(),
+                mirror != null && knowsLag(mirror) ? mirror.lastKnownLag() : null,
                 mirror == null ? null : mirror.rpoMs(host.nanos()),
                 log.writable(),
                 log.drained(),
                 mirror != null && mirror.verified,
-                mirror == null ? null : mirror.error));
+                mirror == null ? null : mirror.error,
+                mirror == null ? null : mirror.sourceEnd()));
       }
     }
     return rows;
+  }
+
+  public PartitionChanges.Delta changes(PartitionChanges.Since known) {
+    return changes.since(known, status());
+  }
+
+  private boolean knowsLag(MirrorPartition partition) {
+    return link.state().fetches() && partition.knowsLag(host.nanos());
   }
 
   // For metrics, on any thread.
@@ -161,9 +184,11 @@ public final class LinkMirror {
   }
 
   public long lag() {
-    return mirrored.values().stream()
-        .mapToLong(partition -> Objects.requireNonNullElse(partition.lag(), 0L))
-        .sum();
+    return mirrored.values().stream().mapToLong(MirrorPartition::lastKnownLag).sum();
+  }
+
+  public long partitionsWithUnknownLag() {
+    return mirrored.values().stream().filter(partition -> !knowsLag(partition)).count();
   }
 
   public long rpoMs() {

@@ -1,8 +1,10 @@
 package io.millrace.linking.mirror;
 
+import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
+import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.metadata.peer.PeerConnection;
 import io.millrace.metadata.peer.PeerFailure;
 import io.millrace.metadata.peer.PeerObserver;
@@ -19,7 +21,6 @@ import java.util.SequencedMap;
 import java.util.Set;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
@@ -52,6 +53,7 @@ final class MirrorFetcher {
   private boolean restarted;
   private long lastResponseWithRecords = -1;
   private volatile long readNanos = Long.MIN_VALUE;
+  private volatile long respondedNanos = Long.MIN_VALUE;
 
   MirrorFetcher(MirrorShard shard, Node broker, RemoteMetadata source) {
     this.shard = shard;
@@ -67,22 +69,22 @@ final class MirrorFetcher {
                 RemoteCluster.TIMEOUT_MS,
                 FetchWindow.MAX_IN_FLIGHT,
                 PeerObserver.NONE);
-    shard.loop().execute(() -> checkCluster(source.clusterId()));
+    shard.loop().execute(() -> checkCluster(source.identity()));
   }
 
   /// Linked clusters share topic ids, so a host name that has moved would go unnoticed otherwise.
-  private void checkCluster(String clusterId) {
+  private void checkCluster(ClusterIdentity expected) {
     connection.send(
-        PeerRequest.of(Requests.clusterId()),
+        PeerRequest.of(ClusterIncarnation.request()),
         RemoteCluster.TIMEOUT_MS,
         ResponseHandler.parsed(
-            ApiKeys.METADATA,
+            ApiKeys.DESCRIBE_CLUSTER,
             response -> {
-              ready = clusterId.equals(((MetadataResponseData) response).clusterId());
+              ready = expected.hasSameHistory(Requests.identity(response));
               if (ready) {
                 fetch();
               } else {
-                fail("it belongs to another cluster");
+                fail("it belongs to another cluster, or its cluster was replaced or restored");
               }
             },
             failure -> fail(failure.reason())));
@@ -95,6 +97,11 @@ final class MirrorFetcher {
   /// No later than the time at which the source built the last response. Any thread.
   long readNanos() {
     return readNanos;
+  }
+
+  /// When the last response arrived. Any thread.
+  long respondedNanos() {
+    return respondedNanos;
   }
 
   /// Starts or restarts reading at the partition's log end, with the next request.
@@ -179,6 +186,7 @@ final class MirrorFetcher {
 
   private void read(long number, FetchWindow.Sent sent, ByteBuffer body) {
     long receivedNanos = shard.nanos();
+    respondedNanos = receivedNanos;
     int bytes = body.remaining();
     int throttleMs =
         bytes < Integer.BYTES ? 0 : Math.clamp(body.getInt(body.position()), 0, MAX_THROTTLE_MS);

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class MirrorPartition {
   private static final long NEVER = Long.MIN_VALUE;
 
+  /// Without a response for so long, the source's end offset is unknown.
+  private static final long MAX_SILENCE_NANOS = 3_000_000_000L;
+
   record Key(Uuid topicId, int index) {}
 
   final Partition partition;
@@ -46,11 +49,17 @@ final class MirrorPartition {
   /// Whether this leader has seen records in the log, whose leader epochs locate a divergence.
   boolean hadRecords;
 
+  /// Whether the source has ever accepted a fetch offset of this leader.
+  boolean hasFetched;
+
   volatile boolean verified;
   volatile @Nullable String error;
 
   private final long createdNanos;
   private volatile long sourceEnd = -1;
+
+  /// The fetcher whose responses keep `sourceEnd` current; null after an interruption.
+  private volatile @Nullable MirrorFetcher updatedBy;
 
   /// The mirror has all records that the source had committed at this time.
   private volatile long completeNanos = NEVER;
@@ -76,6 +85,8 @@ final class MirrorPartition {
     failures = 0;
     error = null;
     verified = true;
+    hasFetched = true;
+    updatedBy = fetcher;
     sourceEnd = fetched.highWatermark;
     sourceStart = fetched.logStartOffset;
     if (endOffset >= sourceEnd) {
@@ -103,6 +114,7 @@ final class MirrorPartition {
   }
 
   void onInterrupted() {
+    updatedBy = null;
     uninterrupted = false;
     compared = false;
   }
@@ -139,8 +151,19 @@ final class MirrorPartition {
     return Objects.requireNonNullElse(rpoMs(nowNanos), (nowNanos - createdNanos) / 1_000_000);
   }
 
-  @Nullable Long lag() {
+  /// At the last contact.
+  @Nullable Long sourceEnd() {
     long end = sourceEnd;
-    return end < 0 ? null : Math.max(0, end - partition.highWatermark());
+    return end < 0 ? null : end;
+  }
+
+  long lastKnownLag() {
+    return Math.max(0, sourceEnd - partition.highWatermark());
+  }
+
+  boolean knowsLag(long nowNanos) {
+    return sourceEnd >= 0
+        && updatedBy instanceof MirrorFetcher current
+        && current.respondedNanos() > nowNanos - MAX_SILENCE_NANOS;
   }
 }

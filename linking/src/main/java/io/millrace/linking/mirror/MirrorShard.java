@@ -2,6 +2,7 @@ package io.millrace.linking.mirror;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.LinkState;
 import io.millrace.linking.atomicity.CutStore;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
@@ -78,10 +79,15 @@ final class MirrorShard {
       if (!next.contains(partition)) {
         detach(partition);
         partition.onInterrupted();
-        partition.error = null;
+        if (mirror.link().state() != LinkState.PAUSED) {
+          partition.error = null;
+        }
       }
     }
     for (MirrorPartition partition : next) {
+      if (!assigned.contains(partition)) {
+        partition.error = null;
+      }
       if (!assigned.contains(partition) || (partition.fetcher != null && isOutdated(partition))) {
         delay(partition, 0);
       } else if (partition.fetcher != null

@@ -40,10 +40,8 @@ record PartitionResponse(
     } else if (fetched.error != Errors.NONE) {
       retry();
     } else if (fetched.divergingEpoch >= 0) {
-      long offset =
-          partition.link.divergence(
-              new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset));
-      shard.repair(partition, truncation -> truncation.toDivergence(offset));
+      var sourceEnd = new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset);
+      shard.repair(partition, truncation -> truncation.toDivergence(sourceEnd));
     } else if (fetched.logStartOffset < partition.partition.logStartOffset()
         && partition.link.position() instanceof PartitionLink.Position log
         && log.skipsRecordsFrom(fetched.logStartOffset)) {
@@ -61,7 +59,8 @@ record PartitionResponse(
     // If the log was emptied while it matched the source, no truncation has rewound the groups.
     partition.hadRecords &= !partition.verified;
     boolean groupsRewound = partition.hadRecords;
-    shard.repair(partition, truncation -> truncation.toSourceStart(groupsRewound));
+    boolean hasFetched = partition.hasFetched;
+    shard.repair(partition, truncation -> truncation.toSourceStart(groupsRewound, hasFetched));
   }
 
   /// If the source cannot provide the batch, only the leader epochs are compared.

@@ -1,9 +1,16 @@
 package io.millrace.linking.mirror;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.link.LedgerEntry;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.ledger.Gaps;
+import io.millrace.linking.ledger.LedgerInvariants;
 import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.tail.TailSaver;
+import io.millrace.log.epoch.EpochEnd;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionLink;
@@ -12,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -23,14 +31,47 @@ import org.slf4j.LoggerFactory;
 record Truncation(
     LinkHost host,
     Link link,
+    LedgerEntry entry,
     RemoteMetadata source,
     TailSaver tails,
     Partition partition,
     PartitionLink.Position log) {
   private static final Logger LOG = LoggerFactory.getLogger(Truncation.class);
 
+  /// If this log lacks the source's epoch, the divergence may lie in an earlier one. It is located
+  /// before the tail is saved, because the first truncation can empty a compacted log.
+  CompletableFuture<Void> toDivergence(EpochEnd sourceEnd) {
+    long offset = partition.link().divergence(sourceEnd);
+    AtomicInteger epoch = new AtomicInteger(-1);
+    partition.query(
+        log.leaderEpoch(), (stored, _) -> epoch.set(stored.epochs().epochForOffset(offset - 1)));
+    if (!log.config().compact() || epoch.get() < 0 || epoch.get() >= sourceEnd.epoch()) {
+      return saveAndCut(offset);
+    }
+    var request =
+        Requests.oneBatch(
+            partition.id().topicId(),
+            partition.id().partition(),
+            offset,
+            IsolationLevel.READ_UNCOMMITTED);
+    request.topics().getFirst().partitions().getFirst().setLastFetchedEpoch(epoch.get());
+    return host.remote(link)
+        .send(source.leader(partition.id()), Requests.byTopicId(request))
+        .thenCompose(response -> {
+          try {
+            var earlier = Requests.fetched(response, "locate the divergence").divergingEpoch();
+            return earlier.epoch() < 0
+                ? saveAndCut(offset)
+                : toDivergence(new EpochEnd(earlier.epoch(), earlier.endOffset()));
+          } catch (OffsetOutOfRangeException _) {
+            // The source has deleted the records that would show it.
+            return saveAndCut(log.startOffset());
+          }
+        });
+  }
+
   /// The source has other records from this offset on: after a failover or an unclean election.
-  CompletableFuture<?> toDivergence(long divergence) {
+  private CompletableFuture<Void> saveAndCut(long divergence) {
     // A batch that spans the offset is removed whole, so it must be saved whole.
     long offset =
         BatchIdentity.read(partition, divergence) instanceof BatchIdentity batch
@@ -49,6 +90,7 @@ record Truncation(
                     .save(partition, log, offset, aborted)
                     .thenCompose(
                         _ -> tails.rewindGroups(partition, log, Math.max(endAfterCut(end), start)))
+                    .thenCompose(_ -> recordRecopy(endAfterCut(end), offset))
                     .thenCompose(_ -> cutAt(end));
               });
         });
@@ -57,7 +99,7 @@ record Truncation(
   /// The log end is out of range at the source, or continuing there would skip its records.
   ///
   /// @param groupsRewound whether an earlier truncation has located the divergence
-  CompletableFuture<?> toSourceStart(boolean groupsRewound) {
+  CompletableFuture<?> toSourceStart(boolean groupsRewound, boolean hasFetched) {
     return sourceStart()
         .thenCompose(start -> {
           if (log.skipsRecordsFrom(start)) {
@@ -72,9 +114,31 @@ record Truncation(
           if (endsWithLocalWrites()) {
             return discardLog(start);
           }
-          LOG.info("{}: the source has deleted all offsets below {}", partition, start);
-          return cut(new CutPoint.LeaderStartsAbove(log.endOffset(), start));
+          return recordGap(start, hasFetched)
+              .thenCompose(_ -> cut(new CutPoint.LeaderStartsAbove(log.endOffset(), start)));
         });
+  }
+
+  /// Offsets that the source had deleted before the link first saw the topic are no gap.
+  private CompletableFuture<?> recordGap(long sourceStart, boolean hasFetched) {
+    var gaps = new Gaps(host.image(), link);
+    if (log.endOffset() == 0 && !hasFetched && !gaps.hasStarted(partition.id().topicId())) {
+      return completedFuture(null);
+    }
+    LOG.warn(
+        "{}: the source deleted offsets {} to {} before they were mirrored",
+        partition,
+        log.endOffset(),
+        sourceStart - 1);
+    return host.update(
+        link, List.of(gaps.add(partition.id(), log.endOffset(), sourceStart, host.nowMs())));
+  }
+
+  /// A failover must know that the log is about to lose valid records, until they are copied again.
+  private CompletableFuture<?> recordRecopy(long from, long to) {
+    return from < to
+        ? host.update(link, List.of(new Gaps(host.image(), link).startRecopy(partition.id(), to)))
+        : completedFuture(null);
   }
 
   /// Groups are rewound only to the source's log start, because a lower offset is out of range.
@@ -88,6 +152,7 @@ record Truncation(
   CompletableFuture<?> copyAgain() {
     return tails
         .rewindGroups(partition, log, log.startOffset())
+        .thenCompose(_ -> recordRecopy(log.startOffset(), log.endOffset()))
         .thenCompose(_ -> cutAt(log.startOffset()))
         .thenRun(() ->
             LOG.warn(
@@ -117,6 +182,8 @@ record Truncation(
   }
 
   CompletableFuture<Void> cut(CutPoint point) {
+    link.requireCurrent(host.image());
+    LedgerInvariants.checkTruncation(entry, log.topic(), source.identity());
     return tails.cut(partition, log, point);
   }
 

@@ -1,8 +1,15 @@
 package io.millrace.linking.operation;
 
+import io.millrace.admin.link.ClusterIdentity;
+import io.millrace.admin.link.LedgerEntry;
+import io.millrace.admin.link.LedgerEntry.Cause;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
+import io.millrace.linking.ledger.LinkEvent;
+import io.millrace.linking.ledger.Transitions;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
@@ -22,23 +29,38 @@ record DeletedLink(MetadataImage image, String name) {
 
   /// Makes the read-only topics writable, which needs no source. Null if there are none, or if a
   /// link has the name.
-  @Nullable LinkPlan planFailover() {
+  @Nullable LinkPlan planFailover(long nowMs, List<String> accepted) {
     Map<String, LinkedTopic> readOnly = topics();
     readOnly.values().removeIf(topic -> topic.mode() == LinkedTopic.Mode.WRITABLE);
     if (readOnly.isEmpty() || !name.matches(Link.NAME_PATTERN) || Link.find(image, name) != null) {
       return null;
     }
+    var mirror =
+        new LedgerEntry(
+            0, nowMs, Cause.UNKNOWN, LinkState.PAUSED, 0, 0, 0, ClusterIdentity.of(""), List.of());
+    LedgerEntry entry =
+        Transitions.decide(
+                mirror,
+                new LinkEvent.Failover(null, false),
+                new Transitions.Inputs(name, false, nowMs, accepted))
+            .next();
     return new LinkPlan(
         LinkSpec.of(name, "", List.of()),
         "",
         false,
         null,
-        LinkState.FAILING_OVER,
+        entry.state(),
         0,
         List.copyOf(readOnly.keySet()),
         List.of("Abort the open transactions in each partition.", "Accept writes in this cluster."),
-        List.of(
-            "The link was deleted, so transactions may be split, and the other cluster is neither fenced nor compared. If that cluster is available, create the link again instead."));
+        List.of(),
+        Review.of(
+            Risk.of(
+                Risk.Kind.TWO_WRITERS,
+                "link " + name,
+                "The link was deleted, so transactions may be split, and the other cluster is neither fenced nor compared. If that cluster is available, create the link again instead.")),
+        entry,
+        null);
   }
 
   /// Gives the selected topics to the new link of this name, and detaches the others. Apply these

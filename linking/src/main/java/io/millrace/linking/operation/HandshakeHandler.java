@@ -1,6 +1,9 @@
 package io.millrace.linking.operation;
 
+import io.millrace.admin.link.LedgerEntry;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.ledger.Ledger;
+import io.millrace.linking.state.Claim;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations.Handshake;
 import io.millrace.linking.state.PeerOperations.PeerInfo;
@@ -24,6 +27,22 @@ public record HandshakeHandler(LinkHost host) {
     List<String> mirrors = new ArrayList<>();
     List<String> stalled = new ArrayList<>();
     List<String> foreign = new ArrayList<>();
+    List<String> claimed = new ArrayList<>();
+    Map<String, LedgerEntry> withCaller = new TreeMap<>();
+    for (Link link : links.values()) {
+      LedgerEntry last = new Ledger(image, link).last();
+      if (last.remote().isSameCluster(request.caller())) {
+        withCaller.put(link.name(), last);
+      }
+      if (link.state().claimsPrimary() && link.prefix().isEmpty()) {
+        link.topics(image)
+            .forEach((name, topic) -> {
+              if (context.seesTopic(name)) {
+                claimed.add(topic.topicId().toString());
+              }
+            });
+      }
+    }
     for (String name : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
       if (LinkedTopic.of(image, name) instanceof LinkedTopic topic
           && topic.mode() != Mode.WRITABLE
@@ -36,7 +55,7 @@ public record HandshakeHandler(LinkHost host) {
         if (owner == null || !owner.state().fetches()) {
           stalled.add(id);
         }
-        if (owner != null && !owner.remoteClusterId().equals(request.clusterId())) {
+        if (owner != null && !withCaller.containsKey(owner.name())) {
           foreign.add(id);
         }
       }
@@ -46,11 +65,14 @@ public record HandshakeHandler(LinkHost host) {
         link == null ? 0 : link.epoch(),
         link != null
             && (link.controlsRemote() || !request.hasPrefix())
-            && !(link.remoteClusterId().equals(request.clusterId())
-                && link.state().acceptsWrites()),
+            && !(withCaller.containsKey(link.name()) && link.state().acceptsWrites()),
         !request.tierStore().isEmpty() && request.tierStore().equals(host.settings().tierStore()),
         mirrors,
         stalled,
-        foreign);
+        foreign,
+        claimed,
+        withCaller.get(request.name()) instanceof LedgerEntry last
+            ? Claim.of(host.identity(), last)
+            : null);
   }
 }

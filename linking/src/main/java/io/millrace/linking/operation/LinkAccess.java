@@ -2,6 +2,8 @@ package io.millrace.linking.operation;
 
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
 import io.millrace.admin.text.Redaction;
 import io.millrace.network.management.OperationContext;
 import io.millrace.network.request.ErrorResponses;
@@ -10,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -123,7 +126,31 @@ public final class LinkAccess {
     return filters.stream().map(it -> it.equals("*") ? it : name(type, it)).toList();
   }
 
+  private Risk visible(Risk risk) {
+    String[] resource = risk.resource().split(" ", 2);
+    boolean allowed =
+        switch (resource[0]) {
+          case "link" -> true;
+          case "topic" -> context.seesTopic(resource[1]);
+          case "group" -> context.sees(ResourceType.GROUP, resource[1]);
+          default -> seesAll;
+        };
+    return allowed
+        ? new Risk(
+            risk.kind(),
+            risk.resource(),
+            context.redact(risk.detail()),
+            risk.ranges().stream()
+                .filter(range -> context.seesTopic(range.partition().topic()))
+                .toList(),
+            risk.consentRequired(),
+            risk.undo())
+        : risk.withoutDetails();
+  }
+
+  /// Also repeats the risks as warnings, for clients that know no review.
   public LinkPlan visible(LinkPlan plan) {
+    List<Risk> risks = plan.review().risks().stream().map(this::visible).distinct().toList();
     return new LinkPlan(
         visibleSpec(),
         plan.remoteClusterId(),
@@ -133,9 +160,17 @@ public final class LinkAccess {
         plan.epoch(),
         plan.topics().stream().filter(context::seesTopic).toList(),
         lines(plan.steps()),
-        plan.warnings().stream()
-            .map(it ->
-                seesSubject(it) ? context.redact(it) : "A hidden topic or group is not copied.")
-            .toList());
+        Stream.concat(
+                risks.stream().map(Risk::detail),
+                plan.warnings().stream()
+                    .map(it ->
+                        seesSubject(it)
+                            ? context.redact(it)
+                            : "A hidden topic or group is not copied."))
+            .distinct()
+            .toList(),
+        new Review(lines(plan.review().refusals()), risks),
+        plan.entry(),
+        plan.assessment());
   }
 }

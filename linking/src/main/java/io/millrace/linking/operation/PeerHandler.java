@@ -3,16 +3,21 @@ package io.millrace.linking.operation;
 import static io.millrace.linking.operation.Preflight.require;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.admin.api.ApiJson;
-import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.Lease;
+import io.millrace.linking.ledger.Ledger;
+import io.millrace.linking.ledger.LinkEvent;
+import io.millrace.linking.ledger.Transitions;
+import io.millrace.linking.peer.MirrorRegistry;
 import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Claim;
 import io.millrace.linking.state.Handovers;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations;
 import io.millrace.linking.state.PeerOperations.Notice;
 import io.millrace.linking.state.PeerOperations.NoticeResult;
 import io.millrace.linking.state.PeerOperations.PeerTopic;
@@ -40,8 +45,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Follows the other cluster of a link when that takes the primary role. Notices may be repeated,
-/// delayed, or cross each other; the link epoch orders them.
+/// Follows the other cluster of a link when that takes the primary role.
 public record PeerHandler(LinkHost host) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerHandler.class);
 
@@ -51,7 +55,11 @@ public record PeerHandler(LinkHost host) {
     require(
         host.clusterId().equals(remote.remoteClusterId()),
         "The notice is for another cluster than " + host.clusterId() + ".");
-    validate(notice);
+    Claim sender = notice.sender();
+    PeerOperations.validate(remote, sender.cluster(), notice.topicIds());
+    require(
+        sender.state() == remote.state() && sender.cluster().clusterId().equals(notice.clusterId()),
+        "Malformed notice.");
     Link current = Link.find(image, remote.name());
     require(
         current == null
@@ -62,7 +70,10 @@ public record PeerHandler(LinkHost host) {
             + remote.name()
             + "' belongs to another link.");
     LinkChanges.requireSupport(host);
-    Link next = decide(current, notice);
+    LedgerEntry last =
+        current == null ? Transitions.origin(sender.cluster()) : new Ledger(image, current).last();
+    LedgerEntry entry = host.decide(remote, last, new LinkEvent.Notified(sender), List.of()).next();
+    Link next = definition(current, notice, entry);
     List<LinkUpdate> adoptions =
         next.state().acceptsWrites() ? List.of() : adoptions(image, notice);
     if (notice.dryRun()) {
@@ -72,7 +83,7 @@ public record PeerHandler(LinkHost host) {
     }
     // The topics come first: without them, the coordinator would find nothing to drain.
     CompletableFuture<?> stored = Requests.forAll(adoptions, host::update);
-    if (!next.equals(current)) {
+    if (entry.sequence() > 0 && !next.equals(current)) {
       LOG.info(
           "Link {} becomes {} at the request of {} in cluster {}",
           next.name(),
@@ -82,68 +93,22 @@ public record PeerHandler(LinkHost host) {
       stored =
           stored
               .thenCompose(_ -> Requests.forAll(detachments(current, notice), host::update))
-              .thenCompose(_ -> LinkChanges.store(host, image, next));
+              .thenCompose(_ -> new LinkWriter(host).store(next, entry));
+    } else if (!entry.equals(last)) {
+      stored = stored.thenCompose(_ -> new LinkWriter(host).store(next, entry));
     }
     return stored
         .thenCompose(_ -> host.brokers().partitions(next))
         .thenApply(logs -> result(next, notice, logs));
   }
 
-  /// The definition is stored, so it must be as complete and valid as one from an operator.
-  private static void validate(Notice notice) {
-    LinkSpec spec = notice.link().spec();
-    require(
-        spec != null
-            && notice.link().state() != null
-            && spec.equals(RequestParser.parse(LinkSpec.class, ApiJson.write(spec)))
-            && spec.name().matches(Link.NAME_PATTERN)
-            && notice.topicIds().stream().allMatch(id -> id.matches("[\\w-]{22}")),
-        "Malformed notice.");
-  }
-
-  private Link decide(@Nullable Link current, Notice notice) {
-    Link remote = notice.link();
-    LinkState wanted =
-        switch (remote.state()) {
-          case PROMOTING, REVERSING -> LinkState.FENCED;
-          case CANCELLING -> LinkState.PRIMARY;
-          case FAILED_OVER -> LinkState.DEMOTED;
-          default ->
-              throw new InvalidRequestException("Unexpected link state " + remote.state() + ".");
-        };
-    if (current != null && !changes(current, wanted, notice)) {
+  private static Link definition(@Nullable Link current, Notice notice, LedgerEntry entry) {
+    if (current != null && current.at(entry).equals(current)) {
       return current;
     }
     // The name of the remote is looked up when this cluster starts to mirror.
-    LinkSpec spec = remote.spec().withRemote(current == null ? "" : current.spec().remote());
-    return new Link(spec, notice.clusterId(), true, wanted, remote.epoch(), host.nowMs());
-  }
-
-  /// @throws InvalidRequestException if this cluster's own claim takes precedence
-  private boolean changes(Link current, LinkState wanted, Notice notice) {
-    int order = Integer.compare(notice.link().epoch(), current.epoch());
-    LinkState state = current.state();
-    String refusal =
-        "In cluster "
-            + host.clusterId()
-            + " the link is "
-            + state
-            + " in epoch "
-            + current.epoch()
-            + ", which takes precedence.";
-    if (wanted == LinkState.PRIMARY) {
-      return order > 0 && (state == LinkState.FENCED || state == LinkState.PRIMARY);
-    }
-    if (wanted == LinkState.FENCED) {
-      require(state == LinkState.FENCED ? order >= 0 : order > 0 && state.acceptsWrites(), refusal);
-      return order > 0;
-    }
-    if (state.acceptsWrites() || state == LinkState.FAILING_OVER) {
-      require(
-          order > 0 || (order == 0 && notice.clusterId().compareTo(host.clusterId()) > 0), refusal);
-      return true;
-    }
-    return order > 0 || (order == 0 && state == LinkState.FENCED);
+    LinkSpec spec = notice.link().spec().withRemote(current == null ? "" : current.spec().remote());
+    return new Link(spec, notice.clusterId(), true, entry.state(), entry.epoch(), entry.timeMs());
   }
 
   /// After a failover, topics of other links must not prevent the demotion of this cluster's own.
@@ -177,6 +142,15 @@ public record PeerHandler(LinkHost host) {
             "The source is not the primary of "
                 + topic.name()
                 + ": another link controls that topic there.");
+        if (linked != null
+            && notice.link().state() == LinkState.FAILED_OVER
+            && Link.find(image, linked.link()) instanceof Link own) {
+          require(
+              !MirrorRegistry.isConcurrent(image, notice, own),
+              "The source has failed over with its link '"
+                  + own.name()
+                  + "', and the order is unknown, so neither cluster is truncated. To keep this cluster's records, delete that link there. Otherwise export them, and delete this link and its topics.");
+        }
         LinkedTopic adopted =
             linked == null
                 ? new LinkedTopic(link, topic.id(), Mode.WRITABLE, 0, false)
@@ -209,7 +183,7 @@ public record PeerHandler(LinkHost host) {
   private static void checkLeases(MetadataImage image, Notice notice) {
     for (Lease lease : Lease.all(image)) {
       require(
-          lease.clusterIds().contains(notice.clusterId())
+          lease.includes(notice.sender().cluster())
               || notice.topicIds().stream().noneMatch(id -> lease.covers(image, id)),
           "Topics at the source have the lease of another link, '"
               + lease.link()
@@ -220,7 +194,9 @@ public record PeerHandler(LinkHost host) {
   private CompletableFuture<?> checkReverse(Notice notice) {
     List<String> names = topics(host.image(), notice).stream().map(TopicImage::name).toList();
     return new WayBackCheck(
-            host, new SyncOperations.WayBack(notice.link().spec(), notice.clusterId(), names))
+            host,
+            new SyncOperations.WayBack(
+                notice.link().spec(), notice.sender().cluster().qualifiedId(), names))
         .run()
         .exceptionally(failure -> {
           throw new InvalidRequestException(

@@ -4,14 +4,20 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.ClusterIdentity;
+import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.LeaseCoordinator;
+import io.millrace.linking.ledger.Transitions;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Claim;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.AclSync;
 import io.millrace.linking.sync.GroupPermissions;
@@ -27,6 +33,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -54,10 +61,10 @@ record Preflight(LinkHost host, LinkSpec spec) {
         .metadata(Requests.clusterId(), null)
         .thenCompose(brokers -> {
           require(
-              !brokers.clusterId().equals(host.clusterId()),
+              !brokers.identity().isSameCluster(host.identity()),
               "The remote '"
                   + spec.remote()
-                  + "' is this cluster itself, or has the same cluster id.");
+                  + "' is this cluster itself, or has the same cluster id and no incarnation of its own.");
           return Requests.forAll(
                   brokers.brokers().values(),
                   broker -> remote.send(broker, Requests.byTopicId(new FetchRequestData())))
@@ -66,15 +73,29 @@ record Preflight(LinkHost host, LinkSpec spec) {
                       new MetadataRequestData()
                           .setTopics(null)
                           .setIncludeTopicAuthorizedOperations(true),
-                      brokers.clusterId()));
+                      brokers.identity()));
         })
         .thenCompose(source ->
-            identify(source.clusterId())
-                .thenCompose(link -> new LeaseCoordinator(host, link).check().thenApply(_ -> link))
-                .thenCompose(link ->
-                    new TopicSync(host, link, source)
-                        .select()
-                        .thenCompose(selection -> plan(link, source, selection, access))));
+            identify(source.identity())
+                .thenCompose(claim -> {
+                  LedgerEntry entry =
+                      Transitions.create(
+                          claim.orElse(
+                              Claim.withoutLedger(source.identity(), LinkState.PRIMARY, 0)),
+                          host.nowMs());
+                  var link =
+                      new Link(
+                          spec,
+                          source.clusterId(),
+                          claim.isPresent(),
+                          entry.state(),
+                          entry.epoch(),
+                          0);
+                  return new LeaseCoordinator(host, link)
+                      .check()
+                      .thenCompose(_ -> new TopicSync(host, link, source).select())
+                      .thenCompose(selection -> plan(link, entry, source, selection, access));
+                }));
   }
 
   private void validate() {
@@ -101,9 +122,9 @@ record Preflight(LinkHost host, LinkSpec spec) {
         "The replication factor must be from 1 to " + brokers + ".");
   }
 
-  /// Finds out whether the remote supports links.
-  private CompletableFuture<Link> identify(String clusterId) {
-    var plain = new Link(spec, clusterId, false, LinkState.MIRRORING, 0, 0);
+  /// Empty unless the remote supports links.
+  private CompletableFuture<Optional<Claim>> identify(ClusterIdentity source) {
+    var plain = new Link(spec, source.clusterId(), false, LinkState.MIRRORING, 0, 0);
     return host.handshake(plain)
         .thenApply(info -> {
           require(
@@ -114,14 +135,22 @@ record Preflight(LinkHost host, LinkSpec spec) {
               "The remote cluster has its own link named '"
                   + spec.name()
                   + "'. Choose another name.");
-          return new Link(spec, clusterId, true, LinkState.MIRRORING, info.epoch(), 0);
+          return Optional.of(
+              Objects.requireNonNullElse(
+                  info.claim(), Claim.withoutLedger(source, LinkState.PRIMARY, info.epoch())));
         })
         .exceptionallyCompose(failure ->
-            Requests.isUnknownOperation(failure) ? completedFuture(plain) : failedFuture(failure));
+            Requests.isUnknownOperation(failure)
+                ? completedFuture(Optional.empty())
+                : failedFuture(failure));
   }
 
   private CompletableFuture<LinkPlan> plan(
-      Link link, RemoteMetadata source, TopicSelection selection, LinkAccess access) {
+      Link link,
+      LedgerEntry entry,
+      RemoteMetadata source,
+      TopicSelection selection,
+      LinkAccess access) {
     Map<String, MetadataResponseTopic> topics = new TreeMap<>(selection.mirrored());
     topics.putAll(selection.added());
     for (String name : spec.topicsInclude()) {
@@ -147,6 +176,7 @@ record Preflight(LinkHost host, LinkSpec spec) {
     if (topics.isEmpty()) {
       warnings.add("No topic matches yet, or the link may not describe any.");
     }
+    List<Risk> risks = new ArrayList<>();
     boolean acls = Boolean.TRUE.equals(spec.acls());
     if (acls) {
       warnings.add(
@@ -159,10 +189,7 @@ record Preflight(LinkHost host, LinkSpec spec) {
                 .thenAccept(warnings::addAll),
             host.sourceInfo(link)
                 .thenAccept(info -> checkRole(new SourceRole(link, info, topics), warnings)),
-            new SyncReview(host, link)
-                .beforeCreation(source)
-                .thenAccept(
-                    risks -> risks.forEach(risk -> warnings.add(access.message(risk.describe())))),
+            new SyncReview(host, link).beforeCreation(source).thenAccept(risks::addAll),
             new TierStoreCheck(host, link).run(source).thenAccept(warnings::addAll),
             acls ? new AclSync(host, link).check() : completedFuture(null),
             Boolean.TRUE.equals(spec.quotas())
@@ -180,7 +207,10 @@ record Preflight(LinkHost host, LinkSpec spec) {
                 List.of(
                     "Create read-only mirror topics with the source's offsets.",
                     "Follow new topics, partitions, settings and group offsets."),
-                warnings));
+                warnings,
+                Review.of(risks),
+                entry,
+                null));
   }
 
   private static void checkRole(SourceRole role, List<String> warnings) {
@@ -189,7 +219,7 @@ record Preflight(LinkHost host, LinkSpec spec) {
       warnings.add(
           "These topics are mirrors at the source: "
               + abbreviate(role.mirrors())
-              + ". Their rpo_ms excludes the source's own, and a failover may split their transactions. Prefer a link to the primary.");
+              + ". A failover may split their transactions. Prefer a link to the primary.");
     }
   }
 

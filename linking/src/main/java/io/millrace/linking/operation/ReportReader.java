@@ -2,12 +2,16 @@ package io.millrace.linking.operation;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.LinkGap;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkReport;
+import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.coordinator.OutdatedPrimary;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.ledger.Gaps;
+import io.millrace.linking.ledger.Ledger;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
@@ -38,6 +42,7 @@ public record ReportReader(LinkHost host) {
 
   public CompletableFuture<LinkReport> read(OperationContext context, LinkName request) {
     Link link = Link.require(host.image(), request.name());
+    var access = new LinkAccess(context, link.spec());
     return local(context, request, context::seesTopic)
         .thenCombine(
             remote(context, link)
@@ -45,18 +50,54 @@ public record ReportReader(LinkHost host) {
                     LinkReport.of(
                         link.name(),
                         List.of(
-                            "The remote cluster's part is missing. "
-                                + new LinkAccess(context, link.spec())
-                                    .message(Requests.reason(failure))),
-                        List.of())),
+                            "The remote cluster's part is missing, so the loss is unknown. "
+                                + access.message(Requests.reason(failure))))),
             (local, remote) ->
-                LinkReport.of(
-                    link.name(),
-                    Stream.concat(local.pending().stream(), remote.pending().stream()).toList(),
-                    Stream.concat(
-                            local.tails().stream(),
-                            remote.tails().stream().filter(tail -> context.seesTopic(tail.topic())))
-                        .toList()));
+                withUnknownLosses(link, local.and(remote.filter(context::seesTopic))));
+  }
+
+  /// A former primary that has lost known records may have lost later ones too.
+  private LinkReport withUnknownLosses(Link link, LinkReport report) {
+    Set<String> topics = link.topics(host.image()).keySet();
+    List<String> shortened =
+        report.switches().stream()
+            .flatMap(failover ->
+                report.switches().stream().flatMap(former -> failover.lostBy(former).stream()))
+            .filter(id -> topics.contains(id.topic()))
+            .map(TopicPartition::toString)
+            .distinct()
+            .toList();
+    return shortened.isEmpty()
+        ? report
+        : report.withPending(
+            List.of(
+                "The loss is unknown: the former primary returned with fewer records than it had before the failover in "
+                    + Preflight.abbreviate(shortened)
+                    + "."));
+  }
+
+  private LinkReport stored(String name, List<String> reasons) {
+    MetadataImage image = host.image();
+    List<SavedTail> tails = TailSaver.saved(image, name);
+    if (!(Link.find(image, name) instanceof Link link)) {
+      return LinkReport.of(name, reasons, tails, List.of(), List.of());
+    }
+    var ledger = new Ledger(image, link);
+    List<LinkGap> gaps = new Gaps(image, link).all();
+    List<String> pending = new ArrayList<>(reasons);
+    if (ledger.hasLostPrimary()) {
+      pending.add(
+          "The loss is unknown: a former primary was replaced or restored before it had saved its records.");
+    }
+    if (LinkGap.unacknowledgedOffsets(gaps) > 0) {
+      pending.add(
+          "Cluster "
+              + host.clusterId()
+              + " has gaps. To acknowledge them, run there: millrace link resume "
+              + name
+              + " --accept loses-records --execute");
+    }
+    return LinkReport.of(name, pending, tails, gaps, ledger.switches());
   }
 
   /// This cluster's part, for the other cluster. That cannot filter topic names within a text.
@@ -89,20 +130,14 @@ public record ReportReader(LinkHost host) {
     // The empty update brings this broker's image up to date with the leaders' entries.
     return pending.thenCompose(reasons ->
         host.update(LinkUpdate.of())
-            .thenApply(_ ->
-                LinkReport.of(
-                    request.name(),
-                    reasons,
-                    TailSaver.saved(host.image(), request.name()).stream()
-                        .filter(tail -> context.seesTopic(tail.topic()))
-                        .toList())));
+            .thenApply(_ -> stored(request.name(), reasons).filter(context::seesTopic)));
   }
 
   private List<String> pending(Link link, Map<TopicPartition, LinkedPartitionStatus> logs) {
     return switch (link.state()) {
       case PRIMARY, STOPPED, FENCED -> List.of();
       case FAILING_OVER, FAILED_OVER, DEMOTED ->
-          List.of("The former primary has not become the mirror yet.");
+          List.of("The former primary has not become the mirror yet, so the loss is unknown.");
       case MIRRORING, PAUSED, PROMOTING, REVERSING, CANCELLING -> {
         long unverified =
             link.partitions(host.image()).stream()
@@ -126,19 +161,14 @@ public record ReportReader(LinkHost host) {
       return completedFuture(
           LinkReport.of(
               link.name(),
-              List.of("The source is unknown, because the link was deleted before the failover."),
-              List.of()));
+              List.of("The source is unknown, because the link was deleted before the failover.")));
     }
     if (link.controlsRemote() && link.epoch() > 0) {
       return host.callRemote(
               link, PeerOperations.REPORT, new ReportRequest(link.name(), host.clusterId()))
           .thenCombine(
               new OutdatedPrimary(host, link).thirdPrimary(),
-              (report, problem) ->
-                  LinkReport.of(
-                      link.name(),
-                      Stream.concat(report.pending().stream(), problem.stream()).toList(),
-                      report.tails()));
+              (report, problem) -> report.withPending(problem.stream().toList()));
     }
     return link.state() == LinkState.STOPPED
         ? host.metadata(link)
@@ -146,7 +176,13 @@ public record ReportReader(LinkHost host) {
                 new TopicSync(host, link, source)
                     .select()
                     .thenCompose(selection -> leftAtSource(context, link, source, selection)))
-        : completedFuture(LinkReport.of(link.name(), List.of(), List.of()));
+        : host.metadata(link)
+            .thenApply(source ->
+                LinkReport.of(
+                    link.name(),
+                    host.sharesNoTopic(link, source)
+                        ? List.of("The loss is unknown: the source has none of the link's topics.")
+                        : List.of()));
   }
 
   /// A source that cannot become a mirror keeps its tail.
@@ -179,6 +215,12 @@ public record ReportReader(LinkHost host) {
               List<String> pending =
                   new ArrayList<>(
                       describeUnmirrored(source.clusterId(), unmirrored, context::seesTopic));
+              if (!selection.failures().isEmpty()) {
+                pending.add(
+                    "The loss is unknown: the source no longer has "
+                        + Preflight.abbreviate(selection.failures().keySet())
+                        + ".");
+              }
               ends.forEach((id, end) -> {
                 if (!local.contains(id)) {
                   pending.add(
@@ -189,6 +231,11 @@ public record ReportReader(LinkHost host) {
                 } else if (!(logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log
                     && log.switchOffset() instanceof Long from)) {
                   pending.add("The leader of " + id.topicPartition() + " has not reported.");
+                } else if (from > end) {
+                  pending.add(
+                      "The loss is unknown: the source has lost records of "
+                          + id.topicPartition()
+                          + ".");
                 } else if (from < end) {
                   pending.add(
                       id.topicPartition()
@@ -200,7 +247,7 @@ public record ReportReader(LinkHost host) {
                 }
               });
               pending.replaceAll(context::redact);
-              return LinkReport.of(link.name(), pending, List.of());
+              return LinkReport.of(link.name(), pending);
             });
   }
 

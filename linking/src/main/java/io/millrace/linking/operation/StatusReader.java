@@ -13,11 +13,15 @@ import io.millrace.linking.host.BrokerCalls;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.Lease;
 import io.millrace.linking.lease.LeaseCoordinator;
+import io.millrace.linking.ledger.Gaps;
+import io.millrace.linking.ledger.Ledger;
+import io.millrace.linking.peer.MirrorLag;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations;
 import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.metadata.config.Capability;
 import io.millrace.network.management.OperationContext;
 import java.util.ArrayList;
@@ -28,18 +32,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.BinaryOperator;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
-import org.jspecify.annotations.Nullable;
 
 /// Joins the reports of all brokers into the status of links.
 public record StatusReader(LinkHost host) {
   private static final int MAX_ERRORS = 20;
+  private static final int MAX_HISTORY = 20;
+
+  /// The stored times of compacted topics are too coarse to judge a shorter delay.
+  private static final long MIN_OVERDUE_MS = 60_000;
 
   public CompletableFuture<List<LinkStatus>> read(OperationContext context, LinkQuery query) {
     MetadataImage image = host.image();
@@ -67,7 +72,7 @@ public record StatusReader(LinkHost host) {
                 .map(problem ->
                     new LinkStatus(
                         LinkSpec.of(lease.link(), "", List.of()),
-                        lease.peerOf(host.clusterId()),
+                        lease.peerOf(host.identity()),
                         LinkState.PRIMARY,
                         0,
                         host.nowMs(),
@@ -77,6 +82,8 @@ public record StatusReader(LinkHost host) {
                         "shown in the mirror cluster",
                         null,
                         List.of(problem),
+                        List.of(),
+                        List.of(),
                         List.of(),
                         List.of())));
   }
@@ -112,18 +119,7 @@ public record StatusReader(LinkHost host) {
   private LinkStatus status(
       OperationContext context, Link link, ClusterReport<BrokerStatus> report) {
     MetadataImage image = host.image();
-    LinkProgress progress =
-        report.brokers().values().stream()
-            .map(BrokerStatus::progress)
-            .filter(Objects::nonNull)
-            .findFirst()
-            .orElse(
-                new LinkProgress(
-                    null,
-                    List.of("The link's coordinator has not reported."),
-                    List.of(),
-                    Map.of(),
-                    0));
+    LinkProgress progress = progress(report);
     var logs = BrokerCalls.partitions(report);
     List<LinkedTopicStatus> topics =
         link.topics(image).keySet().stream()
@@ -143,6 +139,14 @@ public record StatusReader(LinkHost host) {
     if (link.state().acceptsWrites()) {
       leaseProblem(report).ifPresent(problems::add);
     }
+    var lag = MirrorLag.of(link.partitions(image), logs);
+    if (lag.lag() != null
+        && lag.rpoMs() instanceof Long rpoMs
+        && rpoMs > MIN_OVERDUE_MS
+        && !new CaughtUpTimes(host, link).overdueTopics().isEmpty()) {
+      problems.add(
+          "Compacted topics are behind by more than their delete.retention.ms, so their mirrors may keep deleted keys. Raise that setting at the source.");
+    }
     boolean writable =
         link.state().acceptsWrites()
             && topics.stream()
@@ -156,15 +160,15 @@ public record StatusReader(LinkHost host) {
         link.epoch(),
         link.stateSinceMs(),
         writable,
-        combine(topics, LinkedTopicStatus::lag, Long::sum),
-        combine(topics, LinkedTopicStatus::rpoMs, Math::max) instanceof Long rpoMs
-            ? Long.valueOf(LinkProgress.rpoMs(rpoMs, progress.cutDelayMs()))
-            : null,
+        lag.lag(),
+        lag.totalRpoMs(progress),
         Atomicity.describe(image, link, context::sees),
         progress.waitingFor() instanceof String condition ? access.message(condition) : null,
         problems,
         access.lines(progress.skipped()),
-        visible);
+        visible,
+        new Gaps(image, link).all().stream().filter(gap -> context.seesTopic(gap.topic())).toList(),
+        new Ledger(image, link).entries(MAX_HISTORY));
   }
 
   private static LinkedTopicStatus topic(
@@ -175,13 +179,13 @@ public record StatusReader(LinkHost host) {
             .mapToObj(index -> logs.get(new TopicPartition(topic.name(), index)))
             .filter(Objects::nonNull)
             .toList();
-    List<LinkedPartitionStatus> all = reported.size() == count ? reported : List.of();
+    var lag = MirrorLag.of(reported, count);
     return new LinkedTopicStatus(
         topic.name(),
         count,
         progress.failures().get(topic.name()),
-        combine(all, LinkedPartitionStatus::lag, Long::sum),
-        combine(all, LinkedPartitionStatus::rpoMs, Math::max),
+        lag.lag(),
+        lag.rpoMs(),
         reported);
   }
 
@@ -210,11 +214,19 @@ public record StatusReader(LinkHost host) {
         .toList();
   }
 
-  /// Null if there is no value, or any is unknown.
-  private static <T> @Nullable Long combine(
-      List<T> parts, Function<T, @Nullable Long> value, BinaryOperator<Long> merge) {
-    return parts.stream().map(value).anyMatch(Objects::isNull)
-        ? null
-        : parts.stream().map(value).reduce(merge).orElse(null);
+  static LinkProgress progress(ClusterReport<BrokerStatus> report) {
+    return report.brokers().values().stream()
+        .map(BrokerStatus::progress)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(
+            new LinkProgress(
+                null,
+                List.of("The link's coordinator has not reported."),
+                List.of(),
+                Map.of(),
+                0,
+                0,
+                false));
   }
 }

@@ -40,8 +40,10 @@ record SwitchWarnings(LinkHost host, Link link) {
         .thenCombine(
             deniedWriters(),
             (report, denied) -> {
-              BrokerCalls.partitions(report)
-                  .forEach((id, log) -> requireMirrored(selection, id, log));
+              if (link.state() == LinkState.MIRRORING) {
+                BrokerCalls.partitions(report)
+                    .forEach((id, log) -> requireMirrored(selection, id, log));
+              }
               Set<String> warnings = new LinkedHashSet<>(selection.describeSkipped());
               for (var broker : report.brokers().values()) {
                 if (broker.progress() instanceof LinkProgress progress) {
@@ -52,10 +54,7 @@ record SwitchWarnings(LinkHost host, Link link) {
               if (link.state() == LinkState.PAUSED) {
                 warnings.addAll(compactedTopics());
               }
-              if (!link.controlsRemote()) {
-                warnings.add(
-                    "This link cannot fence its source, and copies no later records or offsets. Stop the producers and consumers there, and deny WRITE after the switch.");
-              }
+
               if (!denied.isEmpty()) {
                 warnings.add(
                     "The copied ACLs also deny WRITE in this cluster to "

@@ -39,16 +39,39 @@ record TierStoreCheck(LinkHost host, Link link) {
             .setConfigurationKeys(List.of(LinkSettings.TIER_STORE));
     return host.remote(link)
         .send(broker, new DescribeConfigsRequestData().setResources(List.of(resource)))
-        .thenApply(response -> {
+        .thenCompose(response -> {
           var result = ((DescribeConfigsResponseData) response).results().getFirst();
           Preflight.require(
               result.configs().stream()
                   .allMatch(it -> it.configSource() == ConfigSource.DEFAULT_CONFIG.id()),
               "The source runs an earlier release, so the link cannot rule out that both clusters have the same tier.store. Upgrade the source, or add --exclude-settings remote.storage.enable.");
           return result.errorCode() == Errors.NONE.code()
-              ? List.of()
-              : List.of(
-                  "The source's tier.store is unchecked, which needs DESCRIBE_CONFIGS on its cluster. If it runs Millrace, it must use another store than this cluster.");
+              ? completedFuture(List.<String>of())
+              : requireNoTieredTopic(source)
+                  .thenApply(_ ->
+                      List.of(
+                          "The source's tier.store is unchecked, which needs DESCRIBE_CONFIGS on its cluster. If it runs Millrace, it must use another store than this cluster."));
         });
+  }
+
+  private CompletableFuture<?> requireNoTieredTopic(RemoteMetadata source) {
+    List<DescribeConfigsResource> topics =
+        source.topics().values().stream()
+            .filter(topic -> link.selectsTopic(topic.name()))
+            .map(topic ->
+                new DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.TOPIC.id())
+                    .setResourceName(topic.name())
+                    .setConfigurationKeys(List.of(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)))
+            .toList();
+    return host.remote(link)
+        .send(new DescribeConfigsRequestData().setResources(topics))
+        .thenAccept(response ->
+            Preflight.require(
+                ((DescribeConfigsResponseData) response)
+                    .results().stream()
+                        .flatMap(result -> result.configs().stream())
+                        .noneMatch(setting -> Boolean.parseBoolean(setting.value())),
+                "The source has tiered topics, and the link cannot rule out that both clusters have the same tier.store. Grant DESCRIBE_CONFIGS on the source's cluster, or add --exclude-settings remote.storage.enable."));
   }
 }

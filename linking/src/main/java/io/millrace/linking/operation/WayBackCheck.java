@@ -2,6 +2,7 @@ package io.millrace.linking.operation;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.linking.host.LinkHost;
@@ -21,8 +22,9 @@ public record WayBackCheck(LinkHost host, SyncOperations.WayBack request) {
 
   /// Fails with the reason.
   public CompletableFuture<?> run() {
-    String clusterId = request.clusterId();
-    return host.findRemote(clusterId)
+    var cluster = ClusterIdentity.of(request.clusterId());
+    String clusterId = cluster.clusterId();
+    return host.findRemote(cluster)
         .thenCompose(remote -> {
           LinkSpec spec = request.spec().withRemote(remote.name());
           var link = new Link(spec, clusterId, true, LinkState.MIRRORING, 0, 0);
@@ -33,7 +35,7 @@ public record WayBackCheck(LinkHost host, SyncOperations.WayBack request) {
                       new MetadataRequestData()
                           .setTopics(null)
                           .setIncludeTopicAuthorizedOperations(true),
-                      clusterId)
+                      cluster)
                   .thenAccept(this::checkTopics),
               Boolean.TRUE.equals(spec.acls())
                   ? new AclSync(host, link).check()

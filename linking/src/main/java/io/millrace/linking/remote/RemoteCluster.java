@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.ClusterIdentity;
+import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.metadata.peer.PeerConnection;
 import io.millrace.metadata.peer.PeerFailure;
 import io.millrace.metadata.peer.PeerObserver;
@@ -28,6 +30,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.InconsistentClusterIdException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -109,55 +112,74 @@ public final class RemoteCluster {
   }
 
   /// All topics, if the remote is still this cluster.
-  public CompletableFuture<RemoteMetadata> metadata(String clusterId) {
-    return metadata(new MetadataRequestData().setTopics(null), clusterId);
+  public CompletableFuture<RemoteMetadata> metadata(ClusterIdentity expected) {
+    return metadata(new MetadataRequestData().setTopics(null), expected);
   }
 
   /// Also selects the broker for [#send(ApiMessage)] and [#call].
   ///
-  /// @param clusterId null for any
+  /// @param expected null for any
   public CompletableFuture<RemoteMetadata> metadata(
-      MetadataRequestData request, @Nullable String clusterId) {
+      MetadataRequestData request, @Nullable ClusterIdentity expected) {
     return security
         .peers()
         .handleAsync((_, _) -> request, loop)
-        .thenCompose(_ -> metadata(request, clusterId, Math.min(MAX_ATTEMPTS, candidates.size())));
+        .thenCompose(_ -> metadata(request, expected, Math.min(MAX_ATTEMPTS, candidates.size())))
+        .thenApply(metadata -> {
+          if (expected != null && !expected.hasSameHistory(metadata.identity())) {
+            throw mismatch(expected, metadata.identity());
+          }
+          return metadata;
+        });
   }
 
   private CompletableFuture<RemoteMetadata> metadata(
-      MetadataRequestData request, @Nullable String clusterId, int attempts) {
+      MetadataRequestData request, @Nullable ClusterIdentity expected, int attempts) {
     Node asked = contact;
     return send(asked, PeerRequest.of(request), METADATA_TIMEOUT_MS)
-        .thenApply(response -> {
-          var metadata =
-              RemoteMetadata.of(security.peers().resultNow(), (MetadataResponseData) response);
-          if (clusterId != null && !clusterId.equals(metadata.clusterId())) {
-            var mismatch =
-                new InconsistentClusterIdException(
-                    "The remote '"
-                        + name()
-                        + "' leads to cluster "
-                        + metadata.clusterId()
-                        + ", but the link belongs to cluster "
-                        + clusterId
-                        + ".");
-            wrongCluster = mismatch;
-            throw mismatch;
-          }
-          if (clusterId != null) {
-            wrongCluster = null;
-          }
-          candidates =
-              Stream.concat(settings.bootstrap().stream(), metadata.brokers().values().stream())
-                  .toList();
-          return metadata;
-        })
+        .thenCombine(
+            send(asked, PeerRequest.of(ClusterIncarnation.request()), METADATA_TIMEOUT_MS),
+            (response, cluster) -> {
+              Requests.check(
+                  ((DescribeClusterResponseData) cluster).errorCode(),
+                  "describe the remote cluster");
+              var metadata =
+                  RemoteMetadata.of(
+                      Requests.identity(cluster),
+                      security.peers().resultNow(),
+                      (MetadataResponseData) response);
+              if (expected != null && !expected.isSameCluster(metadata.identity())) {
+                ApiException mismatch = mismatch(expected, metadata.identity());
+                wrongCluster = mismatch;
+                throw mismatch;
+              }
+              if (expected != null) {
+                wrongCluster = null;
+              }
+              candidates =
+                  Stream.concat(settings.bootstrap().stream(), metadata.brokers().values().stream())
+                      .toList();
+              return metadata;
+            })
         .exceptionallyCompose(failure -> {
           contact = candidates.get((candidates.indexOf(asked) + 1) % candidates.size());
           // A new connection resolves the name again.
           connectionLoop.execute(() -> disconnect(address(asked)));
-          return attempts > 1 ? metadata(request, clusterId, attempts - 1) : failedFuture(failure);
+          return attempts > 1 ? metadata(request, expected, attempts - 1) : failedFuture(failure);
         });
+  }
+
+  private ApiException mismatch(ClusterIdentity expected, ClusterIdentity found) {
+    return new InconsistentClusterIdException(
+        expected.clusterId().equals(found.clusterId())
+            ? expected.describeChange(found)
+            : "The remote '"
+                + name()
+                + "' leads to cluster "
+                + found.clusterId()
+                + ", but the link belongs to cluster "
+                + expected.clusterId()
+                + ".");
   }
 
   /// Calls a management operation of a Millrace cluster.

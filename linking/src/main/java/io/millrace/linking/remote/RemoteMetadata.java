@@ -1,5 +1,6 @@
 package io.millrace.linking.remote;
 
+import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.runtime.Invariant;
 import java.util.ArrayList;
@@ -22,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 /// @param peers opens connections to these brokers
 /// @param topics by id, in the order of their names; partitions in the order of their indexes
 public record RemoteMetadata(
-    String clusterId,
+    ClusterIdentity identity,
     Peers peers,
     Map<Integer, Node> brokers,
     Map<Uuid, MetadataResponseTopic> topics,
     List<String> topicsWithoutId) {
 
-  static RemoteMetadata of(Peers peers, MetadataResponseData response) {
+  static RemoteMetadata of(ClusterIdentity identity, Peers peers, MetadataResponseData response) {
     Map<Integer, Node> brokers = new TreeMap<>();
     response
         .brokers()
@@ -48,8 +49,7 @@ public record RemoteMetadata(
             topics.put(topic.topicId(), topic);
           }
         });
-    return new RemoteMetadata(
-        String.valueOf(response.clusterId()), peers, brokers, topics, withoutId);
+    return new RemoteMetadata(identity, peers, brokers, topics, withoutId);
   }
 
   public @Nullable MetadataResponsePartition partition(Uuid topicId, int index) {
@@ -72,5 +72,9 @@ public record RemoteMetadata(
   /// The remote name of a known topic.
   public String name(Uuid topicId) {
     return Invariant.present(topics.get(topicId), "a remote topic").name();
+  }
+
+  public String clusterId() {
+    return identity.clusterId();
   }
 }

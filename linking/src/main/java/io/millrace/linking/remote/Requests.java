@@ -2,6 +2,8 @@ package io.millrace.linking.remote;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.ClusterIdentity;
+import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.replication.fetcher.FetchResponseReader;
@@ -17,6 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -28,6 +31,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.jspecify.annotations.Nullable;
 
 /// Requests that links send as a consumer would, and the handling of their results.
 public final class Requests {
@@ -155,5 +159,22 @@ public final class Requests {
       }
     }
     return offsets;
+  }
+
+  /// The result of [ClusterIncarnation#request].
+  public static ClusterIdentity identity(ApiMessage message) {
+    var response = (DescribeClusterResponseData) message;
+    return identity(
+        response.clusterId(),
+        ClusterIncarnation.of(response),
+        ClusterIncarnation.restores(response));
+  }
+
+  public static ClusterIdentity identity(
+      String clusterId, Uuid incarnation, @Nullable Integer restores) {
+    return new ClusterIdentity(
+        clusterId,
+        ClusterIncarnation.isKnown(incarnation) ? incarnation.toString() : null,
+        restores);
   }
 }

@@ -17,12 +17,15 @@ public final class BrokerOperations {
   ///
   /// @param failures why a topic is no longer mirrored, by name
   /// @param cutDelayMs how long mirrored commits have been waiting for the closed cut
+  /// @param sourceRpoMs the RPO of a source that is a mirror itself, otherwise 0; -1 if unknown
   public record LinkProgress(
       @Nullable String waitingFor,
       List<String> problems,
       List<String> skipped,
       Map<String, String> failures,
-      long cutDelayMs) {
+      long cutDelayMs,
+      long sourceRpoMs,
+      boolean sourceResponds) {
     /// Keeps an outage, in which both delays grow, from counting twice.
     private static final long MAX_TRANSIT_MS = 5_000;
 
@@ -84,6 +87,10 @@ public final class BrokerOperations {
   /// Returns true.
   public static final Operation<OffsetRewind, Boolean> OFFSETS_REWOUND =
       Operation.internal("links/broker/rewound", OffsetRewind.class, new TypeReference<>() {});
+
+  public static final Operation<PartitionChanges.Since, PartitionChanges.Delta> CHANGES =
+      Operation.internal(
+          "links/broker/changes", PartitionChanges.Since.class, new TypeReference<>() {});
 
   /// Returns the id of the cluster that the broker reaches under this name.
   public static final Operation<RemoteName, String> PROBE =

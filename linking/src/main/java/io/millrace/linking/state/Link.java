@@ -2,6 +2,7 @@ package io.millrace.linking.state;
 
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// A link as the metadata log stores it.
 ///
 /// @param remoteSupportsLinks whether the remote cluster can be fenced and become a mirror
-/// @param epoch of two clusters that both claim to be the primary, the higher epoch wins
+/// @param epoch rises with each attempt to change the primary cluster
 public record Link(
     LinkSpec spec,
     String remoteClusterId,
@@ -57,7 +58,11 @@ public record Link(
     if (find(image, name) instanceof Link link) {
       return link;
     }
-    throw new ResourceNotFoundException(
+    throw notFound(name);
+  }
+
+  public static ResourceNotFoundException notFound(String name) {
+    return new ResourceNotFoundException(
         "This cluster has no link "
             + RequestParser.quote(name)
             + ". A link is managed in the cluster that has its mirror topics.");
@@ -77,8 +82,29 @@ public record Link(
     return remoteSupportsLinks && prefix().isEmpty();
   }
 
-  public Link to(LinkState next, long nowMs) {
-    return new Link(spec, remoteClusterId, remoteSupportsLinks, next, epoch, nowMs);
+  /// The link in the state of this entry.
+  public Link at(LedgerEntry entry) {
+    return entry.state() == state && entry.epoch() == epoch
+        ? this
+        : new Link(
+            spec,
+            remoteClusterId,
+            remoteSupportsLinks,
+            entry.state(),
+            entry.epoch(),
+            entry.timeMs());
+  }
+
+  public Link withRemoteSupport(boolean supported) {
+    return new Link(spec, remoteClusterId, supported, state, epoch, stateSinceMs);
+  }
+
+  public Link withSpec(LinkSpec other) {
+    return new Link(other, remoteClusterId, remoteSupportsLinks, state, epoch, stateSinceMs);
+  }
+
+  public List<String> topicIds(MetadataImage image) {
+    return topics(image).values().stream().map(topic -> topic.topicId().toString()).toList();
   }
 
   /// The existing topics of this link, by name.

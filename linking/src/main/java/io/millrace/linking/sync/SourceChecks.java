@@ -103,10 +103,12 @@ public final class SourceChecks {
     }
     var request =
         new SyncOperations.WayBack(
-            link.spec(), host.clusterId(), List.copyOf(link.topics(host.image()).keySet()));
+            link.spec(),
+            host.identity().qualifiedId(),
+            List.copyOf(link.topics(host.image()).keySet()));
     RemoteCluster client = host.remote(link).duplicate(host.broker().world());
     return client
-        .metadata(Requests.clusterId(), link.remoteClusterId())
+        .metadata(Requests.clusterId(), host.ledger(link).last().remote())
         .thenCompose(_ ->
             client
                 .call(SyncOperations.WAY_BACK, request)

@@ -8,6 +8,7 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 
 /// The random id of one formation of a cluster. Cluster ids are not unique, because images and
 /// charts reuse them. [Uuid#ZERO_UUID] means unknown: no active controller has supported it yet.
@@ -20,6 +21,7 @@ public final class ClusterIncarnation {
   public static final String KEY = "cluster.incarnation.id";
 
   private static final int TAG = 10_003;
+  private static final int RESTORES_TAG = 10_004;
 
   private ClusterIncarnation() {}
 
@@ -36,6 +38,16 @@ public final class ClusterIncarnation {
       }
     }
     return Uuid.ZERO_UUID;
+  }
+
+  /// The count of [MetadataRestores] in the response to a [#request]; null if it has none.
+  public static @Nullable Integer restores(DescribeClusterResponseData response) {
+    for (RawTaggedField field : response.unknownTaggedFields()) {
+      if (field.tag() == RESTORES_TAG && field.size() == Integer.BYTES) {
+        return ByteBuffer.wrap(field.data()).getInt();
+      }
+    }
+    return null;
   }
 
   /// Whether both are known and differ.
@@ -63,6 +75,9 @@ public final class ClusterIncarnation {
       ByteBuffer id = ByteBuffer.allocate(2 * Long.BYTES);
       new ByteBufferAccessor(id).writeUuid(of(image));
       response.unknownTaggedFields().add(new RawTaggedField(TAG, id.array()));
+      ByteBuffer restores =
+          ByteBuffer.allocate(Integer.BYTES).putInt(MetadataRestores.count(image));
+      response.unknownTaggedFields().add(new RawTaggedField(RESTORES_TAG, restores.array()));
     }
   }
 }

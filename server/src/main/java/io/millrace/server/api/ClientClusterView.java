@@ -1,6 +1,7 @@
 package io.millrace.server.api;
 
 import io.millrace.metadata.image.ImageListener;
+import io.millrace.metadata.link.CommitLeases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import org.apache.kafka.server.common.KRaftVersion;
 /// have applied it, so that no client is sent to a partition that this node does not serve yet.
 public final class ClientClusterView implements ClusterView, ImageListener {
 
+  private final CommitLeases leases = new CommitLeases();
   private final String clusterId;
   private final KRaftMetadataCache cache;
   private final TreeMap<Long, List<Runnable>> waiting = new TreeMap<>();
@@ -78,5 +80,10 @@ public final class ClientClusterView implements ClusterView, ImageListener {
   @Override
   public int quorumLeader() {
     return quorumLeader;
+  }
+
+  @Override
+  public CommitLeases leases() {
+    return leases;
   }
 }

@@ -5,6 +5,7 @@ import io.millrace.coordination.share.ShareCoordinatorHost;
 import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.metadata.QuorumNode;
+import io.millrace.metadata.link.CommitLeases;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.runtime.EventLoop;
@@ -40,6 +41,7 @@ public record BrokerContext(
     TransactionCoordinator transactions,
     ShareCoordinatorHost shares,
     Supplier<MetadataImage> clientImage,
+    CommitLeases leases,
     Authorization authorization,
     Function<ApiMessage, CompletableFuture<ApiMessage>> localApis,
     EventLoop dutyLoop) {

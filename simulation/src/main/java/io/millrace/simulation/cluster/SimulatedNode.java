@@ -285,6 +285,13 @@ public final class SimulatedNode {
     return diskReplaced;
   }
 
+  /// Sets the cluster id with which empty disks are formatted.
+  public void formatWith(String clusterId) {
+    format =
+        new FormatOptions(
+            clusterId, format.initialControllers(), format.noInitialControllers(), Map.of(), null);
+  }
+
   /// A clean stop; the process ends once everything is closed.
   public void stop() {
     NodeAssembly running = assembly();

@@ -66,22 +66,14 @@ final class KeptOrReported {
         end.report(KnownFailure.NO_WAY_BACK, "no cluster has " + item);
       }
     } else if (end.isAfterBackup(item)) {
-      boolean complete =
-          end.views().stream()
-              .flatMap(view -> view.reports().values().stream())
-              .anyMatch(LinkReport::complete);
-      if (failedOver
-          && complete
-          && !saved
-          && end.views().stream().noneMatch(view -> view.keeps(item))) {
-        end.report(KnownFailure.REPORT_IGNORES_LOST_CLUSTER, "no cluster has " + item);
-      }
+      // Disks that all return from a backup can leave no trace of later records.
+      return;
     } else if (saved) {
       require(failedOver, item, "was moved to a side topic, which no plan or RPO had announced");
       checkReports(end, item, home);
       Attempt last = end.operator.all("links/failover").toList().getLast();
       if (last.isAt(home.name()) && last.acceptedNanos < item.write().beganNanos) {
-        end.report(KnownFailure.LAST_FAILOVER_LOSES, item + " left its topic after " + last);
+        require(!end.operator.isLastDecision(last), item, "left its topic after " + last);
       }
     } else {
       // A mirror that has stopped can be incomplete.

@@ -10,20 +10,10 @@ public enum KnownFailure {
   /// A topic deletion, a trim, a changed setting or an unclean election destroys the last copy of a
   /// record.
   NO_WAY_BACK,
-  /// A failover is accepted, and the records written after it lose against an earlier failover.
-  LAST_FAILOVER_LOSES,
-  /// A report is complete, although the former primary returned without some of its records.
-  REPORT_IGNORES_LOST_CLUSTER,
   /// A link overwrites the offsets of a group that consumes independently in both clusters.
   REGIONAL_GROUP_SKIPS,
   /// An offset reset at a mirror makes the group skip records after a switch.
   RESET_AT_MIRROR_SKIPS,
-  /// A paused link reports a lag of 0 while its source grows.
-  PAUSED_LINK_HIDES_LAG,
-  /// Records are deleted before they are mirrored, and the link reports no gap.
-  GAP_NOT_REPORTED,
-  /// A source that returns empty makes its mirror delete the copied ACLs.
-  EMPTY_SOURCE_DELETES_ACLS,
   /// Partitions stay with a leader whose disk is full. This and the next two end the run.
   FULL_DISK_STOPS_WRITES,
   SLOW_DISK_STOPS_WRITES,

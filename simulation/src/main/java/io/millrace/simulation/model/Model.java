@@ -1,6 +1,7 @@
 package io.millrace.simulation.model;
 
 import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Words;
 import java.util.EnumMap;
@@ -40,7 +41,7 @@ public final class Model {
     } else if (hadAcls.contains(cluster)
         && !operator.any(it -> it.is("delete-acls", "delete-topics"))
         && operator.any(it -> it.is("empty-cluster") && !it.isAt(cluster))) {
-      report(KnownFailure.EMPTY_SOURCE_DELETES_ACLS, cluster + " has no ACL left");
+      throw new InvariantBroken(Model.class, cluster + " has no ACL left");
     }
   }
 

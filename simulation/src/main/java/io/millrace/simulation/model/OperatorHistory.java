@@ -121,6 +121,7 @@ public final class OperatorHistory {
   /// a stopped link can be the documented result.
   public boolean followedRunbook() {
     Attempt previous = null;
+    boolean confirmed = false;
     for (Attempt next : switches()) {
       boolean repeated = previous != null && previous.isAt(next.step.cluster());
       boolean atMirror =
@@ -129,11 +130,14 @@ public final class OperatorHistory {
               && (previous == null || next.safeBeforeNanos > 0);
       // A link with a prefix cannot stop the writes at its source.
       if (topology == Topology.PREFIXED
+          // The mirror may not have seen a repeated failover, so its own can conflict with that.
+          || (confirmed && !repeated && next.isFailover())
           || !next.isAccepted()
           || !(repeated || atMirror)
           || !next.has("link", topology.links().getFirst().name())) {
         return false;
       }
+      confirmed = repeated && (confirmed || next.isFailover());
       previous = next;
     }
     return !any(attempt ->
@@ -182,5 +186,17 @@ public final class OperatorHistory {
         && all("create-topics")
             .noneMatch(it -> it.has("topic", topic + LinkReport.SIDE_TOPIC_SUFFIX))
         && values(topic, "max.message.bytes").findAny().isEmpty();
+  }
+
+  /// Whether the failover follows all others of the only link that switched, and no ledger was
+  /// lost.
+  boolean isLastDecision(Attempt failover) {
+    String link = failover.step.options().text("link");
+    return !any(it ->
+        it.step.isFault()
+            || it.is("links/delete")
+            || (it.isSwitch()
+                && !it.equals(failover)
+                && (!it.has("link", link) || it.acceptedNanos > failover.sentNanos)));
   }
 }

@@ -62,7 +62,7 @@ final class StatusIsTrue {
         if (link.state() == LinkState.PAUSED
             && Objects.equals(link.lag(), 0L)
             && write.acknowledgedNanos < askedNanos - GRACE_NANOS) {
-          model.report(KnownFailure.PAUSED_LINK_HIDES_LAG, cluster + " lacks " + write.items);
+          throw broken(cluster + " reports no lag, but lacks " + write.items);
         }
       }
     }
@@ -78,7 +78,9 @@ final class StatusIsTrue {
 
   /// At the last contact. The RPO also covers records above the mirror's high watermark.
   private static long sourceEnd(LinkStatus.LinkedPartitionStatus log) {
-    return log.lag() instanceof Long lag ? log.endOffset() + lag : Long.MAX_VALUE;
+    return log.sourceEndOffset() instanceof Long end
+        ? Math.max(log.endOffset(), end)
+        : Long.MAX_VALUE;
   }
 
   private static boolean overtakes(Attempt trim, Map<TopicPartition, Long> ends) {
@@ -104,8 +106,11 @@ final class StatusIsTrue {
                 requireSubset(end, name, source, view);
                 requireSubset(end, name, view, source);
               });
-          if (gaps.get(view.name()) instanceof Attempt trim && end.operator.switches().isEmpty()) {
-            end.report(KnownFailure.GAP_NOT_REPORTED, trim + " overtook " + view.name());
+          if (gaps.get(view.name()) instanceof Attempt trim
+              && link.gaps().isEmpty()
+              && end.operator.followedRunbook()
+              && end.operator.switches().isEmpty()) {
+            throw broken("no gap is reported, although " + trim + " overtook " + view.name());
           }
         }
       }

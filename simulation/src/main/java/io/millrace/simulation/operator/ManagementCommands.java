@@ -52,7 +52,9 @@ final class ManagementCommands {
         operation.name(),
         weight,
         LINK,
-        call -> call.apply(operation, new LinkName(call.options.text("link"))));
+        call ->
+            call.apply(
+                operation, new LinkName(call.options.text("link"), accepted(operation, call))));
   }
 
   static LinkSpec spec(Program program, Topology.Edge link, String mirror) {
@@ -73,5 +75,15 @@ final class ManagementCommands {
             null,
             null);
     return program.topology() == Topology.LEASE ? spec.withLease(Topology.WITNESS, LEASE_MS) : spec;
+  }
+
+  /// In a disaster, the operator takes the risks of a failover.
+  private static List<String> accepted(Operation<LinkName, ?> operation, Call call) {
+    if (call.options.has("accept")) {
+      return List.of(call.options.text("accept"));
+    }
+    return operation.equals(LinkOperations.FAILOVER)
+        ? List.of("loses-records", "two-writers", "weakens-guarantee")
+        : List.of();
   }
 }

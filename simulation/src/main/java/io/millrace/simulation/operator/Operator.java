@@ -29,6 +29,8 @@ public final class Operator {
           Map.of(
               "millrace link resume (\\S+)",
               "links/resume link=$1",
+              "millrace link resume (\\S+) --accept (\\S+)",
+              "links/resume link=$1 accept=$2",
               "millrace config set topic ([a-z_]+) (\\S+=\\d+)",
               "incremental-alter-configs topic=$1 set=$2",
               ".* millrace config set broker default (\\S+=\\d+)",

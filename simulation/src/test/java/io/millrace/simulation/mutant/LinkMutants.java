@@ -145,8 +145,8 @@ final class LinkMutants {
             DEPENDENT,
             in(RULES, "hasInput").returns(true)),
         scene(
-            "a commit becomes visible without the lease",
-            "LeaseScenes.commitsWithoutTheLeaseNeverReachTheNewPrimaryAndAreHealed",
+            "a record is appended without the lease",
+            "LeaseScenes.theLeaseFencesCommitsOfTransactionsAndOffsets",
             in("replication.partition.Appends", "append").takes("lacksLease", false)),
         scene(
             "readers and compaction pass the cut", HALF_MIRRORED, in(LIMITS, "holdLog").isEmpty()),

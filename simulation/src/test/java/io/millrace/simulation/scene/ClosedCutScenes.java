@@ -6,8 +6,10 @@ import static io.millrace.simulation.scene.LinkPair.SPEC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.runtime.virtual.Link;
@@ -197,8 +199,14 @@ public final class ClosedCutScenes {
                     mirror.leaderEpoch(), new CutPoint.LeaderEndsBelow(mirror.logEndOffset(), 1)));
     pair.runSeconds(2);
 
-    pair.failOver();
-
+    assertThat(pair.west.read(LinkOperations.FAILOVER, LINK).warnings())
+        .anyMatch(it -> it.contains("below the closed cut"));
+    pair.west.apply(LinkOperations.FAILOVER, LINK);
+    pair.await(() ->
+        String.valueOf(pair.status(pair.west).waitingFor()).contains("--accept weakens-guarantee"));
+    pair.west.apply(
+        LinkOperations.FAILOVER, new LinkName(LINK.name(), List.of("weakens-guarantee")));
+    pair.await(pair.west, LinkState.FAILED_OVER);
     assertThat(pair.status(pair.west).atomicity()).startsWith(LinkStatus.PER_PARTITION);
     assertThat(west.committed("billing")).isEqualTo(1);
   }
@@ -227,7 +235,7 @@ public final class ClosedCutScenes {
   }
 
   /// @return the request that commits the transaction
-  private static EndTxnRequestData write(
+  static EndTxnRequestData write(
       LinkPair pair, String transactionalId, String value, TopicPartition... partitions) {
     var producer = new SiteAdmin(pair.clusters, pair.east).initProducer(transactionalId);
     for (TopicPartition partition : partitions) {

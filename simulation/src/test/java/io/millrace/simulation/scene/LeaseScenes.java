@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.link.LinkOperations;
-import io.millrace.admin.link.LinkReport.SavedTail;
+import io.millrace.admin.link.LinkState;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
@@ -15,6 +15,7 @@ import io.millrace.simulation.scenario.Scenario;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// A link from `east` to `west` whose lease has the witness `north`.
@@ -76,24 +77,27 @@ public final class LeaseScenes {
     assertThat(pair.west.produce(payments, "b")).isEqualTo(Errors.NONE);
   }
 
-  public static void commitsWithoutTheLeaseNeverReachTheNewPrimaryAndAreHealed() {
+  public static void theLeaseFencesCommitsOfTransactionsAndOffsets() {
     LinkPair pair = leased();
     var east = new SiteAdmin(pair.clusters, pair.east);
     var west = new SiteAdmin(pair.clusters, pair.west);
     east.commit("billing", ORDERS, 0);
-    Runnable commit = east.beginTransaction("late", ORDERS, "late");
+    var commit = ClosedCutScenes.write(pair, "late", "late", ORDERS);
     pair.awaitEqual(ORDERS);
     pair.await(() -> west.committed("billing") == 0);
     pair.clusters.isolate(pair.east);
     pair.failOver();
 
-    commit.run();
-    east.commit("billing", ORDERS, 1);
+    assertThat(((EndTxnResponseData) pair.east.send(commit)).errorCode())
+        .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+    assertThat(east.tryCommit("billing", ORDERS, 1)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+    long end = pair.east.leaderReplica(ORDERS).logEndOffset();
+    assertRefuses(pair.east);
+    assertThat(pair.east.leaderReplica(ORDERS).logEndOffset()).isEqualTo(end);
     pair.runSeconds(1);
     assertThat(pair.east.values(ORDERS)).containsExactly("a");
 
-    assertThat(pair.heal().tails()).map(SavedTail::committedTransactions).containsExactly(1L);
-    assertThat(pair.east.values(new TopicPartition("orders.diverged", 0))).containsExactly("late");
+    assertThat(pair.heal().tails()).isEmpty();
     pair.awaitEqual(ORDERS);
     pair.await(() -> east.committed("billing") == 0);
     assertThat(pair.west.values(ORDERS)).containsExactly("a");
@@ -152,8 +156,43 @@ public final class LeaseScenes {
     assertThat(pair.east.produce(ORDERS, "b")).isEqualTo(Errors.NONE);
   }
 
+  public static void clustersWithOneIdLinkAndShareALease() {
+    var clusters = new LinkedClusters(2, 1, Map.of(), "east", "west", "north");
+    String id = clusters.site("east").cluster.clusterId();
+    clusters.sites().forEach(site -> site.cluster.nodes().getFirst().formatWith(id));
+    LinkPair pair = leased(clusters);
+    assertThat(pair.status(pair.west).remoteClusterId()).isEqualTo(id);
+    pair.reverseTo(pair.west);
+    pair.reverseTo(pair.east);
+    pair.clusters.isolate(pair.east);
+    pair.failOver();
+    assertRefuses(pair.east);
+    pair.write(pair.west, "b");
+    pair.heal();
+    pair.awaitEqual(ORDERS);
+  }
+
+  public static void aFormerPrimaryRegainsTheLeaseAfterASecondDisaster() {
+    LinkPair pair = leased();
+    pair.clusters.isolate(pair.east);
+    pair.failOver();
+    pair.west.leader(ORDERS).kill();
+    pair.clusters.heal();
+    LinkPair.applyWithConsent(pair.east, LinkOperations.FAILOVER, LINK, "two-writers");
+    awaitWrite(pair, pair.east);
+    pair.clusters.start();
+    pair.awaitProblem(pair.east, "the order is unknown");
+    assertRefuses(pair.west);
+    LinkPair.applyWithConsent(pair.east, LinkOperations.FAILOVER, LINK, "loses-records");
+    pair.await(pair.east, LinkState.PRIMARY);
+  }
+
   private static LinkPair leased() {
-    var pair = new LinkPair(new LinkedClusters(2, 1, Map.of(), "east", "west", "north"));
+    return leased(new LinkedClusters(2, 1, Map.of(), "east", "west", "north"));
+  }
+
+  private static LinkPair leased(LinkedClusters clusters) {
+    var pair = new LinkPair(clusters);
     pair.east.createTopic("orders", 1, Map.of());
     pair.west.apply(LinkOperations.CREATE, SPEC.withLease("north", LEASE_MS));
     pair.west.leader(ORDERS);

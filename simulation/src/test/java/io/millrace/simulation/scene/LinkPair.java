@@ -1,7 +1,9 @@
 package io.millrace.simulation.scene;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
@@ -119,5 +121,16 @@ final class LinkPair {
     clusters.heal();
     await(() -> west.read(LinkOperations.REPORT, LINK).complete());
     return west.read(LinkOperations.REPORT, LINK);
+  }
+
+  /// Applies a change that must be refused without this consent.
+  static void applyWithConsent(
+      Site site, Operation<LinkName, ?> change, LinkName link, String risk) {
+    assertThatThrownBy(() -> site.apply(change, link)).hasMessageContaining("--accept " + risk);
+    site.apply(change, new LinkName(link.name(), List.of(risk)));
+  }
+
+  void awaitProblem(Site site, String text) {
+    await(() -> status(site).problems().toString().contains(text));
   }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkState;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.link.Site;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +106,23 @@ public final class LostHistoryScenes {
     pair.awaitEqual(ORDERS);
     assertThat(pair.east.values(SIDE_TOPIC)).containsExactly("x");
     pair.await(() -> pair.status(pair.west).problems().isEmpty());
+  }
+
+  public static void aFormerPrimaryThatReturnsShorterMakesTheLossUnknown() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    Runnable restore = backUpEast(pair);
+    pair.write(pair.east, "b");
+    pair.awaitEqual(ORDERS);
+    pair.clusters.isolate(pair.east);
+    pair.write(pair.east, "gone");
+    pair.failOver();
+    restore.run();
+    pair.clusters.heal();
+    pair.await(pair.west, LinkState.PRIMARY);
+    for (Site site : pair.clusters.sites()) {
+      assertThat(site.read(LinkOperations.REPORT, LINK).pending())
+          .anyMatch(it -> it.contains("unknown") && it.contains("orders-0"));
+    }
   }
 
   /// @return restores the backup

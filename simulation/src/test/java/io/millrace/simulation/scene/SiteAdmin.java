@@ -273,6 +273,10 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
   }
 
   void commit(String group, TopicPartition id, long offset) {
+    clusters.await("a commit", () -> tryCommit(group, id, offset) == Errors.NONE);
+  }
+
+  Errors tryCommit(String group, TopicPartition id, long offset) {
     site.send(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)));
     var request =
         new OffsetCommitRequestData()
@@ -287,16 +291,13 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
                                 new OffsetCommitRequestPartition()
                                     .setPartitionIndex(id.partition())
                                     .setCommittedOffset(offset)))));
-    clusters.await(
-        "a commit",
-        () ->
-            ((OffsetCommitResponseData) site.send(request))
-                    .topics()
-                    .getFirst()
-                    .partitions()
-                    .getFirst()
-                    .errorCode()
-                == 0);
+    return Errors.forCode(
+        ((OffsetCommitResponseData) site.send(request))
+            .topics()
+            .getFirst()
+            .partitions()
+            .getFirst()
+            .errorCode());
   }
 
   /// Leaves an empty group that has had a consumer.

@@ -138,7 +138,7 @@ public final class SwitchScenes {
     pair.west.apply(LinkOperations.PROMOTE, LINK);
     pair.await(pair.west, LinkState.STOPPED);
     pair.clusters.isolate(pair.east);
-    pair.east.apply(LinkOperations.FAILOVER, LINK);
+    LinkPair.applyWithConsent(pair.east, LinkOperations.FAILOVER, LINK, "loses-records");
     pair.await(pair.east, LinkState.FAILED_OVER);
     pair.write(pair.east, "east");
     pair.write(pair.west, "west");

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkOperations.LinkQuery;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
+import io.millrace.admin.link.MirrorStatus;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import java.util.List;
@@ -50,7 +52,7 @@ public final class ThirdClusterScenes {
     Site north = mirrorAtNorth(pair, SECOND, pair.east);
 
     pair.west.apply(LinkOperations.PROMOTE, LINK);
-    awaitProblem(pair, north, "may be outdated");
+    pair.awaitProblem(north, "may be outdated");
 
     pair.write(pair.west, "b");
     north.apply(LinkOperations.DELETE, SECOND);
@@ -90,7 +92,7 @@ public final class ThirdClusterScenes {
     pair.reverseTo(pair.west);
     pair.write(pair.west, "west");
     pair.clusters.heal();
-    awaitProblem(pair, north, "not the primary of orders");
+    pair.awaitProblem(north, "not the primary of orders");
 
     pair.east.apply(LinkOperations.REVERSE, LINK);
     pair.await(north, LinkState.PRIMARY);
@@ -109,7 +111,7 @@ public final class ThirdClusterScenes {
     north.leader(payments);
 
     north.apply(LinkOperations.FAILOVER, SECOND);
-    awaitProblem(pair, north, "1 topic(s) may also be writable in a third cluster");
+    pair.awaitProblem(north, "1 topic(s) may also be writable in a third cluster");
 
     assertThat(pair.west.produce(payments, "late")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
     assertThat(north.read(LinkOperations.REPORT, SECOND).complete()).isFalse();
@@ -145,9 +147,9 @@ public final class ThirdClusterScenes {
     pair.failOver();
     pair.heal();
 
-    awaitProblem(pair, north, "another link of this name");
+    pair.awaitProblem(north, "another link of this name");
 
-    north.apply(LinkOperations.FAILOVER, LINK);
+    LinkPair.applyWithConsent(north, LinkOperations.FAILOVER, LINK, "two-writers");
     pair.await(north, LinkState.FAILED_OVER);
     assertThat(north.read(LinkOperations.REPORT, LINK).pending())
         .anyMatch(it -> it.contains("belongs to another link"));
@@ -165,9 +167,42 @@ public final class ThirdClusterScenes {
 
     assertThatThrownBy(() -> north.apply(LinkOperations.REVERSE, SECOND))
         .hasMessageContaining("lease of another link");
+    LinkPair.applyWithConsent(north, LinkOperations.FAILOVER, SECOND, "two-writers");
+    pair.awaitProblem(pair.west, "does not fence their primary");
+  }
 
+  public static void twoMirrorsThatFailOverBothReportItWithoutTheSource() {
+    LinkPair pair = threeClusters().mirroring(Map.of());
+    Site north = mirrorAtNorth(pair, SECOND, pair.east);
+    pair.runSeconds(3);
+    assertThat(pair.east.read(LinkOperations.MIRRORS, new LinkQuery(null)))
+        .map(MirrorStatus::name)
+        .containsExactly("dr", "second");
+    pair.clusters.isolate(pair.east);
+    assertThat(pair.west.read(LinkOperations.FAILOVER, LINK).warnings())
+        .anyMatch(it -> it.contains("has other mirrors"));
+    pair.failOver();
+    LinkPair.applyWithConsent(north, LinkOperations.FAILOVER, SECOND, "two-writers");
+    pair.awaitProblem(north, "is also a primary");
+    pair.awaitProblem(pair.west, "is also a primary");
+  }
+
+  public static void aChainAddsItsRposAndKeepsTheLaterFailover() {
+    LinkPair pair = threeClusters().mirroring(Map.of());
+    Site north = mirrorAtNorth(pair, SECOND, pair.west);
+    pair.clusters.isolate(pair.east);
+    pair.await(() -> pair.status(north).rpoMs() instanceof Long rpoMs && rpoMs > 3_000);
+
+    pair.clusters.isolate(north);
     north.apply(LinkOperations.FAILOVER, SECOND);
-    awaitProblem(pair, pair.west, "does not fence their primary");
+    pair.failOver();
+    pair.write(pair.west, "b");
+    pair.clusters.heal();
+    pair.awaitProblem(north, "the order is unknown");
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b");
+
+    pair.west.apply(LinkOperations.DELETE, LINK);
+    pair.await(north, LinkState.PRIMARY);
   }
 
   private static LinkPair threeClusters() {
@@ -179,9 +214,5 @@ public final class ThirdClusterScenes {
     north.apply(LinkOperations.CREATE, LinkSpec.of(link.name(), source.name, List.of()));
     pair.await(() -> north.batches(ORDERS).equals(source.batches(ORDERS)));
     return north;
-  }
-
-  private static void awaitProblem(LinkPair pair, Site site, String text) {
-    pair.await(() -> pair.status(site).problems().toString().contains(text));
   }
 }

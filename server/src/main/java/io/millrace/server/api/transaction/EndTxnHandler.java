@@ -1,12 +1,15 @@
 package io.millrace.server.api.transaction;
 
+import io.millrace.coordination.transaction.TransactionView;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.coordinator.transaction.TransactionState;
 import org.apache.kafka.server.common.TransactionVersion;
 
 /// EndTxn: commits or aborts. Answered when that is decided for good; the partitions are told
@@ -30,6 +33,34 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequestData> {
               .setErrorCode(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code()));
       return;
     }
+    if (!body.committed()
+        || !transactions.cluster().leases().anyIsMissing(transactions.cluster().image())) {
+      end(request, body, out);
+      return;
+    }
+    transactions
+        .coordinator()
+        .describe(body.transactionalId())
+        .whenComplete((transaction, failure) -> {
+          if (failure != null || lacksLease(transaction)) {
+            out.respond(
+                new EndTxnResponseData().setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()));
+          } else {
+            end(request, body, out);
+          }
+        });
+  }
+
+  /// Another cluster may have taken over a topic of the transaction, and aborted it.
+  private boolean lacksLease(TransactionView transaction) {
+    var cluster = transactions.cluster();
+    return transaction.error().exception() instanceof RetriableException
+        || (transaction.state() == TransactionState.ONGOING
+            && transaction.partitions().stream()
+                .anyMatch(id -> cluster.leases().fences(cluster.image(), id.topic())));
+  }
+
+  private void end(Request request, EndTxnRequestData body, Responder out) {
     transactions
         .coordinator()
         .end(

@@ -85,6 +85,7 @@ public final class LinkingFeature implements Feature {
             broker.partitions(),
             broker.groups(),
             broker.transactions(),
+            broker.leases(),
             () -> broker.settings().get().topicDefaults(),
             broker.localApis());
     var links =

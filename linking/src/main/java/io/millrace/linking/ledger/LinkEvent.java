@@ -1,0 +1,33 @@
+package io.millrace.linking.ledger;
+
+import io.millrace.admin.link.ClusterIdentity;
+import io.millrace.linking.state.Claim;
+import org.jspecify.annotations.Nullable;
+
+/// An input of [Transitions].
+public sealed interface LinkEvent {
+
+  record Pause() implements LinkEvent {}
+
+  /// @param found the cluster behind the link's remote; null if it has not responded
+  /// @param hasGaps whether gaps await acknowledgement
+  record Resume(@Nullable ClusterIdentity found, boolean hasGaps) implements LinkEvent {}
+
+  record Promote() implements LinkEvent {}
+
+  /// @param remoteIsOutdated whether the remote cluster has lost the last switch, and accepts
+  ///   writes
+  record Reverse(boolean remoteIsOutdated) implements LinkEvent {}
+
+  /// @param remote null if the remote cluster was not asked, or has not responded
+  /// @param lacksLease whether the link has a lease that this cluster does not hold
+  record Failover(@Nullable Claim remote, boolean lacksLease) implements LinkEvent {}
+
+  /// Notices may be repeated, delayed, or cross each other.
+  record Notified(Claim sender) implements LinkEvent {}
+
+  /// The coordinator has finished the work of a transitional state.
+  record Completed() implements LinkEvent {}
+
+  record Identified(ClusterIdentity found) implements LinkEvent {}
+}

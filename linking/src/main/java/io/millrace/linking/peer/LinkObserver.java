@@ -1,0 +1,206 @@
+package io.millrace.linking.peer;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.link.LedgerEntry;
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.ledger.Gaps;
+import io.millrace.linking.ledger.Ledger;
+import io.millrace.linking.ledger.LinkEvent;
+import io.millrace.linking.ledger.SourceFacts;
+import io.millrace.linking.peer.MirrorRegistry.SourceView;
+import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.state.Link;
+import io.millrace.linking.sync.TopicSelection;
+import io.millrace.linking.sync.TopicSync;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.jspecify.annotations.Nullable;
+
+/// Compares a link with the other clusters in every state, and records the facts in its ledger. It
+/// runs on the coordinator, and changes no topic.
+public final class LinkObserver {
+  private static final int INTERVAL_MS = 2_000;
+
+  private final LinkHost host;
+  private final Link link;
+  private SourceView source = SourceView.NONE;
+  private List<String> thirdPrimaries = List.of();
+  private long unmirroredOffsets;
+  private long respondedNanos;
+  private boolean stopped;
+
+  public LinkObserver(LinkHost host, Link link, @Nullable LinkObserver previous) {
+    this.host = host;
+    this.link = link;
+    respondedNanos = previous == null ? Long.MIN_VALUE : previous.respondedNanos;
+    if (previous != null && !previous.link.state().acceptsWrites()) {
+      source = new SourceView(List.of(), List.of(), false, previous.source.rpoMs());
+    }
+    repeat(0, this::observeSource);
+    if (link.state().acceptsWrites()) {
+      repeat(
+          0,
+          () ->
+              new OtherPrimaries(host, link)
+                  .thirdClusters()
+                  .thenAccept(found -> thirdPrimaries = found));
+    }
+  }
+
+  public void stop() {
+    stopped = true;
+  }
+
+  public boolean sourceResponds() {
+    return respondedNanos > host.nanos() - 2 * INTERVAL_MS * 1_000_000L;
+  }
+
+  /// -1 if unknown.
+  public long sourceRpoMs() {
+    return link.state().acceptsWrites() ? 0 : source.rpoMs();
+  }
+
+  public List<String> problems() {
+    List<String> problems = new ArrayList<>();
+    if (link.state().acceptsWrites() && link.prefix().isEmpty()) {
+      Stream.concat(thirdPrimaries.stream(), source.otherPrimaries().stream())
+          .distinct()
+          .forEach(cluster ->
+              problems.add(
+                  "Cluster "
+                      + cluster
+                      + " is also a primary of these topics. Choose one history: in the other cluster, export the new records, and delete the link and its topics."));
+    }
+    if (unmirroredOffsets > 0) {
+      problems.add(
+          "The source cannot be fenced, and has "
+              + unmirroredOffsets
+              + " offset(s) that were not mirrored. Stop its producers, copy the records that the report lists, and delete the link.");
+    }
+    return problems;
+  }
+
+  /// The last facts remain after a failure. The link's own steps report an unreachable source.
+  private void repeat(int delayMs, Supplier<CompletableFuture<?>> step) {
+    host.after(
+        delayMs,
+        () -> {
+          if (!stopped) {
+            completedFuture(link)
+                .thenCompose(_ -> step.get())
+                .whenComplete((_, _) -> repeat(INTERVAL_MS, step));
+          }
+        });
+  }
+
+  private CompletableFuture<?> observeSource() {
+    var gaps = new Gaps(host.image(), link);
+    return host.brokers()
+        .partitions(link)
+        .thenCompose(logs ->
+            CompletableFuture.allOf(
+                host.update(link, gaps.finishRecopies(logs)),
+                host.update(link, gaps.updateStarted(logs)),
+                host.metadata(link)
+                    .whenComplete((_, failure) ->
+                        respondedNanos = failure == null ? host.nanos() : Long.MIN_VALUE)
+                    .thenCompose(remote ->
+                        CompletableFuture.allOf(
+                            identify(remote),
+                            countUnmirrored(remote, logs),
+                            heartbeat(remote, logs).thenCompose(_ -> storeFacts(remote))))));
+  }
+
+  /// A link of an earlier release has no incarnation. A common topic id proves the remote's.
+  private CompletableFuture<?> identify(RemoteMetadata remote) {
+    Ledger ledger = host.ledger(link);
+    link.requireCurrent(ledger.image());
+    LedgerEntry next =
+        host.decide(link, ledger.last(), new LinkEvent.Identified(remote.identity()), List.of())
+            .next();
+    return next.equals(ledger.last()) || host.sharesNoTopic(link, remote)
+        ? completedFuture(null)
+        : host.update(ledger.append(next));
+  }
+
+  private CompletableFuture<?> heartbeat(
+      RemoteMetadata remote, Map<TopicPartition, LinkedPartitionStatus> logs) {
+    if (!remote.identity().keepsLedger()) {
+      return completedFuture(null);
+    }
+    var lag = MirrorLag.of(link.partitions(host.image()), logs);
+    // New topics are included, so that their facts are known as soon as their mirrors exist.
+    Stream<String> added =
+        link.state().fetches()
+            ? TopicSelection.of(link, host.image(), remote, Set.of()).added().values().stream()
+                .filter(_ -> link.prefix().isEmpty())
+                .map(topic -> topic.topicId().toString())
+            : Stream.empty();
+    List<String> ids = Stream.concat(link.topicIds(host.image()).stream(), added).toList();
+    return host.callRemote(
+            link,
+            MirrorRegistry.HEARTBEAT,
+            new MirrorRegistry.Heartbeat(link, host.identity(), ids, lag.lag(), lag.rpoMs()))
+        .thenAccept(view -> source = view);
+  }
+
+  private CompletableFuture<?> storeFacts(RemoteMetadata remote) {
+    if (!link.state().fetches() && link.state() != LinkState.PAUSED) {
+      return completedFuture(null);
+    }
+    return new TopicSync(host, link, remote)
+        .select()
+        .thenCompose(selection -> {
+          Stream<String> waiting =
+              link.state() == LinkState.PAUSED
+                  ? selection.added().values().stream().map(topic -> topic.name())
+                  : Stream.empty();
+          List<String> missing =
+              Stream.concat(selection.unprotected().stream(), waiting)
+                  .limit(SourceFacts.MAX_NAMES)
+                  .toList();
+          return host.update(
+              link,
+              new SourceFacts(
+                      missing, source.otherMirrors(), source.rpoMs() != 0, source.hasOtherLease())
+                  .store(host.image(), link));
+        });
+  }
+
+  private CompletableFuture<?> countUnmirrored(
+      RemoteMetadata remote, Map<TopicPartition, LinkedPartitionStatus> logs) {
+    if (link.state() != LinkState.STOPPED
+        || link.remoteSupportsLinks()
+        || !link.prefix().isEmpty()) {
+      return completedFuture(null);
+    }
+    List<TopicIdPartition> shared =
+        link.partitions(host.image()).stream()
+            .filter(id -> remote.partition(id.topicId(), id.partition()) != null)
+            .toList();
+    return host.remote(link)
+        .listOffsets(
+            remote, shared, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED)
+        .thenAccept(ends ->
+            unmirroredOffsets =
+                ends.entrySet().stream()
+                    .mapToLong(end ->
+                        logs.get(end.getKey().topicPartition()) instanceof LinkedPartitionStatus log
+                                && log.switchOffset() instanceof Long from
+                            ? Math.max(0, end.getValue() - from)
+                            : 0)
+                    .sum());
+  }
+}

@@ -1,0 +1,34 @@
+package io.millrace.metadata.link;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.apache.kafka.image.MetadataImage;
+
+/// Until when this broker's coordinators may commit offsets and transactions for leased topics. Any
+/// thread.
+public final class CommitLeases {
+  private record Held(Map<String, Long> endNanos, LongSupplier nanos) {}
+
+  private volatile Held held = new Held(Map.of(), () -> 0);
+
+  /// @param endNanos by the key of the lease, on the given clock
+  public void publish(Map<String, Long> endNanos, LongSupplier nanos) {
+    held = new Held(Map.copyOf(endNanos), nanos);
+  }
+
+  /// False in a cluster without leases.
+  public boolean anyIsMissing(MetadataImage image) {
+    Held current = held;
+    return !LinkStore.isEmpty(image, LinkConstraints.LEASED_TABLE)
+        && (current.endNanos.isEmpty()
+            || current.nanos.getAsLong() >= Collections.min(current.endNanos.values()));
+  }
+
+  public boolean fences(MetadataImage image, String topic) {
+    Held current = held;
+    return anyIsMissing(image)
+        && LinkConstraints.lease(image, topic) instanceof String lease
+        && current.nanos.getAsLong() >= current.endNanos.getOrDefault(lease, Long.MIN_VALUE);
+  }
+}
