@@ -85,8 +85,9 @@ final class LogRecovery {
     openSegments(names);
     log.head.load(names, stored.logStartOffset(), cleanup);
     if (log.segments.isEmpty()) {
-      long deletedBelow = log.config.tier().enabled() ? 0 : Math.max(0, log.snapshots.latestSpare());
-addSegment(Math.max(deletedBelow, stored.logStartOffset()));
+      long deletedBelow =
+          log.config.tier().enabled() ? 0 : Math.max(0, log.snapshots.latestSpare());
+      addSegment(Math.max(deletedBelow, stored.logStartOffset()));
       trustedBelow = log.nextOffset;
     } else if (!openCleanly()) {
       recoverTail();

@@ -152,9 +152,10 @@ final class Retention {
       files.addAll(segment.markDeleted());
     }
     if (baseOf(0) == log.nextOffset && log.inventory.isReplica()) {
-// Until the next checkpoint, only the name of an empty file would have the next offset.
-log.snapshots.renewSpare(log.nextOffset); }
-dropSnapshotsBelow(Math.min(baseOf(0), Math.max(0, log.snapshots.latest())));
+      // Until the next checkpoint, only the name of an empty file would have the next offset.
+      log.snapshots.renewSpare(log.nextOffset);
+    }
+    dropSnapshotsBelow(Math.min(baseOf(0), Math.max(0, log.snapshots.latest())));
     log.folderDirty = true;
     log.asLeft = false;
     log.inventory.update();

@@ -78,6 +78,7 @@ final class ClusterRun {
   private final Agenda agenda;
   private final Program program;
   private final List<String> sharedTopics;
+  private final boolean mayMirror;
   final SimulatedCluster cluster;
   final QuorumOperator quorum;
   private final ElectionOperator elections;
@@ -115,6 +116,8 @@ final class ClusterRun {
     this.program = program;
     this.sharedTopics =
         program.topicNames().stream().map(it -> program.topology().localName(name, it)).toList();
+    this.mayMirror =
+        !first || program.steps().stream().anyMatch(step -> step.options().has("link"));
     this.world = world;
     this.scenario =
         first || program.scenario().hasDefaultTimers()
@@ -183,8 +186,11 @@ final class ClusterRun {
 
   /// Links and unclean elections remove committed records. The model checks those topics.
   private boolean mayBeTruncated(String topic) {
-    return (scenario.clusters() > 1 || program.has("elect-leaders"))
-        && sharedTopics.contains(topic);
+    return (mayMirror || electsUncleanly()) && sharedTopics.contains(topic);
+  }
+
+  private boolean electsUncleanly() {
+    return program.steps().stream().anyMatch(step -> step.options().is("type", "unclean"));
   }
 
   private boolean mayFail(SimulatedNode node) {
@@ -316,7 +322,7 @@ final class ClusterRun {
     LogMatching.check(cluster.nodes(), sharedTopics);
     LeaderWasInSync.check(
         cluster.nodes(),
-        (topic, index) -> elections.hasAskedFor(topic, index) || program.has("elect-leaders"));
+        (topic, index) -> elections.hasAskedFor(topic, index) || electsUncleanly());
     CoordinatorTimes.check(cluster.nodes());
     quorum.look();
     within(HEALING_NANOS, quorum::isAsWanted, "every node votes");
@@ -328,11 +334,9 @@ final class ClusterRun {
     agenda.runUntil(world.nanos() + QUIET_NANOS);
     NothingLeaks leaks = NothingLeaks.since(cluster.nodes());
     agenda.runUntil(world.nanos() + QUIET_NANOS);
-    tiered.ifPresent(work -> {
-      work.awaitRest(this::eventually);
-      // An upload may have begun just now, with a file and a produce of its own. A leak lasts.
-      until(SECOND, leaks::holds);
-    });
+    tiered.ifPresent(work -> work.awaitRest(this::eventually));
+    // An upload or a compaction may have begun just now, with a file of its own. A leak lasts.
+    until(SECOND, leaks::holds);
     leaks.check();
   }
 

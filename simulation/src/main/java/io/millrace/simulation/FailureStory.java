@@ -5,7 +5,9 @@ import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.cluster.ClusterState;
 import io.millrace.simulation.cluster.SimulatedNode;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// about, where it is about one.
 final class FailureStory {
 
+  private static final int MAX_FRAMES = 12;
+
   private FailureStory() {}
 
   static void tell(Throwable thrown, Acts acts, List<SimulatedNode> nodes, Timeline timeline) {
-    Throwable root = thrown;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
+    Throwable root = root(thrown);
     @Nullable TopicPartition partition = null;
     if (root instanceof InvariantBroken broken) {
       timeline.tell("run", "FAILED: " + broken.getMessage());
@@ -30,5 +31,29 @@ final class FailureStory {
       timeline.tell("run", "FAILED: " + root);
     }
     ClusterState.describe(nodes, partition).forEach(line -> timeline.tell("state", line));
+  }
+
+  /// Begins with the name of the invariant, or of the exception at the root.
+  static String reason(Throwable thrown) {
+    Throwable root = root(thrown);
+    return (root instanceof InvariantBroken ? "" : root.getClass().getSimpleName() + ": ")
+        + root.getMessage();
+  }
+
+  /// Each cause, with its first frames in Millrace.
+  static List<String> stack(@Nullable Throwable thrown) {
+    List<String> lines = new ArrayList<>();
+    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+      lines.add("by " + cause);
+      Stream.of(cause.getStackTrace())
+          .filter(frame -> frame.getClassName().startsWith("io.millrace."))
+          .limit(MAX_FRAMES)
+          .forEach(frame -> lines.add("    at " + frame));
+    }
+    return lines;
+  }
+
+  private static Throwable root(Throwable thrown) {
+    return thrown.getCause() instanceof Throwable cause ? root(cause) : thrown;
   }
 }

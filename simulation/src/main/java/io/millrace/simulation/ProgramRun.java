@@ -23,9 +23,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a [Program]: the clusters form, clients work during its steps, the faults end, the
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A run is a function of its program and the code. It needs the class loader to itself.
 final class ProgramRun {
+  private final String source;
   private final Program program;
   private final VirtualWorld world;
   private final Timeline timeline;
@@ -41,8 +44,9 @@ final class ProgramRun {
   private final Map<String, ClusterRun> clusters = new LinkedHashMap<>();
   private final Optional<SharedWork> shared;
 
-  private ProgramRun(Program program) {
-    this.program = program;
+  private ProgramRun(long seed, String source) {
+    this.source = source;
+    program = Programs.of(seed, source);
     world = VirtualWorld.builder(program.seed()).loops(program.loops()).build();
     timeline = new Timeline(world::nanos);
     agenda = new Agenda(world, () -> each(ClusterRun::afterEvent));
@@ -61,14 +65,16 @@ final class ProgramRun {
   }
 
   /// Runs to the end, or to the first failure.
-  static RunReport run(Program program) {
+  ///
+  /// @param source as [Programs#of] takes it
+  static RunResult run(long seed, String source) {
     CoverageMarks.begin();
-    var run = new ProgramRun(program);
+    var run = new ProgramRun(seed, source);
     try {
       run.run();
       return run.report(null);
     } catch (AssertionError | RuntimeException e) {
-      if (run.reportKnownOutage(run.report(e).reason())) {
+      if (run.reportKnownOutage(FailureStory.reason(e))) {
         return run.report(null);
       }
       List<SimulatedNode> nodes =
@@ -118,10 +124,12 @@ final class ProgramRun {
     shared.ifPresent(work ->
         work.audit(() -> clusters.values().stream().mapToLong(it -> it.clocks.apartNanos()).sum()));
     each(ClusterRun::audit);
-    if (shared.isEmpty()) {
+    if (clusters.size() == 1
+        && program.topics().stream().noneMatch(Program.SharedTopic::isTiered)) {
       // Links and tiering never become idle.
       first().rest();
-      if (program.equals(Programs.of(program.seed(), program.scenario().toString()))) {
+      if (shared.isEmpty()
+          && program.equals(Programs.of(program.seed(), program.scenario().toString()))) {
         first().checkContent();
       }
     }
@@ -135,7 +143,7 @@ final class ProgramRun {
     return clusters.values().iterator().next();
   }
 
-  private RunReport report(@Nullable Throwable failure) {
+  private RunResult report(@Nullable Throwable failure) {
     Map<String, Integer> faults = new LinkedHashMap<>();
     each(cluster ->
         cluster
@@ -143,7 +151,7 @@ final class ProgramRun {
             .done()
             .forEach((kind, count) -> faults.merge(kind.name(), count, Integer::sum)));
     shared.ifPresent(work -> faults.putAll(work.wanFaults));
-    Ledger ledger = first().ledger;
+
     ClientHistory history = model.clients;
     Map<String, Long> figures = first().figures();
     List<String> effects = new ArrayList<>();
@@ -158,22 +166,50 @@ final class ProgramRun {
       each(it -> it.quorum.acceptedRequests().forEach(api -> effects.add(Words.of(api.name()))));
       faults.keySet().forEach(kind -> effects.add(Words.of(kind)));
     }
-    return new RunReport(
+    List<String> story = new ArrayList<>(timeline.lines());
+    model.knownFailures().forEach(known -> story.add("known failure " + known));
+    story.addAll(FailureStory.stack(failure));
+    String reason = failure == null ? "" : FailureStory.reason(failure);
+    return new RunResult(
         program.seed(),
-        failure,
+        source,
+        reason,
+        summary(reason, faults, figures),
         world.trace().hash(),
         world.trace().entries(),
         world.nanos(),
-        first().clients.requests() + history.writeCount(),
-        ledger.sentRecords() + history.sentRecords(),
-        ledger.acknowledgedRecords() + history.acknowledgedRecords(),
-        ledger.readRecords() + history.deliveredRecords(),
+        requests(),
         faults,
         program.steps().size(),
         figures,
         CoverageMarks.reached().stream().map(CoverageMark::toString).toList(),
-        timeline.lines(),
+        story,
         effects,
         model.knownFailures());
+  }
+
+  private long requests() {
+    return first().clients.requests() + model.clients.writeCount();
+  }
+
+  private String summary(String reason, Map<String, Integer> faults, Map<String, Long> figures) {
+    Ledger ledger = first().ledger;
+    return String.format(
+        Locale.ROOT,
+        "seed %d: %s; %.1f virtual seconds, %d events, %d faults (%s), %d requests, "
+            + "%d records sent, %d acknowledged, %d read, %s",
+        program.seed(),
+        reason.isEmpty() ? "passed" : "FAILED: " + reason,
+        world.nanos() / 1e9,
+        world.trace().entries(),
+        faults.values().stream().mapToInt(Integer::intValue).sum(),
+        faults.entrySet().stream()
+            .map(entry -> Words.of(entry.getKey()) + " " + entry.getValue())
+            .collect(Collectors.joining(", ")),
+        requests(),
+        ledger.sentRecords() + model.clients.sentRecords(),
+        ledger.acknowledgedRecords() + model.clients.acknowledgedRecords(),
+        ledger.readRecords() + model.clients.deliveredRecords(),
+        figures);
   }
 }

@@ -2,10 +2,11 @@ package io.millrace.simulation;
 
 import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.rewrite.DeterministicLoader;
-import java.util.ArrayList;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 /// A class loader of their own for runs: one after the other on the calling thread.
 ///
@@ -24,9 +25,6 @@ public final class RunLoader {
   /// constant, so that the command can use it without loading this class.
   public static final String JVM_FLAGS = "-XX:+UnlockExperimentalVMOptions -XX:hashCode=2";
 
-  /// Of a failure's stack, so many lines are told: the first ones that are ours.
-  private static final int OUR_FRAMES = 12;
-
   private final ClassLoader loader;
 
   public RunLoader() {
@@ -43,73 +41,8 @@ public final class RunLoader {
   /// @param scenario as [Programs#of] takes it
   /// @throws IllegalStateException when the run could not even begin
   public RunResult run(long seed, String scenario) {
-    return unpack(
-        seed,
-        scenario,
-        (Object[])
-            call(
-                RunLoader.class,
-                "inside",
-                new Class<?>[] {long.class, String.class},
-                seed,
-                scenario));
-  }
-
-  /// Deals a blow to each of three nodes in turn ([HandoverRun]).
-  ///
-  /// @return in words what happened; first the longest gap, stop and wait for the metadata in
-  ///   virtual microseconds
-  public List<String> handOver(long seed, boolean cleanly) {
-    Object story =
-        call(
-            HandoverRun.class, "inside", new Class<?>[] {long.class, boolean.class}, seed, cleanly);
-    return List.of((String[]) story);
-  }
-
-  /// Freezes each of three nodes in turn, then all of them ([FreezeRun]).
-  ///
-  /// @return in words what happened; the first is the longest time without a leader in virtual
-  ///   microseconds
-  public List<String> freeze(long seed) {
-    return List.of((String[]) call(FreezeRun.class, "inside", new Class<?>[] {long.class}, seed));
-  }
-
-  /// Lets a client of ill will talk to a cluster that others use ([HostileRun]).
-  ///
-  /// @return the longest gap of any producer in virtual microseconds
-  public long hostile(long seed) {
-    return (long) call(HostileRun.class, "inside", new Class<?>[] {long.class}, seed);
-  }
-
-  /// Lets a client with a quota take all that it can get ([QuotaRun]).
-  ///
-  /// @return the longest gap of any other producer in virtual microseconds, then which part of its
-  ///   quotas for writing and for reading the client got
-  public double[] greedy(long seed) {
-    return (double[]) call(QuotaRun.class, "inside", new Class<?>[] {long.class}, seed);
-  }
-
-  /// Has a producer outrun the disk of one replica.
-  ///
-  /// @return as [NarrowDiskRun#inside]
-  public double[] narrowDisk(long seed, String replica) {
-    Class<?>[] types = {long.class, String.class};
-    return (double[]) call(NarrowDiskRun.class, "inside", types, seed, replica);
-  }
-
-  /// Replicates over long links.
-  ///
-  /// @return as [LongLinkRun#inside]
-  public double[] longLink(long seed, Map<String, String> properties) {
-    Class<?>[] types = {long.class, Map.class};
-    return (double[]) call(LongLinkRun.class, "inside", types, seed, properties);
-  }
-
-  /// Adds an empty broker to a cluster that balances itself ([BalanceRun]).
-  ///
-  /// @return the longest gap of any producer in virtual microseconds, then what each broker holds
-  public List<String> balance(long seed) {
-    return List.of((String[]) call(BalanceRun.class, "inside", new Class<?>[] {long.class}, seed));
+    return copy(
+        call(ProgramRun.class, "run", new Class<?>[] {long.class, String.class}, seed, scenario));
   }
 
   /// Calls every management operation while nodes fail ([ManagementRun]).
@@ -120,24 +53,21 @@ public final class RunLoader {
         (String[]) call(ManagementRun.class, "inside", new Class<?>[] {long.class}, seed));
   }
 
-  /// Lets a cluster live for eight days ([DaysRun]).
-  ///
-  /// @param dayMs how long a day is: shorter ones have all times to live shortened alike
-  /// @return what each day left behind
-  public List<String> days(long seed, long dayMs) {
-    return List.of(
-        (String[])
-            call(DaysRun.class, "inside", new Class<?>[] {long.class, long.class}, seed, dayMs));
-  }
-
+  /// Calls a static method, or a method of a new instance, of this loader's copy of a class.
   Object call(Class<?> type, String method, Class<?>[] types, Object... arguments) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(loader);
     try {
-      return Class.forName(type.getName(), true, loader)
-          .getMethod(method, types)
-          .invoke(null, arguments);
+      Class<?> copy = Class.forName(type.getName(), true, loader);
+      Method target = copy.getDeclaredMethod(method, types);
+      target.setAccessible(true);
+      if (Modifier.isStatic(target.getModifiers())) {
+        return target.invoke(null, arguments);
+      }
+      var constructor = copy.getDeclaredConstructor();
+      constructor.setAccessible(true);
+      return target.invoke(constructor.newInstance(), arguments);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot run: " + Arrays.toString(arguments), e);
     } finally {
@@ -145,53 +75,19 @@ public final class RunLoader {
     }
   }
 
-  /// Called in the runs' own loader; gives back what [#unpack] takes.
-  public static Object[] inside(long seed, String scenario) {
-    RunReport report = ProgramRun.run(Programs.of(seed, scenario));
-    List<String> story = new ArrayList<>(report.timeline());
-    report.knownFailures().forEach(known -> story.add("known failure " + known));
-    Throwable thrown = report.failure();
-    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-      story.add("by " + cause);
-      Arrays.stream(cause.getStackTrace())
-          .filter(frame -> frame.getClassName().startsWith("io.millrace."))
-          .limit(OUR_FRAMES)
-          .forEach(frame -> story.add("    at " + frame));
+  /// The result of a run is an instance of the other loader's class.
+  private static RunResult copy(Object result) {
+    try {
+      RecordComponent[] components = result.getClass().getRecordComponents();
+      Class<?>[] types = new Class<?>[components.length];
+      Object[] values = new Object[components.length];
+      for (int i = 0; i < components.length; i++) {
+        types[i] = components[i].getType();
+        values[i] = components[i].getAccessor().invoke(result);
+      }
+      return RunResult.class.getConstructor(types).newInstance(values);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot copy the result", e);
     }
-    return new Object[] {
-      report.reason(),
-      report.summary(),
-      report.trace(),
-      report.events(),
-      report.virtualNanos(),
-      report.requests(),
-      report.faults(),
-      report.scheduledFaults(),
-      report.figures(),
-      report.coverageMarks(),
-      story,
-      report.effects(),
-      report.knownFailures()
-    };
-  }
-
-  @SuppressWarnings("unchecked")
-  private static RunResult unpack(long seed, String scenario, Object[] parts) {
-    return new RunResult(
-        seed,
-        scenario,
-        (String) parts[0],
-        (String) parts[1],
-        (Long) parts[2],
-        (Long) parts[3],
-        (Long) parts[4],
-        (Long) parts[5],
-        (Map<String, Integer>) parts[6],
-        (Integer) parts[7],
-        (Map<String, Long>) parts[8],
-        (List<String>) parts[9],
-        (List<String>) parts[10],
-        (List<String>) parts[11],
-        (List<String>) parts[12]);
   }
 }

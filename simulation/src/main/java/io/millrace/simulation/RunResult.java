@@ -7,7 +7,7 @@ import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 
-/// What of a run's report crosses its class loader: nothing but classes of the platform.
+/// The result of a run. It crosses class loaders, so it holds only classes of the platform.
 ///
 /// @param failure what broke, empty when nothing did
 /// @param story the timeline, and the failure's stack

@@ -14,8 +14,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /// A cluster to which nothing happens but what a run does to it on purpose, and a topic with three
-/// replicas, with a steady client a partition where one is wanted: what [HandoverRun], [FreezeRun],
-/// [BalanceRun] and [DaysRun] have in common.
+/// replicas, with a steady client a partition where one is wanted.
 public final class SteadyCluster {
 
   public static final long SECOND = 1_000_000_000L;
@@ -83,5 +82,17 @@ public final class SteadyCluster {
       }
       world.runFor(STEP_NANOS);
     }
+  }
+
+  /// Starts all nodes, and waits until they serve.
+  public SteadyCluster start() {
+    cluster.startAll();
+    await("the cluster forms", cluster::allReady);
+    return this;
+  }
+
+  /// The longest time between two acknowledgements of any client.
+  public long longestGapMs() {
+    return clients.stream().mapToLong(SteadyClient::longestGap).max().orElseThrow() / 1_000_000;
   }
 }

@@ -161,6 +161,13 @@ class ClusterSimulationTest {
   }
 
   @Test
+  void groupsAndReadersDoNotNoticeAMaliciousClient() throws Exception {
+    check(
+        1,
+        "nodes=3 seconds=10 faults=none workloads=idempotent,reader,classic-group,consumer-group,hostile");
+  }
+
+  @Test
   void littleBandwidthLosesNothing() throws Exception {
     check(1, "nodes=3 seconds=20 faults=bandwidth");
   }

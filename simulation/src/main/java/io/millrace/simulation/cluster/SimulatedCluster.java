@@ -351,11 +351,6 @@ public final class SimulatedCluster {
     return ReplicaStates.fewestInSync(nodes);
   }
 
-  /// The epoch of the quorum that the newest image has records of.
-  public int quorumEpoch() {
-    return ReplicaStates.quorumEpoch(nodes);
-  }
-
   /// The sum of the epochs of all partitions and of the quorum, which each election raises.
   public int reigns() {
     return ReplicaStates.reigns(nodes);

@@ -50,7 +50,7 @@ public final class SimulatedNode {
   private boolean stopping;
   private boolean retired;
   private boolean held;
-  private boolean damaged;
+  private @Nullable Path damaged;
   private boolean diskReplaced;
   private int rollbacks;
   private @Nullable String failure;
@@ -238,13 +238,14 @@ public final class SimulatedNode {
     return new SimulatedNode(world, host, id, settings, format, timeline, _ -> true);
   }
 
-  /// Whether a fault has removed stored data that the node has not regained yet.
-  public boolean isDamaged() {
-    return damaged;
+  /// Whether a fault has removed data of this log that the node has not regained yet.
+  public boolean isDamaged(Path log) {
+    return damaged != null && log.startsWith(damaged);
   }
 
-  public void setDamaged(boolean damaged) {
-    this.damaged = damaged;
+  /// @param directory contains the affected logs; null after their repair
+  public void setDamaged(@Nullable Path directory) {
+    damaged = directory;
   }
 
   /// Records that the whole cluster returned to an earlier state.

@@ -16,7 +16,7 @@ import java.util.Map;
 /// that, so that a slip is seen without any power failing at the worst moment.
 ///
 /// Looks at the segments that are appended to, and past the log at what the device has. Not for
-/// runs in which bits flip: those differ from the device, too. A node with lost files is skipped
+/// runs in which bits flip: those differ from the device, too. A log with lost files is skipped
 /// until its repair.
 public final class SyncedSurvives {
 
@@ -31,7 +31,7 @@ public final class SyncedSurvives {
   public void look(List<SimulatedNode> nodes) {
     for (SimulatedNode node : nodes) {
       NodeAssembly assembly = node.assembly();
-      if (assembly != null && !node.isDamaged()) {
+      if (assembly != null) {
         for (Partition partition : assembly.hosted().partitions()) {
           look(node, partition.hosted().log());
         }
@@ -42,7 +42,7 @@ public final class SyncedSurvives {
   private void look(SimulatedNode node, PartitionLog log) {
     long base = log.activeSegmentBaseOffset();
     long synced = log.recoveryPoint();
-    if (synced <= base) {
+    if (synced <= base || node.isDamaged(log.dir())) {
       return;
     }
     VirtualDisk disk = node.machine().disk();

@@ -63,7 +63,7 @@ abstract class NodeDamage extends Incident {
   private void restart() {
     target.beforeNextStart(disk -> {
       Path path = damage(disk);
-      target.setDamaged(true);
+      target.setDamaged(disk.isDirectory(path) ? path : path.getParent());
       mayRefuse =
           path.startsWith(METADATA_LOG)
               || path.endsWith("meta.properties")
@@ -74,7 +74,7 @@ abstract class NodeDamage extends Incident {
   }
 
   private void onRepaired() {
-    target.setDamaged(false);
+    target.setDamaged(null);
     end();
   }
 
@@ -85,6 +85,7 @@ abstract class NodeDamage extends Incident {
       log("the operator replaces the disks of " + target.name());
       mayRefuse = false;
       target.loseDisk();
+      target.setDamaged(ROOT);
       target.start();
     }
     return cluster.isWhole() && !hasGap();

@@ -75,7 +75,7 @@ final class SurvivingReplica extends TopicIncident {
       restored.beforeNextStart(disk -> {
         log(restored.name() + " is restored " + (inPlace ? "in place" : "into new files"));
         disk.restoreFiles(backup, inPlace);
-        restored.setDamaged(true);
+        restored.setDamaged(ROOT);
       });
     });
     produce(steps, "before");
@@ -85,7 +85,7 @@ final class SurvivingReplica extends TopicIncident {
     steps.run(restored::release);
     steps.pause(1, 10);
     steps.startAll();
-    steps.run(() -> restored.setDamaged(false));
+    steps.run(() -> restored.setDamaged(null));
   }
 
   private void createOnNewBrokers(int count) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// moment.
 ///
 /// Who is a candidate is what the newest image says; a broker that is not ready yet may not have
-/// read there that it is no more. A node with restored or missing files cannot know either;
+/// read there that it is no more. A replica with restored or missing files cannot know either;
 /// [LeaderCompleteness] still applies to it.
 final class LeaderCandidateCompleteness {
 
@@ -37,6 +37,7 @@ final class LeaderCandidateCompleteness {
     for (SimulatedNode node : nodes) {
       Partition replica = node == leader ? null : replica(node, led);
       if (replica != null
+          && !node.isDamaged(replica.hosted().log().dir())
           && replica.leaderEpoch() == state.leaderEpoch
           && isCandidate(node.id(), state)
           && replica.logEndOffset() < led.highWatermark()) {
@@ -60,7 +61,7 @@ final class LeaderCandidateCompleteness {
 
   private static @Nullable Partition replica(SimulatedNode node, Partition led) {
     NodeAssembly assembly = node.assembly();
-    return assembly == null || !node.isReady() || node.isDamaged()
+    return assembly == null || !node.isReady()
         ? null
         : assembly.hosted().partition(led.topicPartition());
   }

@@ -37,7 +37,11 @@ final class Garden {
   }
 
   RunResult run(Mutant mutant, long seed) {
-    return run(mutants.indexOf(mutant) + 1, seed, mutant.scenario());
+    return run(mutant, seed, mutant.scenario());
+  }
+
+  RunResult run(Mutant mutant, long seed, String scenario) {
+    return run(mutants.indexOf(mutant) + 1, seed, scenario);
   }
 
   private RunResult play(long seed, String scenario, String scene) {
