@@ -5,6 +5,7 @@ import static io.millrace.simulation.program.Step.SECOND;
 import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
+import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
@@ -31,6 +32,8 @@ public final class Operator {
               "links/resume link=$1",
               "millrace link resume (\\S+) --accept (\\S+)",
               "links/resume link=$1 accept=$2",
+              "millrace link pause (\\S+)",
+              "links/pause link=$1",
               "millrace config set topic ([a-z_]+) (\\S+=\\d+)",
               "incremental-alter-configs topic=$1 set=$2",
               ".* millrace config set broker default (\\S+=\\d+)",
@@ -125,7 +128,7 @@ public final class Operator {
   public List<HealthReport.Entry> applyRemedies(String cluster, HealthReport health) {
     List<HealthReport.Entry> treated = new ArrayList<>();
     for (HealthReport.Entry problem : health.problems()) {
-      for (String command : problem.remedy().split(" && ")) {
+      for (String command : commands(cluster, problem)) {
         REMEDIES.forEach((printed, step) -> {
           if (command.matches(printed)) {
             String[] words = command.replaceFirst(printed, step).split(" ", 2);
@@ -143,5 +146,19 @@ public final class Operator {
       }
     }
     return treated;
+  }
+
+  /// Follows a reference to a link's status. After a pause, `health` asks for the resume.
+  private List<String> commands(String cluster, HealthReport.Entry problem) {
+    String link = problem.remedy().replace("millrace link status ", "");
+    boolean needsPause =
+        !link.equals(problem.remedy())
+            && clusters.site(cluster).read(LinkOperations.STATUS, new LinkQuery(link)).stream()
+                .anyMatch(it ->
+                    it.state() == LinkState.MIRRORING
+                        && it.problems().toString().contains("Pause and resume the link"));
+    return needsPause
+        ? List.of("millrace link pause " + link)
+        : List.of(problem.remedy().split(" && "));
   }
 }

@@ -2,10 +2,12 @@ package io.millrace.simulation.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Words;
 import io.millrace.simulation.scenario.Workload;
 import java.util.HashSet;
 import java.util.List;
@@ -89,5 +91,17 @@ class ScenarioMatrixTest {
     for (long seed = 0; seed < SEEDS; seed++) {
       assertThat(matrix.of(seed).mayHaveFewFaults()).isFalse();
     }
+  }
+
+  @Test
+  void mixedProgramsGetEveryFaultExceptASuspend() {
+    var mixed = new ScenarioMatrix("workloads=mixed,operator");
+    Set<String> missing = new TreeSet<>(Words.all(FaultKind.class));
+    for (long seed = 0; seed < 1_000; seed++) {
+      Programs.of(seed, mixed.of(seed).toString())
+          .steps()
+          .forEach(step -> missing.remove(step.action()));
+    }
+    assertThat(missing).containsExactly("suspend");
   }
 }
