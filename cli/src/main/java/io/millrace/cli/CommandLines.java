@@ -66,6 +66,7 @@ final class CommandLines {
           "partition",
           "broker",
           "quorum",
+          "scrub",
           "txn",
           "link",
           "tier",
@@ -155,6 +156,7 @@ final class CommandLines {
       case "backup" -> TierCommands.backup(console);
       case "tier" -> TierCommands.commandLine(console);
       case "link" -> LinkCommands.commandLine(console);
+      case "scrub" -> OperateCommands.scrub(console);
       case "txn" -> TxnCommands.commandLine(console);
       case "connect" -> ConnectCommands.commandLine(console);
       case "cdc" -> CdcCommands.commandLine(console);

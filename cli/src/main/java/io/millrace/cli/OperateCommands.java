@@ -4,6 +4,8 @@ import io.millrace.cli.broker.BrokerCordon;
 import io.millrace.cli.broker.BrokerDrain;
 import io.millrace.cli.broker.BrokerList;
 import io.millrace.cli.broker.BrokerRemove;
+import io.millrace.cli.broker.ScrubShow;
+import io.millrace.cli.broker.ScrubStart;
 import io.millrace.cli.command.CommandGroup;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.health.HealthCommand;
@@ -54,6 +56,13 @@ public final class OperateCommands {
         .addSubcommand("cordon", cordon(console, true, "Stop placing new replicas on a broker."))
         .addSubcommand("uncordon", cordon(console, false, "Let a broker take replicas again."))
         .addSubcommand(new BrokerRemove(console));
+  }
+
+  /// `millrace scrub`.
+  public static CommandLine scrub(Console console) {
+    return CommandGroup.of("scrub", "Search the stored records for corruption.")
+        .addSubcommand(new ScrubStart(console))
+        .addSubcommand(new ScrubShow(console));
   }
 
   /// `millrace quorum`.

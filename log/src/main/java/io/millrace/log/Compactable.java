@@ -73,6 +73,7 @@ public final class Compactable {
 
   public void compactedBelow(long offset) {
     log.compactedBelow = offset;
+    log.usage.markActive();
   }
 
   /// The segments of a range, in order.

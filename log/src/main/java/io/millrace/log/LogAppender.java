@@ -4,6 +4,8 @@ import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.append.FollowerValidator;
 import io.millrace.log.append.LeaderValidator;
+import io.millrace.log.budget.BudgetSettings;
+import io.millrace.log.budget.DirectorySpace.Priority;
 import io.millrace.log.codec.BatchLimits;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
@@ -75,7 +77,17 @@ final class LogAppender {
     }
     long firstOffset = BatchHeader.baseOffset(leader.bytes(), leader.position());
     switch (log.producers.check(leader.bytes(), leader.position(), leader.length(), origin)) {
-      case ACCEPT -> {}
+      case ACCEPT -> {
+        if (origin.isClient()
+            && !log.usage.admitsNewProducer()
+            && log.producers.isNewProducer(leader.bytes(), leader.position())) {
+          return new AppendOutcome.Refused(
+              Errors.KAFKA_STORAGE_ERROR,
+              "Too many producer ids: the broker has reached "
+                  + BudgetSettings.PRODUCER_STATE
+                  + ". Reuse producers, or try again later");
+        }
+      }
       case DUPLICATE -> {
         return verified(
             new AppendOutcome.Duplicate(
@@ -96,7 +108,8 @@ final class LogAppender {
         leader.lastOffset(),
         leader.maxTimestamp(),
         appendTime(nowMs),
-        nowMs);
+        nowMs,
+        origin.isClient() ? Priority.PRODUCER : Priority.INTERNAL);
   }
 
   /// A producer takes a duplicate for a success, so the stored batch must have the same records.
@@ -144,7 +157,8 @@ final class LogAppender {
         follower.lastOffset(),
         follower.maxTimestamp(),
         -1,
-        log.nowMs());
+        log.nowMs(),
+        Priority.FOLLOWER);
   }
 
   private @Nullable AppendOutcome refuseWhenUnfit() {
@@ -170,15 +184,17 @@ final class LogAppender {
       long lastOffset,
       long maxTimestamp,
       long logAppendTimeMs,
-      long nowMs) {
+      long nowMs,
+      Priority priority) {
     try {
+      log.usage.requireSpace(priority);
       Segment segment = log.segments.active();
       if (segment.mustRoll(
           length,
           lastOffset,
           maxTimestamp,
           nowMs,
-          log.config.segmentBytes(),
+          log.usage.segmentBytes(log.config.segmentBytes()),
           log.config.rollMs(),
           log.config.segmentIndexBytes())) {
         // A copy of a compacted log has gaps, and yet goes on where the last segment ended: a gap
@@ -207,6 +223,8 @@ final class LogAppender {
     log.nextOffset = lastOffset + 1;
     log.bytesSinceSnapshot += length;
     log.bytesSinceFullFlush += length;
+    log.usage.onAppend(length);
+    log.usage.setProducers(log.producers.size());
     return appended.set(
         firstOffset,
         lastOffset,
@@ -234,6 +252,9 @@ final class LogAppender {
       log.environment.reports().appendsPaused(log.dir, cause);
     }
     log.shortage = cause;
+    if (cause instanceof DiskFullException) {
+      log.usage.onDiskFull();
+    }
     return new AppendOutcome.Refused(
         Errors.KAFKA_STORAGE_ERROR, cause.getMessage() + ". Try again later");
   }
@@ -263,6 +284,19 @@ final class LogAppender {
       return;
     }
     full.seal();
+    startSegment(baseOffset);
+  }
+
+  /// Rolls a segment that is about to be deleted. Its indexes need not be complete, so this takes
+  /// no space.
+  void rollForDeletion() throws IOException {
+    if (log.segments.active().size() > 0) {
+      startSegment(log.nextOffset);
+    }
+  }
+
+  private void startSegment(long baseOffset) throws IOException {
+    log.usage.markActive();
     log.segments.add(
         Segment.create(
             log.disk,

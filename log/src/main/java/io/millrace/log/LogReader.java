@@ -44,6 +44,7 @@ final class LogReader {
     if (startOffset >= end) {
       return LogRead.EMPTY;
     }
+    log.usage.markActive();
     try {
       LogRead found = log.forReader(() -> find(startOffset, maxBytes, end, minOneBatch));
       return found == null ? LogRead.EMPTY : found;

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.budget.LogUsage;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.format.LogFiles;
@@ -50,6 +51,7 @@ final class LogState {
   final LogHead head = new LogHead(this);
   final LogPace pace = new LogPace();
   RemovalListener removals = RemovalListener.NONE;
+  final LogUsage usage = new LogUsage();
 
   /// Corrupt ranges that a start has found and that were not repaired since: nobody knows which
   /// producers wrote them.

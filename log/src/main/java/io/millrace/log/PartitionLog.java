@@ -3,6 +3,7 @@ package io.millrace.log;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.append.BatchFraming;
+import io.millrace.log.budget.LogUsage;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.format.BatchHeader;
@@ -66,7 +67,7 @@ public final class PartitionLog {
     new LogRecovery(log, state).run();
     log.lastFlushedMs = log.nowMs();
     PartitionLog opened = new PartitionLog(log);
-    opened.checkInvariants();
+    opened.onRebuilt();
     if (opened.checkpointOffset() < state.recoveryPoint()) {
       // What is appended from here on must not be trusted for what was there before.
       environment.reports().recoveryPointLowered(opened);
@@ -91,6 +92,7 @@ public final class PartitionLog {
   /// Takes effect from the next append on.
   public void updateConfig(LogConfig config) {
     log.config = config;
+    log.usage.markActive();
   }
 
   /// First offset that readers may ask for.
@@ -392,14 +394,14 @@ public final class PartitionLog {
   ///   nothing has changed then
   public long truncateTo(long offset) throws IOException {
     new LogTruncation(log, this).to(offset);
-    checkInvariants();
+    onRebuilt();
     return log.nextOffset;
   }
 
   /// Drops everything and starts again, empty, at `offset`. Blocks.
   public void truncateFullyAndStartAt(long offset) throws IOException {
     new LogTruncation(log, this).fullyTo(offset);
-    checkInvariants();
+    onRebuilt();
   }
 
   /// Raises the log start offset (delete-records, or following the leader's). Nothing is removed
@@ -414,6 +416,7 @@ public final class PartitionLog {
       return false;
     }
     log.logStartOffset = offset;
+    log.usage.markActive();
     log.dropDamageBelow(offset);
     log.epochs.truncateFromStart(offset);
     log.producers.onLogStartOffset(offset);
@@ -436,7 +439,7 @@ public final class PartitionLog {
   public RetentionResult applyRetention(long nowMs, long highWatermark) throws IOException {
     Retention retention = new Retention(log, nowMs, highWatermark);
     int count = log.damage.isEmpty() ? retention.deletableSegments() : 0;
-    if (count == log.segments.count() && !rolled()) {
+    if (count == log.segments.count() && !rolledForDeletion()) {
       count--;
     }
     if (log.config.tier().enabled()) {
@@ -451,6 +454,29 @@ public final class PartitionLog {
     RetentionResult result = retention.delete(count);
     checkInvariants();
     return result;
+  }
+
+  /// Lets retention delete an active segment whose records are all below the log start offset.
+  public void rollIfTrimmed() throws IOException {
+    if (log.logStartOffset == log.nextOffset && log.damage.isEmpty()) {
+      rolledForDeletion();
+    }
+  }
+
+  private boolean rolledForDeletion() throws IOException {
+    if (rolled()) {
+      return true;
+    }
+    if (log.config.tier().enabled()
+        && log.logStartOffset < log.nextOffset) { // The segment stays until it is uploaded.
+      return false;
+    }
+    try {
+      appender.rollForDeletion();
+      return true;
+    } catch (ShortageException _) {
+      return false;
+    }
   }
 
   /// Rolls, unless the disk is full.
@@ -493,11 +519,23 @@ public final class PartitionLog {
   /// Whether a segment waits to be flushed that takes no more appends, or much of the active one,
   /// or the spare of a producer snapshot.
   public boolean fullFlushDue() {
-    // Each log is asked every second, and most are idle: their segments are not looked at.
+
     return (log.indexedPoint < log.nextOffset
             && log.indexedPoint < log.segments.active().baseOffset())
         || log.bytesSinceFullFlush >= LogState.FULL_FLUSH_BYTES
         || log.snapshots.hasUnsyncedSpare();
+  }
+
+  /// Whether there is nothing to flush, repair or close.
+  public boolean isIdle() {
+    return !needsFullFlush()
+        && !fullFlushDue()
+        && log.inventory.isComplete()
+        && log.segments.all().stream().noneMatch(Segment::isOpen);
+  }
+
+  public LogUsage usage() {
+    return log.usage;
   }
 
   /// How fast the log may be written.
@@ -620,6 +658,7 @@ public final class PartitionLog {
 
   /// Lets go of the files without writing (the log directory is offline, or a crash is played).
   public void abandon() {
+    log.usage.leave();
     log.closed = true;
     log.segments.all().forEach(segment -> segment.closeFiles());
   }
@@ -629,6 +668,12 @@ public final class PartitionLog {
     log.dir = to;
     log.snapshots.moved(to);
     log.segments.all().forEach(segment -> segment.moved(to));
+  }
+
+  private void onRebuilt() {
+    log.usage.markActive();
+    log.usage.setProducers(log.producers.size());
+    checkInvariants();
   }
 
   private void checkInvariants() {

@@ -66,6 +66,13 @@ public final class ProducerStates {
   /// Forgets producers that were silent for `producer.id.expiration.ms`.
   public void removeExpired(long nowMs) {
     log.producers.removeExpired(nowMs, log.environment.producerExpirationMs());
+    log.usage.setProducers(count());
+  }
+
+  /// See [io.millrace.log.producer.ProducerTable#sweep].
+  public void sweep(boolean expire, long highWatermark) {
+    log.producers.sweep(expire, highWatermark);
+    log.usage.setProducers(count());
   }
 
   /// See [io.millrace.log.producer.ProducerTable#transactionalEnd].

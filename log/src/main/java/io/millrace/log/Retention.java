@@ -144,6 +144,7 @@ final class Retention {
         log.logStartOffset,
         log.copiedBelow);
     log.removals.beforeDeletion(baseOf(count));
+    log.usage.markActive();
     List<Path> files = new ArrayList<>();
     long bytes = 0;
     log.inventory.invalidate();

@@ -47,6 +47,11 @@ class CompactorRoundsTest {
     log.roll();
   }
 
+  private long backlogSeconds() {
+    return node.directories().backlogAges(node.directory(HostedWorld.DATA)).compactionNanos()
+        / 1_000_000_000L;
+  }
+
   private boolean isCompacted(TopicPartition partition) {
     return node.log(partition).compactable().compactedBelow() > 0;
   }
@@ -65,8 +70,11 @@ class CompactorRoundsTest {
     assertThat(partitions).noneMatch(this::isCompacted);
     assertThat(node.directories().compactor().figures().logs()).isEqualTo(4L * partitions.size());
 
+    assertThat(backlogSeconds()).isGreaterThanOrEqualTo(3L * BACKOFF_SECONDS);
+
     node.disk().faults().capacity(Long.MAX_VALUE);
     node.runFor(2 * BACKOFF_SECONDS);
+    assertThat(backlogSeconds()).isZero();
     assertThat(partitions).allMatch(this::isCompacted);
   }
 }

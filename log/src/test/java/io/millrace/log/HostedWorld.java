@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.budget.BudgetSettings;
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.directory.LogDirectories;
@@ -82,10 +83,17 @@ final class HostedWorld {
   ScrubSettings scrub = ScrubSettings.DEFAULTS;
   CompactorSettings compactor = CompactorSettings.DEFAULTS;
   JournalSettings journal = new JournalSettings(4 * Journal.MIN_BYTES);
+
+  /// Without a floor, so that tests reach the errors of a full device.
+  BudgetSettings budgets = new BudgetSettings(0, BudgetSettings.AUTOMATIC);
+
   ObjLongConsumer<TopicPartition> onDurable = (_, _) -> {};
 
   /// Logs whose owners let nobody in.
   final Set<TopicPartition> busy = new HashSet<>();
+
+  /// How often background work has taken a log's guard.
+  long visits;
 
   private @Nullable LogDirectories directories;
 
@@ -196,7 +204,8 @@ final class HostedWorld {
               2,
               scrub,
               compactor,
-              journal);
+              journal,
+              budgets);
       LogDirectories opened =
           LogDirectories.open(node(), settings, (directory, _) -> offline.add(directory));
       directories = opened;
@@ -229,6 +238,7 @@ final class HostedWorld {
     return new LogOwner() {
       @Override
       public void guarded(LogStep step) throws IOException {
+        visits++;
         if (isUsable()) {
           step.run(log);
         }

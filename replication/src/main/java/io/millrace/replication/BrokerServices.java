@@ -92,7 +92,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
             environment.world().loops().getFirst(),
             this::hearsOfMetadata,
             () -> reportLoop.execute(onUnreachable));
-    this.logStarts = new LogStarts(directories, environment.world().workers(), reportLoop);
+    this.logStarts = new LogStarts(directories, reportLoop);
   }
 
   /// Called before the partitions follow the image.

@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 public final class DiskFullException extends ShortageException {
   private static final long serialVersionUID = 1L;
 
+  /// The remaining space is reserved by a setting.
+  public DiskFullException(Path path, String setting, long reservedBytes) {
+    super(path + ": no space left on the device above " + setting + "=" + reservedBytes, null);
+  }
+
   public DiskFullException(Path path, @Nullable Throwable cause) {
     super("no space left on the device for " + path, cause);
   }

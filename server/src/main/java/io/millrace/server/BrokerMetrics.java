@@ -12,6 +12,7 @@ import io.millrace.server.api.ClusterView;
 import io.millrace.server.metrics.BorrowedMetrics;
 import io.millrace.server.metrics.group.GroupFigures;
 import io.millrace.server.metrics.group.PartitionEnds;
+import io.millrace.server.metrics.source.BackgroundMetrics;
 import io.millrace.server.metrics.source.BrokerFigures;
 import io.millrace.server.metrics.source.CompactionFigures;
 import io.millrace.server.metrics.source.CorruptionFigures;
@@ -57,6 +58,7 @@ final class BrokerMetrics {
         new CorruptionFigures(
             logs.scrubber().figures(), broker.partitions().repairs(), logs.trash()),
         new JournalMetrics(logs),
+        new BackgroundMetrics(logs),
         new CompactionFigures(logs.compactor().figures()),
         new GroupFigures(coordinators.groups()::groups, ends, world.clock()),
         BorrowedMetrics.of(coordinators.groups().metrics(), "kafka_server"),

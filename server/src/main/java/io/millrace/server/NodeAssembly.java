@@ -328,7 +328,7 @@ public final class NodeAssembly {
     metrics.add(new QuotaFigures(quotas));
     addRaftMetrics(BorrowedMetrics.of(quorumNode.raft().metrics(), "kafka_server"));
     addRaftMetrics(new RaftFigures(quorumNode.raft().metrics(), peers.controllers().traffic()));
-    metrics.add(new DiskFigures(logs, world.disk()));
+    metrics.add(new DiskFigures(logs));
     ControllerFigures figures = null;
     if (config.roles().controller()) {
       controllerApis = clocks.serve(nodeApis.controller());

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param remoteBytes of the segments that serve it
 /// @param copyLagSegments sealed ones without a copy
+/// @param copyLagMs the age of the last record in the oldest of them; 0 without one
 /// @param deleteLagSegments discarded ones whose objects are still there
 /// @param dutyFailure why the last attempt to copy, delete or compact has failed; null where none
 ///   has
@@ -22,12 +23,14 @@ public record TierStatus(
     long remoteBytes,
     long copyLagSegments,
     long copyLagBytes,
+    long copyLagMs,
     long deleteLagSegments,
     long deleteLagBytes,
     @Nullable String dutyFailure,
     @Nullable String readFailure) {
 
-  static TierStatus of(TierView view, @Nullable String dutyFailure, @Nullable String readFailure) {
+  static TierStatus of(
+      TierView view, long nowMs, @Nullable String dutyFailure, @Nullable String readFailure) {
     List<SealedSegment> uncopied = view.config().tier().copies() ? view.uncopied() : List.of();
     LongSummaryStatistics discarded =
         view.segments().all().stream()
@@ -40,6 +43,7 @@ public record TierStatus(
         view.chain().bytes(),
         uncopied.size(),
         uncopied.stream().mapToLong(SealedSegment::size).sum(),
+        uncopied.isEmpty() ? 0 : Math.max(0, nowMs - uncopied.getFirst().timestampMs()),
         discarded.getCount(),
         discarded.getSum(),
         dutyFailure,

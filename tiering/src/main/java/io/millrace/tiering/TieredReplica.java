@@ -103,6 +103,7 @@ final class TieredReplica implements RemoteLog {
         ? null
         : TierStatus.of(
             view,
+            host.nowMs(),
             leadership.failure(),
             leadership.unreadable(view) instanceof String reason ? reason : cache.failure(view));
   }

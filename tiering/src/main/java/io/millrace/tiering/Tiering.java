@@ -1,6 +1,7 @@
 package io.millrace.tiering;
 
 import io.millrace.metadata.peer.Peers;
+import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.remote.RemoteLog;
@@ -21,14 +22,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /// Tiered storage of one broker: follows the metadata, and has each tiered replica looked after.
@@ -95,11 +99,12 @@ public final class Tiering {
   /// When the partitions have followed the image. Any thread.
   public void onImage(MetadataDelta delta, MetadataImage image) {
     TopicTable table = hosted.get();
-    boolean matters = delta.topicsDelta() != null || delta.configsDelta() != null;
+    Set<Uuid> changed = new TreeSet<>();
+    boolean matters = collectChanges(delta, image, changed);
     host.control()
         .execute(() -> {
           catalog.onImage(image);
-          if (delta.topicsDelta() != null) {
+          if (delta.topicsDelta() != null && !delta.topicsDelta().deletedTopicIds().isEmpty()) {
             Set<Uuid> gone = delta.topicsDelta().deletedTopicIds();
             replicas().stream()
                 .filter(replica -> gone.contains(replica.partition().id().topicId()))
@@ -108,8 +113,44 @@ public final class Tiering {
           placed = table;
           if (matters) {
             lookSoon();
+          } else {
+            changed.forEach(id -> lookAt(table.topic(id)));
           }
         });
+  }
+
+  /// Adds the changed topics to `into`.
+  ///
+  /// @return whether the change may affect other topics too
+  private static boolean collectChanges(MetadataDelta delta, MetadataImage image, Set<Uuid> into) {
+    boolean global = false;
+    if (delta.topicsDelta() != null) {
+      into.addAll(delta.topicsDelta().changedTopics().keySet());
+      global = !delta.topicsDelta().deletedTopicIds().isEmpty();
+    }
+    if (delta.configsDelta() != null) {
+      for (ConfigResource resource : delta.configsDelta().changes().keySet()) {
+        if (resource.type() == ConfigResource.Type.TOPIC
+            && image.topics().getTopic(resource.name()) instanceof TopicImage topic) {
+          into.add(topic.id());
+        } else {
+          global = true;
+        }
+      }
+    }
+    TopicImage catalog = image.topics().getTopic(Catalog.TOPIC);
+    return global || (catalog != null && into.contains(catalog.id()));
+  }
+
+  private void lookAt(@Nullable HostedTopic topic) {
+    for (int i = 0; topic != null && i < topic.bound(); i++) {
+      if (topic.partition(i) instanceof Partition partition && isTiered(partition)) {
+        replicaOf(partition).look(false);
+        if (catalog.image().topics().getTopic(Catalog.TOPIC) == null) {
+          lookSoon();
+        }
+      }
+    }
   }
 
   /// Any thread.

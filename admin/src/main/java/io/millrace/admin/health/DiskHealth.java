@@ -15,13 +15,16 @@ import org.apache.kafka.common.TopicPartition;
 /// Log directories that have failed, lack logs, are full or soon will be.
 final class DiskHealth {
   /// Below this a large batch or a new segment finds no room, and the metadata log rests.
-  private static final long FULL_BYTES = 8L << 20;
+  static final long FULL_BYTES = 8L << 20;
 
   /// Both must hold for a warning: 5 % of a large disk are days, and 20 GiB may be all of a small
   /// one.
   private static final double SCARCE_SHARE = 0.05;
 
   private static final long SCARCE_BYTES = 20L << 30;
+
+  static final String REMEDY =
+      "delete topics (millrace topic list shows sizes), shorten retention.ms or retention.bytes, or enlarge the volume";
 
   private DiskHealth() {}
 
@@ -65,17 +68,15 @@ final class DiskHealth {
     }
     long usable = directory.usableBytes().orElse(Long.MAX_VALUE);
     long total = directory.totalBytes().orElse(Long.MAX_VALUE);
-    String remedy =
-        "delete topics (millrace topic list shows sizes), shorten retention.ms or retention.bytes,"
-            + " or enlarge the volume";
+
     if (isFull(directory)) {
       Set<TopicPartition> led = led(cluster, broker, directory);
-      findings.unwritable(led);
+
       findings.add(
           Problem.of(
                   ProblemKind.DISK_FULL,
                   "the volume of " + path + where + " is full: " + ByteCount.text(usable) + " free",
-                  remedy)
+                  REMEDY)
               .on(led)
               .at(at));
     } else if (usable < total * SCARCE_SHARE && usable < SCARCE_BYTES) {
@@ -90,7 +91,7 @@ final class DiskHealth {
                       + " of "
                       + ByteCount.text(total)
                       + " free",
-                  remedy)
+                  REMEDY)
               .at(at));
     }
   }

@@ -22,6 +22,7 @@ public record FeatureCheck<Q, R>(
           ConflictHealth.check(),
           RestoreHealth.check(),
           BackupHealth.check(),
+          CapacityHealth.check(),
           LinkHealth.check(),
           QueueHealth.check(),
           QueueHealth.limitCheck(),

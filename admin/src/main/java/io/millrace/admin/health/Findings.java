@@ -24,6 +24,9 @@ final class Findings {
 
   void add(Problem problem) {
     problems.add(problem);
+    if (problem.kind() == ProblemKind.DISK_FULL) {
+      unwritable(problem.partitions());
+    }
     if (problem.kind() == ProblemKind.LEADER_UNCONFIRMED) {
       // The metadata names a leader, so no other check sees the outage.
       unwritable(problem.partitions());

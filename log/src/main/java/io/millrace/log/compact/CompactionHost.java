@@ -1,5 +1,6 @@
 package io.millrace.log.compact;
 
+import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.OwnedLog;
 import java.io.IOException;
@@ -10,11 +11,11 @@ import org.apache.kafka.common.TopicPartition;
 /// The directories whose logs are compacted. Called on workers.
 public interface CompactionHost {
 
-  /// All logs that somebody owns.
-  List<OwnedLog> logs();
+  /// The logs of a directory that may need compaction. One call per directory at a time.
+  List<OwnedLog> candidates(LogDirectory directory);
 
-  /// Writes down what is durable of the logs of a directory. Blocks.
-  void storeRecoveryPoints(LogDirectory directory) throws IOException;
+  /// Checkpoints the recovery points, unless that of this log has reached `offset`. Blocks.
+  void storeRecoveryPoint(HostedLog log, long offset) throws IOException;
 
   /// Writes down how far the logs of a directory are compacted. Blocks.
   void storeCompacted(LogDirectory directory) throws IOException;

@@ -27,6 +27,7 @@ final class KeyOffsets {
   private long[] places = new long[FIRST_PLACES * WORDS];
 
   private int count;
+  private long reservedBytes;
 
   KeyOffsets(KeyTables tables) {
     this.tables = tables;
@@ -70,6 +71,8 @@ final class KeyOffsets {
 
   /// Forgets all keys, and gives their memory back.
   void release() {
+    tables.resize(reservedBytes, 0);
+    reservedBytes = 0;
     tables.giveBack(places);
     places = new long[FIRST_PLACES * WORDS];
     count = 0;
@@ -101,9 +104,11 @@ final class KeyOffsets {
     if (count < now - now / 4) {
       return true;
     }
-    if (now >= mostPlaces) {
+    long largerBytes = 2L * now * PLACE_BYTES;
+    if (now >= mostPlaces || !tables.resize(reservedBytes, largerBytes)) {
       return false;
     }
+    reservedBytes = largerBytes;
     long[] larger = tables.take(places.length * 2);
     for (int at = 0; at < places.length; at += WORDS) {
       if (places[at + 2] != 0) {

@@ -12,13 +12,32 @@ import java.util.Map;
 public final class KeyTables {
 
   private final long memoryBytes;
+  private final long guaranteedBytes;
+  private long reservedBytes;
 
   /// By length.
   private final Map<Integer, WeakReference<long[]>> spare = new HashMap<>();
 
   /// @param memoryBytes most that one compaction takes for its keys
   public KeyTables(long memoryBytes) {
+    this(memoryBytes, Long.MAX_VALUE);
+  }
+
+  /// For concurrent compactions, which share `memoryBytes`.
+  ///
+  /// @param guaranteedBytes the size that each table may reach regardless of the others
+  KeyTables(long memoryBytes, long guaranteedBytes) {
     this.memoryBytes = memoryBytes;
+    this.guaranteedBytes = guaranteedBytes;
+  }
+
+  /// Changes one compaction's reservation, if there is room for both of its tables.
+  synchronized boolean resize(long fromBytes, long toBytes) {
+    if (toBytes > guaranteedBytes && reservedBytes + toBytes > memoryBytes) {
+      return false;
+    }
+    reservedBytes += toBytes - fromBytes;
+    return true;
   }
 
   long memoryBytes() {

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -23,24 +24,22 @@ import org.slf4j.LoggerFactory;
 /// content has changed. A file that cannot be read counts as lost: recovery then walks whole logs,
 /// which is slow and safe.
 ///
-/// A monitor; blocks for the disk while it writes. Logs are asked, under their guards, outside of
-/// it.
+/// One monitor per directory; blocks for the disk while it writes. Logs are asked, under their
+/// guards, outside of it.
 final class DirectoryCheckpoints {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryCheckpoints.class);
 
   private final Disk disk;
   private final LogDirectories owner;
-  private final Object guard = new Object();
-
-  /// Held while log starts are gathered and written, so that no older ones are written over newer;
-  /// taken before any log's guard.
-  private final Object startsRound = new Object();
-
-  private final Map<LogDirectory, Stored> stored = new LinkedHashMap<>();
+  private final Map<LogDirectory, Stored> stored = new ConcurrentHashMap<>();
 
   /// What the files of one directory say.
   private static final class Stored {
+    /// Held while log starts or compacted offsets are gathered and written, so that no older ones
+    /// are written over newer; taken before any log's guard.
+    final Object startsRound = new Object();
+
     final Map<String, Map<TopicPartition, Long>> files = new LinkedHashMap<>();
 
     /// Whether the recovery points could not be read: what was flushed is unknown.
@@ -92,9 +91,7 @@ final class DirectoryCheckpoints {
         found.recoveryPointsLost = true;
       }
     }
-    synchronized (guard) {
-      stored.put(directory, found);
-    }
+    stored.put(directory, found);
   }
 
   /// Null when there is no such file, or none that can be read.
@@ -114,7 +111,7 @@ final class DirectoryCheckpoints {
 
   /// -1 when nobody knows.
   long recoveryPointAtLoad(LogDirectory directory, TopicPartition partition) {
-    synchronized (guard) {
+    synchronized (of(directory)) {
       Stored at = of(directory);
       return at.file(OffsetCheckpoint.RECOVERY_POINTS)
           .getOrDefault(partition, at.recoveryPointsLost ? -1L : 0L);
@@ -122,19 +119,19 @@ final class DirectoryCheckpoints {
   }
 
   long logStartAtLoad(LogDirectory directory, TopicPartition partition) {
-    synchronized (guard) {
+    synchronized (of(directory)) {
       return of(directory).file(OffsetCheckpoint.LOG_START_OFFSETS).getOrDefault(partition, 0L);
     }
   }
 
   long highWatermarkAtLoad(LogDirectory directory, TopicPartition partition) {
-    synchronized (guard) {
+    synchronized (of(directory)) {
       return of(directory).file(OffsetCheckpoint.HIGH_WATERMARKS).getOrDefault(partition, 0L);
     }
   }
 
   long compactedAtLoad(LogDirectory directory, TopicPartition partition) {
-    synchronized (guard) {
+    synchronized (of(directory)) {
       return of(directory).file(OffsetCheckpoint.COMPACTED).getOrDefault(partition, 0L);
     }
   }
@@ -146,19 +143,19 @@ final class DirectoryCheckpoints {
   /// Writes the recovery points if the directory has no such file. Blocks.
   void writeMissing(LogDirectory directory) throws IOException {
     boolean missing;
-    synchronized (guard) {
+    synchronized (of(directory)) {
       missing = of(directory).recoveryPointsLost;
     }
     if (missing) {
       write(directory);
-      synchronized (guard) {
+      synchronized (of(directory)) {
         of(directory).recoveryPointsLost = false;
       }
     }
   }
 
   private int lowered(LogDirectory directory) {
-    synchronized (guard) {
+    synchronized (of(directory)) {
       return of(directory).lowered;
     }
   }
@@ -173,7 +170,7 @@ final class DirectoryCheckpoints {
       points.put(partition, Math.max(0, recoveryPointAtLoad(directory, partition)));
       entry.guarded(log -> points.put(partition, log.checkpointOffset()));
     }
-    synchronized (guard) {
+    synchronized (of(directory)) {
       // A point lowered meanwhile stands in the file; the next round writes the others.
       if (of(directory).lowered == loweredBefore) {
         replace(directory, OffsetCheckpoint.RECOVERY_POINTS, points);
@@ -185,7 +182,7 @@ final class DirectoryCheckpoints {
 
   /// Writes the log starts if one has changed. Blocks.
   void writeLogStarts(LogDirectory directory) throws IOException {
-    synchronized (startsRound) {
+    synchronized (of(directory).startsRound) {
       Map<TopicPartition, Long> starts =
           ofMissingLogs(directory, OffsetCheckpoint.LOG_START_OFFSETS);
       for (LogEntry entry : owner.entriesIn(directory)) {
@@ -205,7 +202,7 @@ final class DirectoryCheckpoints {
           }
         });
       }
-      synchronized (guard) {
+      synchronized (of(directory)) {
         replace(directory, OffsetCheckpoint.LOG_START_OFFSETS, starts);
       }
     }
@@ -214,7 +211,7 @@ final class DirectoryCheckpoints {
   /// A log that has left the directory leaves nothing behind that another of the same name could
   /// take for its own: that one may begin at 0, and nothing of it is compacted. Blocks.
   void forget(LogDirectory directory, TopicPartition partition) throws IOException {
-    synchronized (startsRound) {
+    synchronized (of(directory).startsRound) {
       drop(
           directory,
           List.of(OffsetCheckpoint.LOG_START_OFFSETS, OffsetCheckpoint.COMPACTED),
@@ -226,14 +223,14 @@ final class DirectoryCheckpoints {
   /// so they must lose what they say of an earlier log of that name. All of the topic's partitions
   /// that are gone go at once: it may have thousands. Blocks.
   void clearFor(LogDirectory directory, TopicPartition partition) throws IOException {
-    synchronized (guard) {
+    synchronized (of(directory)) {
       Stored at = of(directory);
       at.lowered++;
       if (!at.hasOffsets(partition)) {
         return;
       }
     }
-    synchronized (startsRound) {
+    synchronized (of(directory).startsRound) {
       Set<TopicPartition> here = new HashSet<>(owner.inventory().retained());
       here.remove(partition);
       owner.entriesIn(directory).forEach(entry -> here.add(entry.hosted.partition()));
@@ -246,7 +243,7 @@ final class DirectoryCheckpoints {
 
   private void drop(LogDirectory directory, List<String> files, Predicate<TopicPartition> gone)
       throws IOException {
-    synchronized (guard) {
+    synchronized (of(directory)) {
       of(directory).lowered++;
       for (String name : files) {
         Map<TopicPartition, Long> left = copy(directory, name);
@@ -261,7 +258,7 @@ final class DirectoryCheckpoints {
   private Map<TopicPartition, Long> ofMissingLogs(LogDirectory directory, String name) {
     Map<TopicPartition, Long> kept = new LinkedHashMap<>();
     for (TopicPartition partition : owner.inventory().retained()) {
-      synchronized (guard) {
+      synchronized (of(directory)) {
         kept.computeIfAbsent(partition, of(directory).file(name)::get);
       }
     }
@@ -284,7 +281,7 @@ final class DirectoryCheckpoints {
           partition,
           guardian == null ? highWatermarkAtLoad(directory, partition) : guardian.highWatermark());
     }
-    synchronized (guard) {
+    synchronized (of(directory)) {
       if (of(directory).lowered == loweredBefore) {
         replace(directory, OffsetCheckpoint.HIGH_WATERMARKS, watermarks);
       }
@@ -293,6 +290,12 @@ final class DirectoryCheckpoints {
 
   /// Writes how far logs are compacted, if that has changed. Blocks.
   void writeCompacted(LogDirectory directory) throws IOException {
+    synchronized (of(directory).startsRound) {
+      gatherAndWriteCompacted(directory);
+    }
+  }
+
+  private void gatherAndWriteCompacted(LogDirectory directory) throws IOException {
     int loweredBefore = lowered(directory);
     Map<TopicPartition, Long> compacted = ofMissingLogs(directory, OffsetCheckpoint.COMPACTED);
     for (LogEntry entry : owner.entriesIn(directory)) {
@@ -302,7 +305,7 @@ final class DirectoryCheckpoints {
         }
       });
     }
-    synchronized (guard) {
+    synchronized (of(directory)) {
       // One lowered meanwhile stands in the file; the next round writes the others.
       if (of(directory).lowered == loweredBefore) {
         replace(directory, OffsetCheckpoint.COMPACTED, compacted);
@@ -325,7 +328,7 @@ final class DirectoryCheckpoints {
     TopicPartition partition = DirectoryLoad.partitionOf(String.valueOf(log.dir().getFileName()));
     for (LogDirectory directory : owner.directories()) {
       if (partition != null && directory.path().equals(log.dir().getParent())) {
-        synchronized (guard) {
+        synchronized (of(directory)) {
           of(directory).lowered++;
           lower(directory, OffsetCheckpoint.RECOVERY_POINTS, partition, log.checkpointOffset());
           lower(

@@ -96,6 +96,7 @@ final class DirectoryClose {
         // The folders' own entries, which the logs have left to this.
         world.disk().syncDirectory(directory.path());
         checkpoints.write(directory);
+        owner.compactor().storeProgress(directory);
         CleanShutdown.mark(world.disk(), directory.path(), brokerEpoch);
       } catch (IOException e) {
         note(e);

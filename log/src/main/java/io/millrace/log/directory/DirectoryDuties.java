@@ -1,22 +1,27 @@
 package io.millrace.log.directory;
 
 import io.millrace.log.RetentionResult;
+import io.millrace.log.budget.DirectorySpace;
+import io.millrace.log.budget.ProducerBudget;
+import io.millrace.log.hosted.BacklogAges;
+import io.millrace.log.hosted.Impairment;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
+import io.millrace.log.hosted.PeriodicTask;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
-/// What log directories need done regularly: flushes that are due, a background flush so that
-/// recovery stays short, checkpoints, retention. Timed on one loop, done on workers, each duty
-/// never twice at a time.
+/// The periodic tasks of one log directory, on its own workers. Tasks that run every few seconds
+/// visit only [ActiveLogs]. Those that depend on the passage of time visit all logs, every few
+/// minutes.
 final class DirectoryDuties {
 
   /// Topics with `flush.ms` are looked at this often, if not more often.
@@ -25,72 +30,105 @@ final class DirectoryDuties {
   /// Kafka's `log.initial.task.delay.ms`: the node has better things to do when it starts.
   private static final long INITIAL_DELAY_MS = 30_000;
 
+  private static final long SPACE_INTERVAL_MS = 1_000;
+  private static final long LOW_SPACE_INTERVAL_MS = 200;
+  private static final long LOW_SPACE_RETENTION_MS = 2_000;
+
+  /// So many due flushes are left to a [FlushRound], which may need only one sync.
+  private static final int BULK_FLUSH_LOGS = 64;
+
+  /// Idle logs are audited in rotation: at least so many at a time, and all within five minutes.
+  private static final int IDLE_AUDITS = 200;
+
+  private static final int AUDITS_PER_ROTATION = 60;
+
   private final World world;
-  private final LogDirectoriesConfig config;
   private final LogDirectories owner;
-  private final DirectoryCheckpoints checkpoints;
+  private final LogDirectory directory;
   private final FolderRemoval removal;
-  private volatile boolean stopped;
+  private final DirectorySpace space;
+  private final FlushQueue flushes;
+  private final ActiveLogs active = new ActiveLogs();
+  private final Supplier<List<LogEntry>> changedSinceWatermarks = active.subscribe();
+  private final List<PeriodicTask> tasks = new ArrayList<>();
+  private final PeriodicTask dueFlush;
+  private final PeriodicTask backgroundFlush;
+  private final PeriodicTask retention;
+  private final PeriodicTask measurement;
+  private List<LogEntry> rotation = List.of();
+  private int audited;
 
   DirectoryDuties(
       World world,
       LogDirectoriesConfig config,
       LogDirectories owner,
-      DirectoryCheckpoints checkpoints,
-      FolderRemoval removal) {
+      LogDirectory directory,
+      FolderRemoval removal,
+      FlushQueue flushes) {
     this.world = world;
-    this.config = config;
     this.owner = owner;
-    this.checkpoints = checkpoints;
+    this.directory = directory;
     this.removal = removal;
+    this.flushes = flushes;
+    space = new DirectorySpace(directory.path(), config.budgets());
+    measurement =
+        every(
+            () -> space.isLow() ? LOW_SPACE_INTERVAL_MS : SPACE_INTERVAL_MS,
+            done -> onDirectory(this::measureSpace, done));
+    space.onOutdated(measurement::runSoon);
+    dueFlush =
+        every(() -> Math.min(config.flushSchedulerIntervalMs(), MAX_FLUSH_LOOK_MS), this::flushDue);
+    backgroundFlush = every(config::backgroundFlushIntervalMs, this::flushBehind);
+    long retentionMs = config.retentionCheckIntervalMs();
+    retention =
+        every(
+            () -> space.isLow() ? Math.min(retentionMs, LOW_SPACE_RETENTION_MS) : retentionMs,
+            this::retain);
+    every(
+        () -> Math.min(config.checkpointIntervalMs(), config.startOffsetCheckpointIntervalMs()),
+        this::checkpoint);
+    every(
+        config::highWatermarkCheckpointIntervalMs,
+        done -> onDirectory(this::checkpointHighWatermarks, done));
+    every(config::producerExpirationCheckIntervalMs, this::expireProducers);
+    every(() -> ProducerBudget.SWEEP_INTERVAL_MS, this::sweepProducers);
+    every(() -> SegmentAudit.INTERVAL_MS, this::audit);
+  }
+
+  private PeriodicTask every(LongSupplier intervalMs, PeriodicTask.Body body) {
+    tasks.add(new PeriodicTask(owner.workers(directory), world.clock(), intervalMs, body));
+    return tasks.getLast();
   }
 
   void start(EventLoop loop) {
-    removal.start(loop);
-    long flushLookMs = Math.min(config.flushSchedulerIntervalMs(), MAX_FLUSH_LOOK_MS);
-    every(loop, flushLookMs, this::flushDue);
-    every(loop, config.backgroundFlushIntervalMs(), this::flushBehind);
-    long checkpointMs =
-        Math.min(config.checkpointIntervalMs(), config.startOffsetCheckpointIntervalMs());
-    every(loop, checkpointMs, this::checkpoint);
-    every(loop, config.highWatermarkCheckpointIntervalMs(), this::checkpointHighWatermarks);
-    every(loop, config.producerExpirationCheckIntervalMs(), this::expireProducers);
-    every(
-        loop,
-        SegmentAudit.INTERVAL_MS,
-        done -> eachLog(entry -> SegmentAudit.run(entry, owner.scrubber()), done));
-    long retentionMs = config.retentionCheckIntervalMs();
-    every(loop, Math.min(INITIAL_DELAY_MS, retentionMs), retentionMs, this::retain);
+    tasks.forEach(task -> task.start(loop, task == retention ? INITIAL_DELAY_MS : Long.MAX_VALUE));
+    measurement.runSoon();
   }
 
   void stop() {
-    stopped = true;
+    tasks.forEach(PeriodicTask::stop);
   }
 
-  boolean isStopped() {
-    return stopped;
+  ActiveLogs active() {
+    return active;
   }
 
-  /// What is done on a worker, or on one after the other.
-  @FunctionalInterface
-  private interface Duty {
-    /// @param done called when the last of it is
-    void begin(Runnable done);
+  DirectorySpace space() {
+    return space;
   }
 
-  private void every(EventLoop loop, long ms, Duty duty) {
-    every(loop, ms, ms, duty);
+  FlushQueue flushes() {
+    return flushes;
   }
 
-  private void every(EventLoop loop, long firstMs, long thenMs, Duty duty) {
-    Runnable again = () -> loop.execute(() -> every(loop, thenMs, thenMs, duty));
-    loop.schedule(
-        firstMs * 1_000_000L,
-        () -> {
-          if (!stopped) {
-            world.workers().execute(() -> duty.begin(again));
-          }
-        });
+  BacklogAges backlogAges() {
+    return new BacklogAges(
+        Math.max(
+            flushes.backlogNanos(),
+            Math.max(dueFlush.backlogNanos(), backgroundFlush.backlogNanos())),
+        retention.backlogNanos(),
+        owner.compactor().backlogNanos(directory),
+        owner.scrubber().progress(directory).ageNanos());
   }
 
   /// A step for one log; an I/O error takes its directory offline.
@@ -99,120 +137,137 @@ final class DirectoryDuties {
     void on(LogEntry entry) throws IOException;
   }
 
-  private void eachLog(Step step, Runnable then) {
-    new LogRound<>(
-            world.workers(), world.clock(), owner.entries(), entry -> onLog(step, entry), then)
+  private void each(Iterable<LogEntry> logs, Step step, Runnable then) {
+    new LogRound<>(owner.workers(directory), world.clock(), logs, entry -> onLog(step, entry), then)
         .run();
+  }
+
+  private void eachLog(Step step, Runnable then) {
+    each(owner.entriesIn(directory), step, then);
   }
 
   private void onLog(Step step, LogEntry entry) {
-    if (!stopped) {
-      try {
-        step.on(entry);
-      } catch (IOException e) {
-        owner.fail(entry.hosted.directory(), e);
-      }
+    if (owner.entry(entry.hosted.partition()) != entry) {
+      active.remove(entry);
+    } else if (entry.owner != null) {
+      onDirectory(() -> step.on(entry), () -> {});
     }
   }
 
-  private void flushDue(Runnable done) {
-    owner.directories().forEach(directory -> owner.backlog(directory).wake());
-    long now = world.clock().wallMs();
-    // One for all logs, which are asked in turn: this runs every second.
-    boolean[] due = new boolean[2];
-    LogOwner.LogStep look =
-        log -> {
-          due[0] =
-              log.unflushedMessages() > 0 && now - log.lastFlushedMs() >= log.config().flushMs();
-          due[1] = log.fullFlushDue();
-        };
-    Step flush =
-        entry -> {
-          LogOwner guardian = entry.owner;
-          if (guardian == null) {
-            return;
-          }
-          Arrays.fill(due, false);
-          guardian.guarded(look);
-          if (due[0] || due[1]) {
-            FlushQueue.flush(entry, due[1]);
-          }
-        };
-    eachLog(flush, done);
-  }
-
-  private void flushBehind(Runnable done) {
-    Map<LogDirectory, List<LogEntry>> behind = new LinkedHashMap<>();
-    Step look =
-        entry -> {
-          LogOwner guardian = entry.owner;
-          if (guardian != null) {
-            guardian.guarded(log -> {
-              log.releaseIdleFiles();
-              if (log.needsFullFlush()) {
-                behind.computeIfAbsent(entry.hosted.directory(), _ -> new ArrayList<>()).add(entry);
-              }
-            });
-          }
-        };
-    eachLog(look, () -> flushEach(owner.directories().iterator(), behind, done));
-  }
-
-  private void flushEach(
-      Iterator<LogDirectory> directories, Map<LogDirectory, List<LogEntry>> behind, Runnable done) {
-    if (!directories.hasNext()) {
-      checkpoint(done);
-      return;
-    }
-    LogDirectory directory = directories.next();
-    Consumer<List<LogEntry>> next =
-        _ -> {
-          owner.journal(directory).onBackgroundFlush();
-          flushEach(directories, behind, done);
-        };
-    new FlushRound(world, owner, directory, behind.getOrDefault(directory, List.of()), true, next)
-        .run();
-  }
-
-  private void checkpoint(Runnable done) {
-    eachDirectory(checkpoints::write, done);
-  }
-
-  private void checkpointHighWatermarks(Runnable done) {
-    eachDirectory(checkpoints::writeHighWatermarks, done);
-  }
-
-  /// A step for one directory; an I/O error takes it offline.
-  @FunctionalInterface
-  private interface DirectoryStep {
-    void on(LogDirectory directory) throws IOException;
-  }
-
-  private void eachDirectory(DirectoryStep step, Runnable then) {
+  private void onDirectory(LogDirectories.DiskStep step, Runnable then) {
     try {
-      for (LogDirectory directory : owner.directories()) {
-        if (directory.isOnline()) {
-          try {
-            step.on(directory);
-          } catch (IOException e) {
-            owner.fail(directory, e);
-          }
-        }
+      if (directory.isOnline() && !owner.isClosing()) {
+        step.run();
       }
+    } catch (IOException e) {
+      owner.fail(directory, e);
     } finally {
       then.run();
     }
   }
 
+  private void measureSpace() throws IOException {
+    boolean wasLow = space.isLow();
+    owner.trash().reclaim(directory, space.lowBytes());
+    space.measure(world.disk(), world.clock().nanos(), owner.trash().reclaimableBytes(directory));
+    directory.setImpaired(Impairment.FULL, space.needsHandover());
+    if (space.isLow() && !wasLow) {
+      retention.runSoon();
+    }
+  }
+
+  private void flushDue(Runnable done) {
+    owner.backlog(directory).wake();
+    long now = world.clock().wallMs();
+    List<LogEntry> full = new ArrayList<>();
+    Step check =
+        entry ->
+            entry.guarded(log -> {
+              if (log.unflushedMessages() > 0
+                  && now - log.lastFlushedMs() >= log.config().flushMs()) {
+                flushes.request(entry.hosted.partition());
+              }
+              if (log.fullFlushDue()) {
+                full.add(entry);
+              }
+            });
+    each(
+        active.list(),
+        check,
+        () -> {
+          if (full.size() < BULK_FLUSH_LOGS) {
+            each(full, entry -> FlushQueue.flush(entry, true), done);
+          } else {
+            backgroundFlush.runSoon();
+            done.run();
+          }
+        });
+  }
+
+  private void flushBehind(Runnable done) {
+    List<LogEntry> logs = active.list();
+    List<LogEntry> behind = new ArrayList<>();
+    Step check =
+        entry ->
+            entry.guarded(log -> {
+              log.releaseIdleFiles();
+              if (log.needsFullFlush() || log.fullFlushDue()) {
+                behind.add(entry);
+              } else if (log == entry.hosted.log()
+                  && log.isIdle()
+                  && entry.highWatermark() >= log.logEndOffset()) {
+                log.usage().markIdle();
+                active.remove(entry);
+              }
+            });
+    Consumer<List<LogEntry>> finish =
+        _ -> {
+          owner.journal(directory).onBackgroundFlush();
+          if (logs.isEmpty()) {
+            done.run();
+          } else {
+            checkpoint(done);
+          }
+        };
+    each(logs, check, () -> new FlushRound(world, owner, directory, behind, true, finish).run());
+  }
+
+  private void checkpoint(Runnable done) {
+    onDirectory(() -> owner.checkpoints().write(directory), done);
+  }
+
+  private void checkpointHighWatermarks() throws IOException {
+    if (!changedSinceWatermarks.get().isEmpty()) {
+      owner.checkpoints().writeHighWatermarks(directory);
+    }
+  }
+
+  private void audit(Runnable done) {
+    if (audited == rotation.size()) {
+      rotation = owner.entriesIn(directory);
+      audited = 0;
+    }
+    int from = audited;
+    audited =
+        Math.min(
+            rotation.size(), from + Math.max(IDLE_AUDITS, rotation.size() / AUDITS_PER_ROTATION));
+    Set<LogEntry> logs = new LinkedHashSet<>(active.list());
+    logs.addAll(rotation.subList(from, audited));
+    each(logs, entry -> SegmentAudit.run(entry, owner.scrubber()), done);
+  }
+
   private void retain(Runnable done) {
     long now = world.clock().expiryMs();
-    Step retention =
+    Step apply =
         entry -> {
           LogOwner guardian = entry.owner;
           if (guardian == null) {
             return;
           }
           guardian.guarded(log -> {
+            if (space.isLow()) {
+              log.rollIfTrimmed();
+            }
             RetentionResult result = log.applyRetention(now, guardian.retentionLimit());
             if (!result.files().isEmpty()) {
               removal.removeFiles(
@@ -220,18 +275,20 @@ final class DirectoryDuties {
             }
           });
         };
-    eachLog(retention, done);
+    eachLog(apply, done);
   }
 
   private void expireProducers(Runnable done) {
     long now = world.clock().expiryMs();
-    Step expiration =
-        entry -> {
-          LogOwner guardian = entry.owner;
-          if (guardian != null) {
-            guardian.guarded(log -> log.producers().removeExpired(now));
-          }
-        };
-    eachLog(expiration, done);
+    eachLog(entry -> entry.guarded(log -> log.producers().removeExpired(now)), done);
+  }
+
+  private void sweepProducers(Runnable done) {
+    ProducerBudget budget = owner.producerBudget();
+    boolean expire = budget.needsExpiry();
+    each(
+        budget.needsSweep() ? owner.entriesIn(directory) : List.of(),
+        entry -> entry.guarded(log -> log.producers().sweep(expire, entry.highWatermark())),
+        done);
   }
 }

@@ -342,7 +342,7 @@ final class DirectoryJournal {
         new FlushRound(
             world, owner, directory, journaled, false, missed -> post(() -> endTrim(mark, missed)));
     journaled.clear();
-    world.workers().execute(round::run);
+    owner.workers(directory).execute(round::run);
   }
 
   /// @param missed logs that could not be synced just now; the next trim tries again (J4)

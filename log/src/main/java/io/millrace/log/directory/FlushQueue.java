@@ -6,9 +6,10 @@ import io.millrace.runtime.Clock;
 import io.millrace.runtime.Workers;
 import java.io.IOException;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,10 @@ final class FlushQueue {
   private final Clock clock;
   private final Consumer<TopicPartition> sync;
   private final Object guard = new Object();
-  private final Set<TopicPartition> waiting = new LinkedHashSet<>();
-  private final Set<TopicPartition> underWay = new LinkedHashSet<>();
+
+  // Each with the time of its request.
+  private final Map<TopicPartition, Long> waiting = new LinkedHashMap<>();
+  private final Map<TopicPartition, Long> underWay = new LinkedHashMap<>();
   private int runners;
 
   /// @param sync makes durable what was appended to a log; blocks
@@ -43,13 +46,24 @@ final class FlushQueue {
   /// Any thread; does not wait.
   void request(TopicPartition partition) {
     synchronized (guard) {
-      waiting.add(partition);
-      if (runners == RUNNERS || underWay.contains(partition)) {
+      waiting.computeIfAbsent(partition, _ -> clock.nanos());
+      if (runners == RUNNERS || underWay.containsKey(partition)) {
         return;
       }
       runners++;
     }
     workers.execute(this::run);
+  }
+
+  /// The age of the oldest request that is not completed; 0 if there is none.
+  long backlogNanos() {
+    synchronized (guard) {
+      long now = clock.nanos();
+      return Stream.concat(underWay.values().stream(), waiting.values().stream().limit(1))
+          .mapToLong(requested -> now - requested)
+          .max()
+          .orElse(0);
+    }
   }
 
   private void run() {
@@ -72,11 +86,11 @@ final class FlushQueue {
   /// The next log that nobody is syncing; null ends the runner.
   private @Nullable TopicPartition take() {
     synchronized (guard) {
-      for (Iterator<TopicPartition> all = waiting.iterator(); all.hasNext(); ) {
+      for (Iterator<TopicPartition> all = waiting.keySet().iterator(); all.hasNext(); ) {
         TopicPartition next = all.next();
-        if (!underWay.contains(next)) {
+        if (!underWay.containsKey(next)) {
+          underWay.put(next, waiting.get(next));
           all.remove();
-          underWay.add(next);
           return next;
         }
       }

@@ -141,7 +141,11 @@ final class FlushRound {
 
   private void each(Set<LogEntry> logs, DirectoryDuties.Step step, Runnable then) {
     new LogRound<>(
-            world.workers(), world.clock(), List.copyOf(logs), entry -> onLog(step, entry), then)
+            owner.workers(directory),
+            world.clock(),
+            List.copyOf(logs),
+            entry -> onLog(step, entry),
+            then)
         .run();
   }
 

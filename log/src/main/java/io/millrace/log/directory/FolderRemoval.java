@@ -4,6 +4,7 @@ import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.WorkerShare;
+import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +34,7 @@ final class FolderRemoval {
   private static final Logger LOG = LoggerFactory.getLogger(FolderRemoval.class);
 
   private final World world;
+  private final Function<LogDirectory, Workers> workers;
   private final BiConsumer<LogDirectory, IOException> onFailure;
   private final BooleanSupplier closing;
   private final Object guard = new Object();
@@ -41,9 +44,13 @@ final class FolderRemoval {
   private @Nullable EventLoop timerLoop;
 
   FolderRemoval(
-      World world, BiConsumer<LogDirectory, IOException> onFailure, BooleanSupplier closing) {
+      World world,
+      Function<LogDirectory, Workers> workers,
+      BiConsumer<LogDirectory, IOException> onFailure,
+      BooleanSupplier closing) {
     this.closing = closing;
     this.world = world;
+    this.workers = workers;
     this.onFailure = onFailure;
   }
 
@@ -95,7 +102,8 @@ final class FolderRemoval {
   void removeNow(LogDirectory directory, Path path) {
     WorkerShare removals;
     synchronized (guard) {
-      removals = byDirectory.computeIfAbsent(directory, _ -> new WorkerShare(world.workers(), 1));
+      removals =
+          byDirectory.computeIfAbsent(directory, _ -> new WorkerShare(workers.apply(directory), 1));
     }
     removals.execute(() -> {
       try {

@@ -3,8 +3,11 @@ package io.millrace.log.directory;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogOpenState;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.budget.DirectorySpace;
+import io.millrace.log.budget.ProducerBudget;
 import io.millrace.log.compact.Compactor;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.hosted.BacklogAges;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
@@ -64,10 +67,10 @@ public final class LogDirectories {
   private final DirectoryCheckpoints checkpoints;
   private final FolderRemoval removal;
   private final FutureLogs futures;
-  private final FlushQueue flushes;
+  private final ProducerBudget producerBudget;
   private final Map<LogDirectory, DirectoryJournal> journals = new LinkedHashMap<>();
   private final Map<LogDirectory, Backlog> backlogs = new LinkedHashMap<>();
-  private final DirectoryDuties duties;
+  private final Map<LogDirectory, DirectoryDuties> duties = new LinkedHashMap<>();
   private final Scrubber scrubber;
   private final Compactor compactor;
   private final LogTable table;
@@ -75,6 +78,7 @@ public final class LogDirectories {
   private final Trash trash;
   private final UnlistedLogs unlisted;
   private final List<LogDirectory> copies;
+  private volatile boolean closing;
 
   private LogDirectories(
       World world,
@@ -101,13 +105,15 @@ public final class LogDirectories {
     this.unbrokenBrokerEpoch = unbrokenBrokerEpoch;
     this.notes = new BootNotes(world.disk(), this.directories);
     this.checkpoints = new DirectoryCheckpoints(world.disk(), this);
-    this.removal = new FolderRemoval(world, this::fail, this::isClosing);
+    this.removal = new FolderRemoval(world, this::workers, this::fail, this::isClosing);
     this.trash = new Trash(world, new TrashDuty(world, this, removal));
     this.futures = new FutureLogs(world.disk(), this, removal);
-    this.flushes = new FlushQueue(world.workers(), world.clock(), this::flush);
+    this.producerBudget = config.budgets().producerBudget(world.memory().heapBytes());
     // The kernel has one limit for all devices.
     LongSupplier dirtyShare = () -> world.disk().dirtyLimit() / this.directories.size();
     for (LogDirectory directory : directories) {
+      var flushes = new FlushQueue(workers(directory), world.clock(), this::flush);
+      duties.put(directory, new DirectoryDuties(world, config, this, directory, removal, flushes));
       journals.put(
           directory,
           new DirectoryJournal(world, directory, config.journal().bytes(), this, flushes));
@@ -117,17 +123,17 @@ public final class LogDirectories {
           new Backlog(
               directory.path(), dirtyShare, () -> world.backgroundLoop(thread), world.clock()));
     }
-    this.duties = new DirectoryDuties(world, config, this, checkpoints, removal);
     this.scrubber =
         new Scrubber(
             world,
             config.scrub(),
+            workers,
             this::owned,
             partition -> target(entry(partition)),
-            (target, cause) -> fail(target.hosted().directory(), cause));
+            this::fail);
     this.compactor =
         new Compactor(
-            world, config.compactor(), new CompactionDuty(this, checkpoints, removal, this::owned));
+            world, config.compactor(), workers, new CompactionDuty(this, checkpoints, removal));
   }
 
   /// Takes the lock of every directory and reads its identity. A directory that cannot be used
@@ -229,7 +235,7 @@ public final class LogDirectories {
   }
 
   boolean isClosing() {
-    return duties.isStopped();
+    return closing;
   }
 
   BootNotes notes() {
@@ -281,7 +287,7 @@ public final class LogDirectories {
   }
 
   void add(HostedLog hosted) {
-    table.put(newEntry(hosted));
+    register(newEntry(hosted));
     inventory.onChange();
   }
 
@@ -289,8 +295,36 @@ public final class LogDirectories {
   void replace(LogEntry before, HostedLog now) {
     LogEntry entry = newEntry(now);
     entry.owner = before.owner;
-    table.put(entry);
+    register(entry);
     inventory.onChange();
+  }
+
+  private void register(LogEntry entry) {
+    table.put(entry);
+    DirectoryDuties tasks = duties(entry.hosted.directory());
+    // Tiered storage needs its internal topic to free disk space.
+    boolean internal = entry.hosted.partition().topic().startsWith("__");
+    entry
+        .hosted
+        .log()
+        .usage()
+        .join(tasks.space(), producerBudget, internal, () -> tasks.active().add(entry));
+  }
+
+  DirectoryDuties duties(LogDirectory directory) {
+    return Objects.requireNonNull(duties.get(directory));
+  }
+
+  public DirectorySpace space(LogDirectory directory) {
+    return duties(directory).space();
+  }
+
+  public BacklogAges backlogAges(LogDirectory directory) {
+    return duties(directory).backlogAges();
+  }
+
+  public ProducerBudget producerBudget() {
+    return producerBudget;
   }
 
   private LogEntry newEntry(HostedLog hosted) {
@@ -471,8 +505,8 @@ public final class LogDirectories {
     LogEntry entry = entry(partition);
     if (entry != null && entry.hosted.log().config().syncsBeforeAck()) {
       entry.journal.request(entry);
-    } else {
-      flushes.request(partition);
+    } else if (entry != null) {
+      duties(entry.hosted.directory()).flushes().request(partition);
     }
   }
 
@@ -549,11 +583,14 @@ public final class LogDirectories {
     }
   }
 
-  private List<OwnedLog> owned() {
-    return entries().stream().map(LogDirectories::target).filter(Objects::nonNull).toList();
+  private List<OwnedLog> owned(LogDirectory directory) {
+    return entriesIn(directory).stream()
+        .map(LogDirectories::target)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
-  private static @Nullable OwnedLog target(@Nullable LogEntry entry) {
+  static @Nullable OwnedLog target(@Nullable LogEntry entry) {
     if (entry == null) {
       return null;
     }
@@ -597,7 +634,8 @@ public final class LogDirectories {
 
   /// Begins the background duties, timed on `loop`, done on workers.
   public void start(EventLoop loop) {
-    duties.start(loop);
+    removal.start(loop);
+    duties.values().forEach(tasks -> tasks.start(loop));
     scrubber.start(loop);
     compactor.start(loop);
   }
@@ -605,7 +643,8 @@ public final class LogDirectories {
   /// Stops the duties, flushes and closes every log, writes the checkpoints and last the marker of
   /// a clean shutdown, and gives the locks back. Runs on workers; calls `done` on `loop`.
   public void close(long brokerEpoch, EventLoop loop, Consumer<@Nullable IOException> done) {
-    duties.stop();
+    closing = true;
+    duties.values().forEach(DirectoryDuties::stop);
     scrubber.stop();
     compactor.stop();
     new DirectoryClose(world, config, this, checkpoints)

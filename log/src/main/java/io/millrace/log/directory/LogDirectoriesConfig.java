@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.budget.BudgetSettings;
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.journal.JournalSettings;
@@ -24,6 +25,7 @@ import java.util.List;
 /// @param scrub how stored bytes are read again; ours
 /// @param compactor how logs are compacted
 /// @param journal of each directory; ours
+/// @param budgets limits on disk space and heap; ours
 public record LogDirectoriesConfig(
     List<Path> logDirs,
     int nodeId,
@@ -37,7 +39,8 @@ public record LogDirectoriesConfig(
     int recoveryThreadsPerDir,
     ScrubSettings scrub,
     CompactorSettings compactor,
-    JournalSettings journal) {
+    JournalSettings journal,
+    BudgetSettings budgets) {
 
   /// With the smallest journal, and defaults for all else.
   public LogDirectoriesConfig(List<Path> logDirs, int nodeId) {
@@ -54,6 +57,7 @@ public record LogDirectoriesConfig(
         2,
         ScrubSettings.DEFAULTS,
         CompactorSettings.DEFAULTS,
-        new JournalSettings(Journal.MIN_BYTES));
+        new JournalSettings(Journal.MIN_BYTES),
+        BudgetSettings.DEFAULTS);
   }
 }

@@ -39,6 +39,12 @@ final class LogEntry {
     }
   }
 
+  /// 0 without an owner.
+  long highWatermark() {
+    LogOwner current = owner;
+    return current == null ? 0 : current.highWatermark();
+  }
+
   /// Runs a [WriteBack], and returns its bytes. Blocks.
   long writeBack() throws IOException {
     LogOwner guardian = owner;

@@ -42,6 +42,10 @@ final class SegmentAudit {
 
   private void check(PartitionLog log) throws IOException {
     log.inventory().audit();
+    // Searches, repairs and retention open files without marking the log.
+    if (!log.isIdle()) {
+      log.usage().markActive();
+    }
     incomplete = !log.inventory().isComplete();
     if (incomplete) {
       gaps = log.corruption();

@@ -25,6 +25,9 @@ public final class ProducerState {
   /// -1 if unknown: snapshots do not have it.
   long lastMarkerOffset = -1;
 
+  /// Budget sweeps since the last request. Timestamps cannot tell this, because clients set them.
+  short idleSweeps;
+
   private final int[] lastSequences = new int[BATCHES];
   private final long[] lastOffsets = new long[BATCHES];
   private final int[] offsetDeltas = new int[BATCHES];
@@ -193,6 +196,7 @@ public final class ProducerState {
 
   /// A new epoch begins with no batches.
   void toEpoch(short newEpoch) {
+    idleSweeps = 0;
     if (newEpoch != epoch) {
       epoch = newEpoch;
       first = 0;

@@ -1,10 +1,12 @@
 package io.millrace.log.producer;
 
 import io.millrace.log.append.AppendOrigin;
+import io.millrace.log.budget.ProducerBudget;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.segment.AbortedTransaction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +95,7 @@ public final class ProducerTable {
     }
     int firstSequence = BatchHeader.baseSequence(bytes, at);
     if (origin.isClient() && state != null) {
+      state.idleSweeps = 0;
       int lastSequence = BatchHeader.lastSequence(bytes, at);
       int duplicate = state.duplicateOf(epoch, firstSequence, lastSequence);
       if (duplicate >= 0) {
@@ -393,6 +396,28 @@ public final class ProducerTable {
         .values()
         .removeIf(p -> p.currentTxnFirstOffset < 0 && nowMs - p.lastTimestampMs >= expirationMs);
     verifications.removeOld(nowMs, expirationMs);
+  }
+
+  /// Counts one sweep of the producer budget.
+  ///
+  /// @param expire whether to drop producers that are idle and have only committed writes
+  public void sweep(boolean expire, long highWatermark) {
+    for (Iterator<ProducerState> all = producers.values().iterator(); all.hasNext(); ) {
+      ProducerState state = all.next();
+      if (state.currentTxnFirstOffset >= 0 || state.lastWriteOffset() >= highWatermark) {
+        state.idleSweeps = 0;
+      } else if (state.idleSweeps < ProducerBudget.IDLE_SWEEPS) {
+        state.idleSweeps++;
+      } else if (expire) {
+        all.remove();
+      }
+    }
+  }
+
+  /// Whether the batch at `at` would add an entry.
+  public boolean isNewProducer(ByteBuffer bytes, int at) {
+    return BatchHeader.hasProducerId(bytes, at)
+        && !producers.containsKey(BatchHeader.producerId(bytes, at));
   }
 
   public List<ActiveProducer> active() {

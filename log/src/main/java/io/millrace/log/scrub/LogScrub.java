@@ -30,6 +30,7 @@ final class LogScrub {
   private final boolean suspected;
 
   private boolean begun;
+  private long bytesRead;
   private long segment;
   private int position;
   private long next;
@@ -52,10 +53,23 @@ final class LogScrub {
     this.memory = memory;
   }
 
-  /// Of all of a log.
-  static LogScrub whole(
-      OwnedLog target, ScrubFigures figures, ScrubListener listener, ScanMemory memory) {
-    return new LogScrub(target, 0, false, figures, listener, memory);
+  /// From the segment with this offset to the end of the log.
+  static LogScrub from(
+      OwnedLog target,
+      long offset,
+      ScrubFigures figures,
+      ScrubListener listener,
+      ScanMemory memory) {
+    return new LogScrub(target, offset, false, figures, listener, memory);
+  }
+
+  /// The base offset of the segment in progress.
+  long segment() {
+    return segment;
+  }
+
+  long bytesRead() {
+    return bytesRead;
   }
 
   /// From the last indexed batch at or below an offset that somebody suspects on.
@@ -141,6 +155,7 @@ final class LogScrub {
         found.add(range);
       }
     }
+    bytesRead += scrub.position() - from;
     figures.onRead(scrub.batches(), scrub.position() - from);
     for (CorruptRange range : found) {
       report(view, range);

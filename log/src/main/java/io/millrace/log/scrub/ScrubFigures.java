@@ -1,5 +1,6 @@
 package io.millrace.log.scrub;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /// What the scrub of this process has done, for monitoring. Thread-safe.
@@ -7,7 +8,7 @@ public final class ScrubFigures {
 
   private final LongAdder batches = new LongAdder();
   private final LongAdder bytes = new LongAdder();
-  private final LongAdder passes = new LongAdder();
+  private final AtomicLong passes = new AtomicLong();
   private final LongAdder corrupt = new LongAdder();
   private final LongAdder repaired = new LongAdder();
   private final LongAdder indexes = new LongAdder();
@@ -17,8 +18,8 @@ public final class ScrubFigures {
     bytes.add(moreBytes);
   }
 
-  void onPass() {
-    passes.increment();
+  void onPasses(long total) {
+    passes.accumulateAndGet(total, Math::max);
   }
 
   void onCorrupt() {
@@ -44,7 +45,7 @@ public final class ScrubFigures {
 
   /// Passes over all logs that came to their end.
   public long passes() {
-    return passes.sum();
+    return passes.get();
   }
 
   /// Ranges found corrupt; one that is found again counts once a process and log.

@@ -7,9 +7,9 @@ import java.util.Set;
 
 /// How the scrub goes: properties that Kafka does not have.
 ///
-/// @param intervalMs from the beginning of one pass over all logs to the next; 0 for none. A node
-///   that has more than it may read in that time begins the next pass when this one ends
-/// @param bytesPerSecond most that is read on average
+/// @param intervalMs from the beginning of one pass over all logs to the next; 0 for none
+/// @param bytesPerSecond the node's limit; 0 lets each directory read as fast as the interval
+///   requires
 public record ScrubSettings(long intervalMs, long bytesPerSecond) {
 
   public static final String INTERVAL = "log.scrub.interval.ms";
@@ -17,7 +17,7 @@ public record ScrubSettings(long intervalMs, long bytesPerSecond) {
 
   /// A week, as for other stores of that kind: the odds are that no second replica is corrupted
   /// meanwhile.
-  public static final ScrubSettings DEFAULTS = new ScrubSettings(7 * 86_400_000L, 8 << 20);
+  public static final ScrubSettings DEFAULTS = new ScrubSettings(7 * 86_400_000L, 0);
 
   public static Set<String> keys() {
     return Set.of(INTERVAL, RATE);

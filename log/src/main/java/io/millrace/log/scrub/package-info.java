@@ -1,11 +1,11 @@
 /// The search for corrupt bytes: stored records are read slowly in the background, while other
 /// replicas can still replace what a disk has lost.
 ///
-/// [io.millrace.log.scrub.Scrubber] takes all logs of a node in turn,
+/// [io.millrace.log.scrub.Scrubber] schedules the work of each directory,
 /// [io.millrace.log.scrub.LogScrub] goes through one, [io.millrace.log.scrub.SegmentScrub] judges
 /// the bytes. Reading is done on workers, without any log's guard; what is found is noted in the
 /// log (from then on it is refused to readers) and told to a [io.millrace.log.scrub.ScrubListener],
-/// who knows other replicas. Nothing here writes. Decision 7 says why it is so.
+/// who knows other replicas. Nothing here changes records. Decision 7 says why it is so.
 @NullMarked
 package io.millrace.log.scrub;
 

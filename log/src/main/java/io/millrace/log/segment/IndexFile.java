@@ -170,6 +170,10 @@ final class IndexFile {
     }
   }
 
+  boolean isOpen() {
+    return file != null;
+  }
+
   void close() {
     if (file != null) {
       file.release();

@@ -538,6 +538,10 @@ public final class Segment {
     fileWanted = false;
   }
 
+  public boolean isOpen() {
+    return file != null || indexes.isOpen();
+  }
+
   /// Gives the files back; answers that are on their way keep theirs open.
   public void closeFiles() {
     if (file != null) {

@@ -166,4 +166,8 @@ final class SegmentIndexes {
     times.file().close();
     transactions.file().close();
   }
+
+  boolean isOpen() {
+    return offsets.file().isOpen() || times.file().isOpen() || transactions.file().isOpen();
+  }
 }

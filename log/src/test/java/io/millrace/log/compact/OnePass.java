@@ -1,5 +1,6 @@
 package io.millrace.log.compact;
 
+import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.OwnedLog;
 import java.io.IOException;
@@ -26,12 +27,12 @@ public final class OnePass implements CompactionHost {
   }
 
   @Override
-  public List<OwnedLog> logs() {
+  public List<OwnedLog> candidates(LogDirectory directory) {
     return List.of(log);
   }
 
   @Override
-  public void storeRecoveryPoints(LogDirectory directory) {}
+  public void storeRecoveryPoint(HostedLog hosted, long offset) {}
 
   @Override
   public void storeCompacted(LogDirectory directory) {}

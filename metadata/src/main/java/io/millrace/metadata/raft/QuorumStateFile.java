@@ -118,7 +118,7 @@ public final class QuorumStateFile implements QuorumStateStore {
       if (!reserve.spend()) {
         throw e;
       }
-      disk.replace(file, state);
+      write(state);
     }
   }
 

@@ -130,16 +130,17 @@ class RaftHostTest {
     VirtualDisk disk = voter.node.disk();
     assertThat(disk.exists(RaftStage.DATA.resolve(SpaceReserve.NAME))).isTrue();
     long room = 1L << 40;
-    disk.faults().capacity(room - disk.usableBytes(RaftStage.DATA) + 300);
 
     List<String> names = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
+      // Another program takes all space that is released.
+      disk.faults().capacity(disk.totalBytes(RaftStage.DATA) - disk.usableBytes(RaftStage.DATA));
       names.add("topic-" + i);
       voter.append(names.getLast());
       stage.world().runFor(SECOND / 10);
     }
     assertThat(voter.faults).isEmpty();
-    assertThat(voter.committed).hasSizeLessThan(100);
+    assertThat(voter.committed).hasSizeBetween(10, 99);
     assertThat(disk.exists(RaftStage.DATA.resolve(SpaceReserve.NAME))).isFalse();
 
     disk.faults().capacity(room);

@@ -82,6 +82,11 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
         replica.log.appendAsLeader(
             bytes, position, length, replica.state.leaderEpoch(), origin, produceVersion);
     answer.error = outcome.match(this, answer);
+    if (answer.error == Errors.KAFKA_STORAGE_ERROR
+        && origin.isClient()
+        && replica.leader() instanceof LeaderReplica leader) {
+      leader.refusedProducers().add(bytes, position, length, replica.host.nanos());
+    }
     if (answer.opening == null) {
       replica.traffic.onProduce(origin, answer.error);
     }
@@ -243,7 +248,7 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
             + replica.effectiveMinInSyncReplicas()
             + " for partition "
             + replica.id.topicPartition()
-        : "An earlier batch of this producer was refused for want of in-sync replicas and comes first";
+        : "An earlier batch of this producer was refused and must be retried first";
   }
 
   /// What an acknowledgement waits for, beyond what has been reached.

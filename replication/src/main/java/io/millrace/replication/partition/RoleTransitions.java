@@ -47,6 +47,7 @@ final class RoleTransitions {
       effects = replica.begin();
       LeaderState previous = replica.state;
       replica.state = next;
+      replica.log.usage().markActive();
       if (previous.leader() == replica.brokerId && next.leader() == replica.brokerId) {
         replica.traffic.onState(previous, next);
       }

@@ -98,7 +98,7 @@ final class ModelBroker implements ReplicaHost {
                 throw new UncheckedIOException(cause);
               });
       directories = opened;
-      logStarts = new LogStarts(opened, machine.workers(), machine.loops().getFirst());
+      logStarts = new LogStarts(opened, machine.loops().getFirst());
       LogEnvironment environment = new LogEnvironment(machine, new Reports(opened));
       boolean[] loaded = new boolean[1];
       opened.load(

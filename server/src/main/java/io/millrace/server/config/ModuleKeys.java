@@ -2,12 +2,15 @@ package io.millrace.server.config;
 
 import io.millrace.admin.report.UnreadableShard;
 import io.millrace.coordination.log.SkippedBatches;
+import io.millrace.log.budget.BudgetSettings;
+import io.millrace.log.config.OwnProperties;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.server.feature.builtin.Features;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
@@ -51,6 +54,13 @@ public final class ModuleKeys {
     return RebootstrapSettings.KEYS.contains(key) || key.equals(MetadataRestores.CONFIRMED);
   }
 
+  static BudgetSettings budgets(Map<String, ?> properties) {
+    return new BudgetSettings(
+        OwnProperties.number(properties, BudgetSettings.MIN_FREE, BudgetSettings.AUTOMATIC, -1),
+        OwnProperties.number(
+            properties, BudgetSettings.PRODUCER_STATE, BudgetSettings.AUTOMATIC, -1));
+  }
+
   private static ConfigDef definitions() {
     ConfigDef all = Features.settings();
     MetricsSecurity.define(all);
@@ -68,6 +78,15 @@ public final class ModuleKeys {
         Importance.LOW,
         "");
     all.define(MetadataRestores.CONFIRMED, Type.INT, 0, Range.atLeast(0), Importance.LOW, "");
+    for (String key : List.of(BudgetSettings.MIN_FREE, BudgetSettings.PRODUCER_STATE)) {
+      all.define(
+          key,
+          Type.LONG,
+          BudgetSettings.AUTOMATIC,
+          Range.between(-1, 1L << 40),
+          Importance.LOW,
+          "");
+    }
     all.define(PIPELINING, Type.BOOLEAN, true, Importance.LOW, "");
     all.define(LOG_FILES, Type.INT, 10, Range.between(1, 1_000), Importance.LOW, "");
     all.define(

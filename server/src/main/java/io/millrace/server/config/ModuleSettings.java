@@ -56,7 +56,8 @@ public final class ModuleSettings {
         threads(values, "num.recovery.threads.per.data.dir", loops / config.logDirs().size()),
         ScrubSettings.of(values.originals()),
         compactor(values),
-        JournalSettings.of(values.originals()));
+        JournalSettings.of(values.originals()),
+        ModuleKeys.budgets(values.originals()));
   }
 
   /// Kafka looks for logs that are due by `flush.ms` only where this is set; a topic's setting
@@ -66,7 +67,7 @@ public final class ModuleSettings {
     return values.originals().containsKey(key) ? values.getLong(key) : DEFAULT_FLUSH_CHECK_MS;
   }
 
-  /// The map of keys takes an eighth of the heap at most: it is there for one log at a time.
+  /// The map of keys takes an eighth of the heap at most, shared by all compactions.
   public static CompactorSettings compactor(KafkaValues values) {
     return new CompactorSettings(
         values.getBoolean("log.cleaner.enable"),

@@ -5,6 +5,7 @@ import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.replica.ReplicaPlan;
+import io.millrace.admin.report.ScrubStatus;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Topology;
@@ -37,6 +38,14 @@ final class ManagementCommands {
                         call.program,
                         call.program.topology().link(call.options.text("link")),
                         call.step.cluster()))),
+        new Command(
+            ScrubStatus.START.name(),
+            1,
+            Options.parse("broker=1|2|3|99"),
+            call ->
+                call.apply(
+                    ScrubStatus.START,
+                    new ScrubStatus.ScrubTargets(List.of(call.options.integer("broker"))))),
         new Command(
             ReplicaPlan.OPERATION.name(),
             2,

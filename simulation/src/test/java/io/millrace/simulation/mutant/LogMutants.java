@@ -32,7 +32,7 @@ final class LogMutants {
         Mutant.of(
                 "compaction pauses for minutes although logs are due",
                 "nodes=1 seconds=900 faults=none workloads=background",
-                in("log.compact.Compactor", "compactNext").takes("backoffMs", 1_200_000L))
+                in("log.compact.DirectoryCompactor", "endLane").takes("backoffMs", 1_200_000L))
             .caught(1, Set.of("BackgroundKeepsUp")),
         Mutant.of(
                 "stores a repeated batch again",

@@ -6,6 +6,7 @@ import io.millrace.log.LogReports;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.budget.BudgetSettings;
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.directory.LogDirectories;
@@ -149,7 +150,8 @@ final class Stage {
                   1,
                   ScrubSettings.DEFAULTS,
                   new CompactorSettings(true, 500, 1 << 20, Double.MAX_VALUE),
-                  new JournalSettings(Journal.MIN_BYTES)),
+                  new JournalSettings(Journal.MIN_BYTES),
+                  BudgetSettings.DEFAULTS),
               (directory, cause) -> {
                 throw new UncheckedIOException(directory + " is lost", cause);
               });

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /// What the parts of tiered storage share on one broker.
 ///
 /// @param control where decisions are made; all state belongs to it unless a class says otherwise
-/// @param files where whole segments are read and written
+/// @param files where segments are scanned and compacted
 /// @param downloads where the cache is filled
 /// @param keyTables what compactions map keys in
 /// @param current the settings, of which some change while the broker runs
@@ -17,6 +17,7 @@ public record TierHost(
     World world,
     TierLane control,
     TierLane files,
+    UploadLanes uploads,
     TierLane downloads,
     SegmentStore store,
     Scratch scratch,
@@ -36,6 +37,7 @@ public record TierHost(
         world,
         new TierLane(world.dedicatedLoop("tier")),
         new TierLane(world.backgroundLoop("tier-files")),
+        new UploadLanes(world),
         new TierLane(world.backgroundLoop("tier-cache")),
         store,
         scratch,
@@ -65,6 +67,7 @@ public record TierHost(
   public void close() {
     control.close();
     files.close();
+    uploads.close();
     downloads.close();
     store.close();
     scratch.clear();

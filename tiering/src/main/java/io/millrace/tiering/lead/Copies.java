@@ -132,7 +132,8 @@ final class Copies implements Duty {
                 });
     reign
         .host()
-        .files()
+        .uploads()
+        .of(reign.partition().hosted().directory())
         .submit(
             () -> Parcel.pack(export, startOffset, reign.partition()::suspect),
             reign.then(

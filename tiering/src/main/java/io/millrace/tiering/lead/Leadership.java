@@ -1,5 +1,6 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.log.hosted.Impairment;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TieringSettings;
 import io.millrace.tiering.read.RemoteCache;
@@ -30,6 +31,7 @@ public final class Leadership {
   private final Compactions compactions;
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
   private boolean busy;
+  private boolean holdsTurn;
   private @Nullable IOException lastRefusal;
 
   /// A duty, and how it has fared.
@@ -114,7 +116,7 @@ public final class Leadership {
 
   /// Begins what there is to do.
   public void look() {
-    TierView view = reign.view();
+    TierView view = yieldIfStalled() ? null : reign.view();
     if (view == null) {
       return;
     }
@@ -140,6 +142,7 @@ public final class Leadership {
 
   /// Precedes every task, so a takeover stops this leader after the task that is under way.
   private void checkOwner() {
+    holdsTurn = true;
     if (store.isReadOnly() || !reign.lasts()) {
       beginNext(null);
     } else if (!(reign.view() instanceof TierView view) || hasRemoteRecords(view)) {
@@ -169,6 +172,7 @@ public final class Leadership {
 
   /// The leader epoch is over. A task under way comes to its end.
   public void close() {
+    yieldIfStalled();
     compactions.close();
   }
 
@@ -246,7 +250,23 @@ public final class Leadership {
 
   private void endTurn() {
     busy = false;
-    turns.giveBack();
+    releaseTurn();
     look();
+  }
+
+  private void releaseTurn() {
+    if (holdsTurn) {
+      holdsTurn = false;
+      turns.giveBack();
+    }
+  }
+
+  /// A task that waits for a hanging disk must not delay the uploads of other disks.
+  private boolean yieldIfStalled() {
+    boolean stalled = reign.partition().hosted().directory().has(Impairment.STALLED);
+    if (stalled) {
+      releaseTurn();
+    }
+    return stalled;
   }
 }

@@ -90,6 +90,11 @@ public final class TierMetrics implements MetricSource {
         TierStatus::deleteLagSegments);
     failing(out, led);
     out.single(
+        "millrace_tier_upload_backlog_age_seconds",
+        MetricSink.Kind.GAUGE,
+        "Age of the oldest sealed segment without a remote copy.",
+        led.stream().mapToLong(TierStatus::copyLagMs).max().orElse(0) / 1_000);
+    out.single(
         "millrace_tier_cache_bytes",
         MetricSink.Kind.GAUGE,
         "How much of tier.cache.bytes is taken.",

@@ -1,50 +1,40 @@
 package io.millrace.server.metrics.source;
 
+import io.millrace.log.budget.DirectorySpace;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.LogDirectory;
-import io.millrace.runtime.Disk;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// How much room the log directories have. Asks the file system.
+/// How much room the log directories have. Reads cached measurements.
 public final class DiskFigures implements MetricSource {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DiskFigures.class);
-
-  /// Less than this counts as full: one batch may not fit any more.
-  private static final long FULL_BYTES = 16 << 20;
-
   private final LogDirectories directories;
-  private final Disk disk;
 
-  public DiskFigures(LogDirectories directories, Disk disk) {
+  public DiskFigures(LogDirectories directories) {
     this.directories = directories;
-    this.disk = disk;
   }
 
   /// @param freeBytes for this process, of the directory's volume
-  private record Room(String path, long freeBytes, long totalBytes) {}
+  private record Room(String path, long freeBytes, long totalBytes, boolean full) {}
 
   @Override
   public void write(MetricSink out) {
     List<Room> rooms = new ArrayList<>();
     for (LogDirectory directory : directories.directories()) {
       String path = directory.path().toString();
-      if (directory.isOnline()) {
-        try {
-          rooms.add(
-              new Room(
-                  path, disk.usableBytes(directory.path()), disk.totalBytes(directory.path())));
-        } catch (IOException e) {
-          LOG.debug("no figures of {}", path, e);
-        }
+      DirectorySpace space = directories.space(directory);
+      if (directory.isOnline() && space.totalBytes() >= 0) {
+        rooms.add(
+            new Room(
+                path,
+                space.freeBytes(),
+                space.totalBytes(),
+                space.isFull() || space.freeBytes() == 0));
       }
     }
     ofEach(
@@ -70,8 +60,7 @@ public final class DiskFigures implements MetricSource {
         "millrace_log_directory_full",
         Kind.GAUGE,
         "Whether its volume takes no more records: readers are served, writers are refused.");
-    rooms.forEach(
-        room -> out.sample(room.freeBytes() < FULL_BYTES ? 1 : 0, "directory", room.path()));
+    rooms.forEach(room -> out.sample(room.full() ? 1 : 0, "directory", room.path()));
   }
 
   private void ofEach(

@@ -1,0 +1,50 @@
+package io.millrace.admin.report;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.Operation;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+
+/// A broker's free disk space, and its heap for producer state.
+public record CapacityStatus(
+    List<Space> directories, long producerStateBytes, long producerStateMaxBytes) {
+  public static final Operation<Operation.NoParameters, ClusterReport<CapacityStatus>> OPERATION =
+      Operation.status(
+          "capacity",
+          "Each broker's free disk space, with a forecast, and its producer state.",
+          Operation.NoParameters.class,
+          new TypeReference<>() {});
+
+  /// @param floorBytes the free space below which producers are refused
+  /// @param handover whether other replicas are asked to take over
+  /// @param secondsUntilFull -1 unless the floor is expected within a day
+  /// @param unwritable the partitions that are led from a full directory
+  public record Space(
+      String path,
+      long freeBytes,
+      long floorBytes,
+      boolean handover,
+      boolean full,
+      long secondsUntilFull,
+      List<TopicPartition> unwritable) {
+    Space restrictedTo(Predicate<String> topics) {
+      return new Space(
+          path,
+          freeBytes,
+          floorBytes,
+          handover,
+          full,
+          secondsUntilFull,
+          unwritable.stream().filter(it -> topics.test(it.topic())).toList());
+    }
+  }
+
+  public CapacityStatus restrictedTo(Predicate<String> topics) {
+    return new CapacityStatus(
+        directories.stream().map(it -> it.restrictedTo(topics)).toList(),
+        producerStateBytes,
+        producerStateMaxBytes);
+  }
+}

@@ -1,0 +1,23 @@
+package io.millrace.replication.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RepeatedFetchesTest {
+  @Test
+  void aStuckConsumerCausesACheckEveryTenSecondsAndAMovingOneNone() {
+    var fetches = new RepeatedFetches();
+    List<Integer> checks = new ArrayList<>();
+    for (int second = 0; second < 15; second++) {
+      long nanos = second * 1_000_000_000L;
+      assertThat(fetches.onFetch(1 + second, nanos)).isFalse();
+      if (fetches.onFetch(0, nanos)) {
+        checks.add(second);
+      }
+    }
+    assertThat(checks).containsExactly(2, 12);
+  }
+}

@@ -1,0 +1,50 @@
+package io.millrace.server.management;
+
+import io.millrace.admin.report.CapacityStatus;
+import io.millrace.log.budget.DirectorySpace;
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.network.management.OperationRegistry;
+import io.millrace.replication.Partitions;
+import io.millrace.replication.partition.Partition;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+
+/// Serves `capacity` from cached measurements.
+public record CapacityReports(Partitions partitions) {
+  public void register(OperationRegistry registry) {
+    registry.perBroker(
+        CapacityStatus.OPERATION,
+        _ -> CompletableFuture.completedFuture(status(partitions.directories())),
+        (context, status) -> status.restrictedTo(context::seesTopic));
+  }
+
+  private CapacityStatus status(LogDirectories logs) {
+    return new CapacityStatus(
+        logs.directories().stream()
+            .filter(LogDirectory::isOnline)
+            .map(directory -> describe(directory, logs.space(directory)))
+            .toList(),
+        logs.producerBudget().usedBytes(),
+        logs.producerBudget().limitBytes());
+  }
+
+  private CapacityStatus.Space describe(LogDirectory directory, DirectorySpace space) {
+    return new CapacityStatus.Space(
+        directory.name(),
+        space.freeBytes(),
+        space.floorBytes(),
+        space.needsHandover(),
+        space.isFull(),
+        space.secondsUntilFull(),
+        space.isFull() ? ledFrom(directory) : List.of());
+  }
+
+  private List<TopicPartition> ledFrom(LogDirectory directory) {
+    return partitions.table().partitions().stream()
+        .filter(partition -> partition.isLeader() && partition.hosted().directory() == directory)
+        .map(Partition::topicPartition)
+        .toList();
+  }
+}
