@@ -159,7 +159,7 @@ public final class QuorumNode {
     this.clusterId = identity.clusterId();
     AbstractConfig config = settings.config();
     metadataLoop = world.dedicatedLoop("metadata");
-    controlLoop = world.loops().getFirst();
+    controlLoop = world.controlLoop();
     int heartbeatMs = config.getInt(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG);
     raft = RaftHost.open(world, settings, identity, endpoints, peers.quorum(), onFault);
     // The order in which these three register with the raft client matters: ActiveController.

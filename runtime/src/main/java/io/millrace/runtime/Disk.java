@@ -37,7 +37,10 @@ public interface Disk {
     }
   }
 
-  boolean exists(Path path);
+  /// Observes the calls below a directory, except those on files that are already open.
+default DiskMonitor monitor(Path directory, DiskMonitor.Owner owner) { return DiskMonitor.NONE; }
+
+boolean exists(Path path);
 
   boolean isDirectory(Path path);
 

@@ -51,7 +51,10 @@ public interface DiskFile {
   /// Whether reading the range would not wait for the device. A guess: may be wrong either way.
   boolean isResident(long position, long length);
 
-  /// Takes one more reference. Only for who holds one.
+  /// Whether the last write is so old that its pages may have been evicted.
+default boolean isIdle() { return false; }
+
+/// Takes one more reference. Only for who holds one.
   void retain();
 
   /// Gives one back; the last one closes the descriptor.

@@ -1,5 +1,8 @@
 package io.millrace.runtime.real;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.millrace.runtime.real.stall.Watchdog;
 import io.millrace.runtime.real.kernel.TimeSlice;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -25,9 +28,14 @@ final class FairLoop extends SingleThreadIoEventLoop {
         group, threads, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MS);
   }
 
-  static MultiThreadIoEventLoopGroup group(int loops, Transport transport) {
-    return new MultiThreadIoEventLoopGroup(
-        loops, new DefaultThreadFactory("loop", true), transport.handlers()) {
+  /// Connection loops, which call disks.
+static MultiThreadIoEventLoopGroup group(int loops, Transport transport, Watchdog watchdog) {
+var started = new AtomicInteger();
+return group(loops, transport, work -> watchdog.startLoop("loop-1-" + started.incrementAndGet(), transport == Transport.EPOLL, () -> FastThreadLocalThread.runWithFastThreadLocal(work))); }
+
+static MultiThreadIoEventLoopGroup controlGroup(Transport transport) { return group(1, transport, work -> new DefaultThreadFactory("control", true).newThread(work).start()); }
+
+private static MultiThreadIoEventLoopGroup group(int loops, Transport transport, Executor starter) { return new MultiThreadIoEventLoopGroup(loops, starter, transport.handlers()) {
       @Override
       protected FairLoop newChild(Executor threads, IoHandlerFactory handlers, Object... unused) {
         return new FairLoop(this, threads, handlers);

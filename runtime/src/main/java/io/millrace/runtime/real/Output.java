@@ -1,5 +1,6 @@
 package io.millrace.runtime.real;
 
+import io.millrace.runtime.real.stall.MonitoredFile;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.DiskFile;
@@ -462,7 +463,7 @@ final class Output implements ChannelFutureListener {
     if (!part.recent) {
       pages.onSending(part.file, part.position, part.length, part.warming);
     }
-    if (part.file instanceof NioFile file && !encrypts) {
+    DiskFile file = part.file; if (MonitoredFile.unwrap(file) instanceof NioFile && !encrypts) {
       try {
         handOver(new SliceRegion(file, part.position, part.length), -part.length);
       } catch (IOException e) {
@@ -481,14 +482,13 @@ final class Output implements ChannelFutureListener {
     }
     try {
       ByteBuffer into = copy.nioBuffer(0, part.length);
-      int n = part.file.read(into, part.position);
+      int n = MonitoredFile.readRaw(file, raw -> raw.read(into, part.position));
       if (n < part.length) {
         throw endsWithin(part.file);
       }
       elsewhereBytes -= n;
       handOver(copy.writerIndex(n), n);
-    } catch (IOException e) {
-      copy.release();
+    } catch (IOException e) { MonitoredFile.afterCalls(file, copy::release);
       fail(e);
     } finally {
       part.file.release();

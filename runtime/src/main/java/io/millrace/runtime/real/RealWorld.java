@@ -1,5 +1,7 @@
 package io.millrace.runtime.real;
 
+import io.millrace.runtime.real.stall.MonitoredDisk;
+import io.millrace.runtime.real.stall.Watchdog;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.Entropy;
@@ -43,7 +45,7 @@ public final class RealWorld implements World, AutoCloseable {
 
   private final Clock clock = new SystemClock();
   private final Entropy entropy = new SystemEntropy();
-  private final Disk disk = new NioDisk();
+  private final Watchdog watchdog = new Watchdog(); private final Disk disk; private final NettyLoop controlLoop;
   private final FaultHandler faults;
   private final MultiThreadIoEventLoopGroup group;
   private final List<NettyLoop> loops;
@@ -58,7 +60,7 @@ public final class RealWorld implements World, AutoCloseable {
   private RealWorld(Builder options) {
     faults = options.faults;
     Transport transport = options.nativeTransport ? Transport.best() : Transport.NIO;
-    group = FairLoop.group(options.loops, transport);
+    group = FairLoop.group(options.loops, transport, watchdog);
     memory =
         new MemoryLimits(PlatformDependent.maxDirectMemory(), Runtime.getRuntime().maxMemory());
     List<NettyLoop> made = new ArrayList<>();
@@ -69,11 +71,15 @@ public final class RealWorld implements World, AutoCloseable {
       made.add(new NettyLoop((FairLoop) executor, name, faults, ofLoop));
     }
     loops = List.copyOf(made);
+controlLoop = new NettyLoop((FairLoop) FairLoop.controlGroup(transport).next(), "control", faults, new LoopMemory(memory.directBytes(), options.loops + 1));
+controlLoop.netty().terminationFuture().addListener(_ -> onLoopEnded("control"));
     workers = new ThreadWorkers("worker", options.workers, TimeSlice::usual, faults);
     coldReaders =
         new ThreadWorkers("cold-reader", options.coldReaders, TimeSlice::yielding, faults);
     network = new NettyNetwork(transport, group, loops, workers, new ColdReads(coldReaders));
-  }
+disk = new MonitoredDisk(new NioDisk(), watchdog, coldReaders, this::replaceStuckThreads); }
+
+private void replaceStuckThreads() { workers.replaceStuckThreads(); coldReaders.replaceStuckThreads(); }
 
   /// Netty ends a loop whose own code runs out of memory; its connections would never be served.
   private void onLoopEnded(String name) {
@@ -125,7 +131,9 @@ public final class RealWorld implements World, AutoCloseable {
     return List.copyOf(loops);
   }
 
-  @Override
+  @Override public EventLoop controlLoop() { return controlLoop; }
+
+@Override
   public EventLoop dedicatedLoop(String name) {
     return threadLoop(name, TimeSlice.prompt());
   }
@@ -177,11 +185,11 @@ public final class RealWorld implements World, AutoCloseable {
     closing = true;
     network.close();
     group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
-    dedicated.forEach(ThreadLoop::stop);
+    controlLoop.netty().shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(); dedicated.forEach(ThreadLoop::stop);
     coldReaders.stop();
     pools.forEach(ThreadWorkers::stop);
     workers.stop();
-    loops.forEach(NettyLoop::freeMemory);
+    loops.forEach(NettyLoop::freeMemory); controlLoop.freeMemory(); watchdog.close();
   }
 
   /// What can be chosen about it.

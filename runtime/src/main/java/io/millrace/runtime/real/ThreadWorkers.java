@@ -1,5 +1,8 @@
 package io.millrace.runtime.real;
 
+import java.util.HashMap;
+import io.millrace.runtime.DiskMonitor;
+import java.util.Map;
 import io.millrace.runtime.FaultHandler;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.real.kernel.TimeSlice;
@@ -15,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// interrupted, since that would close the files that they work on.
 final class ThreadWorkers implements Workers {
 
-  private final String name;
+  private static final int MAX_EXTRA_THREADS = 128;
+
+private final String name;
   private final int limit;
   private final Supplier<TimeSlice> slices;
   private final FaultHandler faults;
@@ -24,7 +29,8 @@ final class ThreadWorkers implements Workers {
   private final Condition changed = lock.newCondition();
   private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
   private final List<Thread> threads = new ArrayList<>();
-  private int idle;
+  private final Map<Thread, Long> busySinceNanos = new HashMap<>();
+private int idle;
   private boolean stopped;
 
   ThreadWorkers(String name, int limit, Supplier<TimeSlice> slices, FaultHandler faults) {
@@ -40,9 +46,7 @@ final class ThreadWorkers implements Workers {
     try {
       jobs.add(job);
       if (idle < jobs.size() && threads.size() < limit && !stopped) {
-        Thread thread = Threads.unstarted(name + "-" + threads.size(), faults, this::run);
-        threads.add(thread);
-        thread.start();
+        startThread();
       } else {
         changed.signal();
       }
@@ -51,7 +55,18 @@ final class ThreadWorkers implements Workers {
     }
   }
 
-  private void run() {
+  private void startThread() { Thread thread = Threads.unstarted(name + "-" + threads.size(), faults, this::run); threads.add(thread); thread.start(); }
+
+/// Adds a thread for each one that a hanging disk may hold, until those return.
+void replaceStuckThreads() { lock.lock(); try {
+long allowed = allowedThreads();
+while (threads.size() >= limit && threads.size() < allowed && !stopped) { startThread(); }
+} finally { lock.unlock(); } }
+
+private long allowedThreads() { long now = System.nanoTime();
+return limit + busySinceNanos.values().stream().filter(since -> now - since >= DiskMonitor.TIMEOUT_NANOS).limit(MAX_EXTRA_THREADS).count(); }
+
+private void run() {
     TimeSlice slice = slices.get();
     @Nullable Runnable job;
     while ((job = next()) != null) {
@@ -67,9 +82,12 @@ final class ThreadWorkers implements Workers {
   private @Nullable Runnable next() {
     lock.lock();
     try {
-      while (true) {
+      Thread self = Thread.currentThread();
+busySinceNanos.remove(self);
+if (threads.size() > limit && threads.size() > allowedThreads() && !stopped) { threads.remove(self); return null; }
+while (true) {
         Runnable job = jobs.poll();
-        if (job != null || stopped) {
+        if (job != null || stopped) { busySinceNanos.put(self, System.nanoTime());
           return job;
         }
         idle++;

@@ -1,5 +1,7 @@
 package io.millrace.runtime.virtual;
 
+import io.millrace.runtime.DiskMonitor;
+import java.util.Comparator;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
@@ -39,7 +41,9 @@ public final class VirtualDisk implements Disk {
     void on(Operation kind, Path path, int bytes);
   }
 
-  private Witness witness = (_, _, _) -> {};
+  private static final Set<String> DEFERRABLE = Set.of("truncate", "delete", "rename");
+
+private Witness witness = (_, _, _) -> {};
 
   private final String name;
   private final Scheduler scheduler;
@@ -51,7 +55,11 @@ public final class VirtualDisk implements Disk {
   private final TreeSet<Path> locks = new TreeSet<>();
   private final CRC32C crc = new CRC32C();
   private final List<VirtualFile> handles = new ArrayList<>();
-  private int mount;
+  
+/// A subdirectory precedes its parent.
+private final Map<Path, VirtualMonitor> monitors = new TreeMap<>(Comparator.reverseOrder());
+
+private int mount;
   private boolean mounted;
   private int boots = 1;
   private int volumeMounts = 1;
@@ -135,7 +143,7 @@ public final class VirtualDisk implements Disk {
   /// The process has ended: its handles and locks are gone, and files that only they kept.
   void processEnded() {
     mounted = false;
-    locks.clear();
+    locks.clear(); monitors.clear();
     handles.clear();
     recount();
   }
@@ -250,10 +258,15 @@ public final class VirtualDisk implements Disk {
       crasher.crash(faults.takeCrash() == Crash.POWER);
       throw new NodeCrashed(name);
     }
-    scheduler.elapse(faults.nanos(kind, scheduler.now()));
-    scheduler.elapse(faults.hangNanos(path, scheduler.now()));
-    faults.check(kind, path);
-  }
+    long nanos = faults.nanos(kind, scheduler.now());
+elapse(kind, path, what, nanos + faults.hangNanos(path, scheduler.now() + nanos));
+faults.check(kind, path); }
+
+private void elapse(Operation kind, Path path, String call, long nanos) throws IOException {
+for (var monitor : monitors.entrySet()) { if (path.startsWith(monitor.getKey())) { monitor.getValue().elapse(kind, nanos, DEFERRABLE.contains(call)); return; } }
+scheduler.elapse(nanos); }
+
+@Override public DiskMonitor monitor(Path directory, DiskMonitor.Owner owner) { return monitors.computeIfAbsent(directory, _ -> new VirtualMonitor(directory, scheduler, faults)); }
 
   // Handles.
 

@@ -68,4 +68,6 @@ public record VerifiedWorld(World machine, VerifiedClock clock) implements World
   public void tidyUp() {
     machine.tidyUp();
   }
+
+@Override public EventLoop controlLoop() { return machine.controlLoop(); }
 }

@@ -1,5 +1,6 @@
 package io.millrace.runtime.real.file;
 
+import io.millrace.runtime.real.stall.MonitoredFile;
 import io.millrace.runtime.CacheLines;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.Workers;
@@ -35,7 +36,7 @@ public final class ColdReads {
     file.retain();
     workers.execute(() -> {
       try {
-        if (!(file instanceof NioFile real && discards(real, position, length))) {
+        if (!MonitoredFile.readRaw(file, raw -> raw instanceof NioFile real && discards(real, position, length))) {
           read(file, position, length);
         }
       } catch (IOException e) {

@@ -85,7 +85,10 @@ public final class NioFile implements DiskFile {
     return last.enter() ? last : reopen();
   }
 
-  private Descriptor reopen() throws IOException {
+  /// As [#enter], but null if that needs a disk call.
+@Nullable Descriptor enterIfOpen() { Descriptor last = descriptor; return last.enter() ? last : null; }
+
+private Descriptor reopen() throws IOException {
     synchronized (naming) {
       if (descriptor.enter()) {
         return descriptor;

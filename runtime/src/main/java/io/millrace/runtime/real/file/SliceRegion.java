@@ -1,5 +1,7 @@
 package io.millrace.runtime.real.file;
 
+import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.real.stall.MonitoredFile;
 import io.netty.channel.DefaultFileRegion;
 import java.io.IOException;
 
@@ -8,11 +10,13 @@ import java.io.IOException;
 /// channel as its parent does.
 public final class SliceRegion extends DefaultFileRegion {
 
-  private final NioFile file;
+  private final DiskFile file;
   private final Descriptor descriptor;
 
-  public SliceRegion(NioFile file, long position, int length) throws IOException {
-    Descriptor open = file.enter();
+  /// @param file a [NioFile], monitored or not
+public SliceRegion(DiskFile file, long position, int length) throws IOException {
+Descriptor kept = ((NioFile) MonitoredFile.unwrap(file)).enterIfOpen();
+Descriptor open = kept != null ? kept : MonitoredFile.readRaw(file, raw -> ((NioFile) raw).enter());
     super(open.channel(), position, length);
     this.descriptor = open;
     this.file = file;
