@@ -7,6 +7,7 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentSearch;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.FileSlice;
+import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,8 @@ final class LogReader {
       // The disk is sound, and so are the other logs on it.
       log.environment.reports().suspected(log.dir, startOffset);
       return new LogRead.Refused(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()));
+    } catch (ShortageException e) {
+      return new LogRead.Failed(e);
     } catch (IOException e) {
       return log.inventory.explainsFailure(startOffset)
           ? new LogRead.Refused(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()))
@@ -89,7 +92,7 @@ final class LogReader {
       int length = (int) Math.min(readable, Math.max(maxBytes, first.size()));
       DiskFile file = segment.file();
       file.retain();
-      boolean recent = segment.isRecent(first.position());
+      boolean recent = segment.isRecent(first.position()) && !file.isIdle();
       boolean more = length < readable || endOffset > log.segments.endOffset(i, log.nextOffset);
       return new LogRead.Data(new FileSlice(file, first.position(), length, recent), more);
     }

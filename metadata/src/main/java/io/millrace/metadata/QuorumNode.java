@@ -24,7 +24,9 @@ import io.millrace.metadata.controller.ControllerLocator;
 import io.millrace.metadata.controller.ControllerOrders;
 import io.millrace.metadata.controller.ControllerRegistrar;
 import io.millrace.metadata.controller.KnownVoters;
+import io.millrace.metadata.controller.LeaderConnection;
 import io.millrace.metadata.controller.LocalController;
+import io.millrace.metadata.controller.MetadataBypass;
 import io.millrace.metadata.controller.RegionSupportWarning;
 import io.millrace.metadata.evidence.BrokerEvidence;
 import io.millrace.metadata.evidence.ClusterStop;
@@ -142,6 +144,7 @@ public final class QuorumNode {
   private final @Nullable ControllerRole controller;
   private final @Nullable BrokerRole broker;
   private final KnownVoters locator;
+  private final MetadataBypass bypass;
   private final ClusterMarkerWriter markers;
   private final RestoreCheck restoreCheck;
 
@@ -205,6 +208,14 @@ public final class QuorumNode {
     }
     raft.client().register(images);
     raft.client().register(channel);
+    bypass =
+        new MetadataBypass(
+            controlLoop,
+            identity,
+            raft,
+            images,
+            channel,
+            new LeaderConnection(peers.controllers(), controlLoop, locator, "node-" + nodeId));
     markers =
         new ClusterMarkerWriter(
             world,
@@ -295,6 +306,7 @@ public final class QuorumNode {
   /// further heartbeats would keep a broker in charge that cannot change any ISR.
   private boolean isControllerSilent() {
     return raft.leaderSilenceNanos() > CONTROLLER_SILENCE_NANOS
+        && !bypass.isEnabled()
         && !raft.client().leaderAndEpoch().isLeader(nodeId);
   }
 
@@ -471,6 +483,10 @@ public final class QuorumNode {
     return channel;
   }
 
+  public MetadataBypass bypass() {
+    return bypass;
+  }
+
   /// Where the controllers of the quorum are.
   public ControllerLocator controllers() {
     return locator;
@@ -527,6 +543,7 @@ public final class QuorumNode {
     if (controller != null) {
       controller.stop();
     }
+    bypass.setEnabled(false);
     channel.close();
     images.stop(() ->
         snapshots.stop(() ->

@@ -271,4 +271,9 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   public int uncleanEpoch(TopicIdPartition partition) {
     return directories.trash().rules().uncleanEpoch(partition);
   }
+
+  @Override
+  public void afterStep(Runnable task) {
+    world().workers().execute(task);
+  }
 }

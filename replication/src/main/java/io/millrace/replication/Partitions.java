@@ -504,6 +504,16 @@ public final class Partitions implements ImageListener {
     metadataLoop.execute(() -> failed.forEach(fetchers::unfollow));
   }
 
+  /// Followers tell their leaders that a directory is impaired, or has recovered. Any thread.
+  public void onImpairmentChange(LogDirectory directory) {
+    metadataLoop.execute(() -> {
+      table.partitions().stream()
+          .filter(partition -> partition.hosted().directory() == directory)
+          .forEach(fetchers::restart);
+      fetchers.begin();
+    });
+  }
+
   /// A controlled shutdown begins. What the controller takes this broker out of the in-sync
   /// replicas of, it follows no more: it would not come back into them, and the new leaders have
   /// clients to answer just then. What it lacks it fetches after its next start. Any thread.

@@ -5,6 +5,7 @@ import io.millrace.log.directory.DeletionReason;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.replication.hosted.FolderChanges;
 import io.millrace.replication.hosted.LateReplicas;
 import io.millrace.replication.hosted.ReplicaPlacement;
 import io.millrace.replication.partition.Partition;
@@ -35,6 +36,7 @@ final class ReplicaLogs {
   private final LogEnvironment environment;
   private final BrokerServices services;
   private final LateReplicas late;
+  private final FolderChanges folders;
   private final MissingReplicas missing;
   private final Set<Uuid> offlineHere = new LinkedHashSet<>();
 
@@ -51,6 +53,7 @@ final class ReplicaLogs {
     this.environment = environment;
     this.services = services;
     this.late = late;
+    this.folders = new FolderChanges(environment.world());
     this.missing = missing;
   }
 
@@ -109,6 +112,10 @@ final class ReplicaLogs {
     if (missing.contains(id)) {
       return null;
     }
+    if (folders.isPending(id.topicPartition()) || !deleteLeftover(id)) {
+      late.add(id);
+      return null;
+    }
     try {
       HostedLog hosted = directories.log(id.topicPartition());
       boolean created = hosted == null;
@@ -130,9 +137,7 @@ final class ReplicaLogs {
               directories.directoryForNewLog(
                   id.topicPartition(), each -> isNew && missing.areExpectedIn(each));
         }
-        hosted =
-            directories.create(
-                environment, id.topicPartition(), id.topicId(), directory, topicSettings.log());
+        hosted = create(id, directory, topicSettings);
       } else {
         directories.admit(topicSettings.log());
         synchronizedConfig(hosted, topicSettings);
@@ -170,12 +175,47 @@ final class ReplicaLogs {
     hosted.log().updateConfig(topicSettings.log());
   }
 
+  private HostedLog create(TopicIdPartition id, LogDirectory directory, TopicSettings settings)
+      throws IOException {
+    TopicPartition partition = id.topicPartition();
+    return folders.create(
+        directory,
+        partition,
+        () -> directories.create(environment, partition, id.topicId(), directory, settings.log()),
+        () -> delete(directory, partition, new DeletionReason.Reassigned()));
+  }
+
   void delete(Partition partition, DeletionReason reason) {
+    LogDirectory directory = partition.hosted().directory();
+    folders.run(
+        directory,
+        partition.topicPartition(),
+        () -> {
+          partition.awaitSteps();
+          delete(directory, partition.topicPartition(), reason);
+        });
+  }
+
+  private void delete(LogDirectory directory, TopicPartition partition, DeletionReason reason) {
     try {
-      directories.delete(partition.topicPartition(), reason);
+      directories.delete(partition, reason);
     } catch (IOException e) {
-      LOG.error("{} cannot be deleted", partition.topicPartition(), e);
-      directories.fail(partition.hosted().directory(), e);
+      LOG.error("{} cannot be deleted", partition, e);
+      directories.fail(directory, e);
     }
+  }
+
+  /// A log that was restored during a stall has no replica, and may have outlived its topic.
+  ///
+  /// @return false while its deletion is pending
+  private boolean deleteLeftover(TopicIdPartition id) {
+    TopicPartition partition = id.topicPartition();
+    if (folders.takeKept(partition) instanceof HostedLog kept
+        && !kept.topicId().equals(id.topicId())) {
+      var reason = new DeletionReason.TopicDeleted(kept.log().recoveryPoint(), true);
+      return folders.run(
+          kept.directory(), partition, () -> delete(kept.directory(), partition, reason));
+    }
+    return true;
   }
 }

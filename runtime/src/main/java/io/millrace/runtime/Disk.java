@@ -38,9 +38,11 @@ public interface Disk {
   }
 
   /// Observes the calls below a directory, except those on files that are already open.
-default DiskMonitor monitor(Path directory, DiskMonitor.Owner owner) { return DiskMonitor.NONE; }
+  default DiskMonitor monitor(Path directory, DiskMonitor.Owner owner) {
+    return DiskMonitor.NONE;
+  }
 
-boolean exists(Path path);
+  boolean exists(Path path);
 
   boolean isDirectory(Path path);
 

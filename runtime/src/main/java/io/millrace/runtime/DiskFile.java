@@ -52,9 +52,11 @@ public interface DiskFile {
   boolean isResident(long position, long length);
 
   /// Whether the last write is so old that its pages may have been evicted.
-default boolean isIdle() { return false; }
+  default boolean isIdle() {
+    return false;
+  }
 
-/// Takes one more reference. Only for who holds one.
+  /// Takes one more reference. Only for who holds one.
   void retain();
 
   /// Gives one back; the last one closes the descriptor.

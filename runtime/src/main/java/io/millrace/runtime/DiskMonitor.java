@@ -1,10 +1,11 @@
 package io.millrace.runtime;
 
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
-import java.util.function.BooleanSupplier;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /// Observes the calls below one directory, and keeps a hanging call from stopping other work.
 ///
 /// - A connection loop abandons a call after [#TIMEOUT_NANOS]. The directory is then *blocked*
@@ -16,67 +17,88 @@ import java.util.concurrent.Executor;
 ///
 /// Thread-safe.
 public interface DiskMonitor {
-/// Longer than the kernel throttles a writer, and well below a broker session.
-long TIMEOUT_NANOS = 700_000_000L;
+  /// Longer than the kernel throttles a writer, and well below a broker session.
+  long TIMEOUT_NANOS = 700_000_000L;
 
-/// For a disk that is not observed.
-DiskMonitor NONE = () -> new Sample(0, 0, -1, -1);
+  /// For a disk that is not observed.
+  DiskMonitor NONE = () -> new Sample(0, 0, -1, -1);
 
-/// @param pendingNanos age of the oldest unfinished call that is not a sync
-/// @param pendingSyncNanos age of the oldest unfinished sync
-/// @param latencyNanos the fastest call of the slowest kind since the last sample, without syncs; -1 for none
-/// @param syncLatencyNanos the fastest sync since the last sample; -1 for none
-record Sample(long pendingNanos, long pendingSyncNanos, long latencyNanos, long syncLatencyNanos) {}
+  /// @param pendingNanos age of the oldest unfinished call that is not a sync
+  /// @param pendingSyncNanos age of the oldest unfinished sync
+  /// @param latencyNanos the fastest call of the slowest kind since the last sample, without syncs;
+  ///   -1 for none
+  /// @param syncLatencyNanos the fastest sync since the last sample; -1 for none
+  record Sample(
+      long pendingNanos, long pendingSyncNanos, long latencyNanos, long syncLatencyNanos) {}
 
-/// Starts a new period. For one periodic caller.
-Sample sample();
+  /// Starts a new period. For one periodic caller.
+  Sample sample();
 
-default boolean isBlocked() { return false; }
+  default boolean isBlocked() {
+    return false;
+  }
 
-/// Whether it is blocked, or the latest writes were too slow for a connection loop.
-default boolean isSlow() { return isBlocked(); }
+  /// Whether it is blocked, or the latest writes were too slow for a connection loop.
+  default boolean isSlow() {
+    return false;
+  }
 
-/// Makes the calling loop's reads throw [NotCachedException] instead of waiting for the device.
-default void requireCachedReads(boolean required) {}
+  /// False on a connection loop.
+  default boolean mayWait() {
+    return true;
+  }
 
-/// Runs a task, and waits for it until `detach` is true.
-///
-/// @return false if the task continues on the executor
-default boolean runOrDetach(Executor executor, Runnable task, BooleanSupplier detach) { task.run(); return true; }
+  /// Makes the calling loop's reads throw [NotCachedException] instead of waiting for the device.
+  default void requireCachedReads(boolean required) {}
 
-/// The user of the directory.
-interface Owner {
-/// The lock that the calling thread holds for the files of this subdirectory, or null.
-default @Nullable Guard heldGuard(String folder) { return null; }
+  /// Runs a task, and waits for it until `detach` is true.
+  ///
+  /// @return false if the task continues on the executor
+  default boolean runOrDetach(Executor executor, Runnable task, BooleanSupplier detach) {
+    task.run();
+    return true;
+  }
 
-/// A deferred call has failed, although its caller saw it succeed.
-default void onDeferredFailure(IOException cause) {}
-}
+  /// The user of the directory.
+  interface Owner {
+    /// The lock that the calling thread holds for the files of this subdirectory, or null.
+    default @Nullable Guard heldGuard(String folder) {
+      return null;
+    }
 
-/// A lock that loops need, for the duration of one call. The methods run under that lock.
-interface Guard {
-Object monitor();
+    /// A deferred call has failed, although its caller saw it succeed.
+    default void onDeferredFailure(IOException cause) {}
+  }
 
-/// Whether readers may take the lock from the start of the call.
-boolean admitsReaders();
+  /// A lock that loops need, for the duration of one call. The methods run under that lock.
+  interface Guard {
+    Object monitor();
 
-/// The lock is about to be released in the middle of a step.
-void onSuspend();
+    /// Whether readers may take the lock from the start of the call.
+    boolean admitsReaders();
 
-/// The suspended call has exceeded the timeout.
-void onStall();
+    /// The lock is about to be released in the middle of a step.
+    void onSuspend();
 
-void onResume();
-}
+    /// The suspended call has exceeded the timeout.
+    void onStall();
 
-/// A read would have waited for the device.
-final class NotCachedException extends ShortageException {
-private static final long serialVersionUID = 1L;
-private final transient Consumer<Runnable> loader;
+    void onResume();
+  }
 
-public NotCachedException(Consumer<Runnable> loader) { super("The range is not in the page cache", null); this.loader = loader; }
+  /// A read would have waited for the device.
+  final class NotCachedException extends ShortageException {
+    private static final long serialVersionUID = 1L;
+    private final transient Consumer<Runnable> loader;
 
-/// Loads the range and runs `then`, both on another thread. The file must still be open.
-public void load(Runnable then) { loader.accept(then); }
-}
+    public NotCachedException(Consumer<Runnable> loader) {
+      super("The range is not in the page cache", null);
+      this.loader = loader;
+    }
+
+    /// Loads the range and runs `then`, both on another thread. The file must still be open.
+    public void load(Runnable then) {
+      loader.accept(then);
+    }
+  }
 }

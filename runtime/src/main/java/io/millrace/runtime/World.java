@@ -18,8 +18,10 @@ public interface World {
   /// fixed.
   List<EventLoop> loops();
 
-/// A loop for outgoing connections that never calls a disk and takes no partition's guard.
-default EventLoop controlLoop() { return loops().getFirst(); }
+  /// A loop for outgoing connections that never calls a disk and takes no partition's guard.
+  default EventLoop controlLoop() {
+    return loops().getFirst();
+  }
 
   /// Makes a loop of its own for work that may block (Raft's flush). In production it has a thread
   /// of its own; in the virtual world it is one more queue of the single thread.

@@ -13,6 +13,7 @@ import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.region.Isolation;
 import io.millrace.replication.report.ControllerReports;
+import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.World;
@@ -22,6 +23,7 @@ import io.millrace.server.clock.ClockCheck;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleSettings;
+import io.millrace.server.disk.DiskSupervisor;
 import io.millrace.server.feature.BrokerContext;
 import io.millrace.server.feature.FeatureInstance;
 import io.millrace.server.feature.builtin.Features;
@@ -84,6 +86,7 @@ final class BrokerAssembly {
       World world,
       ConfigView configs,
       LogDirectories directories,
+      DiskMonitor metadataDisk,
       QuorumNode quorum,
       ClusterPeers peers,
       ClientClusterView clients,
@@ -169,6 +172,7 @@ final class BrokerAssembly {
             request -> local.askAsNode(configs.node().listeners().interBroker(), request),
             dutyLoop);
     Features.ALL.forEach(feature -> features.add(feature.create(context)));
+    features.add(new DiskSupervisor(context, configs.node().metadataLogDir(), metadataDisk));
     features.addAll(extensions);
     directories.cordon(cordoned(configs.current()));
     configs.addListener((_, now) -> {

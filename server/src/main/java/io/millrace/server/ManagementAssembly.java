@@ -8,6 +8,7 @@ import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.CapacityStatus;
 import io.millrace.admin.report.ClockStatus;
 import io.millrace.admin.report.ConnectReport;
+import io.millrace.admin.report.ImpairedDisk;
 import io.millrace.admin.report.MetadataStatus;
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
@@ -153,6 +154,7 @@ final class ManagementAssembly {
     registry.remote(ShareLimitUsage.OPERATION);
     registry.forwarded(ShareRetention.OPERATION);
     registry.remote(ClockStatus.OPERATION);
+    registry.remote(ImpairedDisk.OPERATION);
     registry.remote(UnreadableShard.OPERATION);
     Features.ALL.forEach(feature -> feature.registerRemoteOperations(registry));
     registry.remote(BrokerReports.CORRUPT);

@@ -19,6 +19,7 @@ import io.millrace.network.request.connection.RequestPath;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.region.Isolation;
+import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.TlsSettings;
@@ -37,6 +38,7 @@ import io.millrace.server.config.EffectiveConfig;
 import io.millrace.server.config.ModuleSettings;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.RebootstrapSettings;
+import io.millrace.server.disk.DiskSupervisor;
 import io.millrace.server.feature.FeatureInstance;
 import io.millrace.server.http.NodeState;
 import io.millrace.server.http.SyncState;
@@ -104,6 +106,7 @@ public final class NodeAssembly {
   private @Nullable NodeAudit audit;
   private @Nullable ManagementAssembly management;
   private volatile boolean raftInitialized;
+  private DiskMonitor metadataDisk = DiskMonitor.NONE;
   private String clusterId = "";
   private volatile @Nullable ApiTable brokerApis;
   private volatile @Nullable ApiTable controllerApis;
@@ -168,6 +171,7 @@ public final class NodeAssembly {
       NodeIdentity identity = prepareDirectories(endpoints);
       clusterId = identity.clusterId();
       LogDirectories logs = openDirectories();
+      metadataDisk = DiskSupervisor.monitorMetadata(world.disk(), config);
       CertificateRenewal.begin(world, dutyLoop, configs, security);
       QuorumNode quorumNode =
           QuorumNode.open(
@@ -342,6 +346,7 @@ public final class NodeAssembly {
               world,
               configs,
               logs,
+              metadataDisk,
               quorumNode,
               peers,
               clients,

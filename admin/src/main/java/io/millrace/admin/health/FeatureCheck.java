@@ -29,6 +29,7 @@ public record FeatureCheck<Q, R>(
           QueueHealth.retentionCheck(),
           ConnectHealth.check(),
           ClockHealth.check(),
+          ImpairedDiskHealth.check(),
           CoordinatorHealth.check());
 
   /// Calls a management operation.

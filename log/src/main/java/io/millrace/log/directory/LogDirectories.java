@@ -97,6 +97,10 @@ public final class LogDirectories {
           directory, world.dedicatedWorkers("directory-" + workers.size(), WORKERS_PER_DIRECTORY));
     }
     this.table = new LogTable(this.directories);
+    for (LogDirectory directory : directories) {
+      directory.setMonitor(
+          world.disk().monitor(directory.path(), new DirectoryOwner(this, directory)));
+    }
     this.locks = locks;
 
     this.unlisted = new UnlistedLogs(world.disk());
@@ -415,7 +419,7 @@ public final class LogDirectories {
   /// @param avoided further directories to treat as cordoned
   public LogDirectory directoryForNewLog(TopicPartition partition, Predicate<LogDirectory> avoided)
       throws IOException {
-    return table.place(partition, avoided);
+    return table.place(partition, avoided.or(LogDirectory::isImpaired));
   }
 
   /// Creates the folder and files of a new replica, or gives the log that is there. Blocks (a few

@@ -1,5 +1,6 @@
 package io.millrace.log.hosted;
 
+import io.millrace.runtime.DiskMonitor;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -13,6 +14,7 @@ public final class LogDirectory {
   private final Path path;
   private final Uuid id;
   private volatile boolean online = true;
+  private volatile DiskMonitor monitor = DiskMonitor.NONE;
   private final Set<Impairment> impairments = new CopyOnWriteArraySet<>();
   private volatile Runnable impairmentListener = () -> {};
 
@@ -50,6 +52,14 @@ public final class LogDirectory {
       reportedNanos = nanos;
     }
     return news;
+  }
+
+  public DiskMonitor monitor() {
+    return monitor;
+  }
+
+  public void setMonitor(DiskMonitor observing) {
+    monitor = observing;
   }
 
   public boolean isImpaired() {

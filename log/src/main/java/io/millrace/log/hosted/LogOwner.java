@@ -1,7 +1,9 @@
 package io.millrace.log.hosted;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.runtime.DiskMonitor;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// Whoever holds the guard of a log (a partition). The background duties of
 /// [io.millrace.log.directory.LogDirectories] reach the log through it.
@@ -22,6 +24,11 @@ public interface LogOwner {
   /// ends the waits for that.
   default void makeDurable(LogStep step) throws IOException {
     guarded(step);
+  }
+
+  /// The guard, if the calling thread holds it and can release it during a disk call.
+  default DiskMonitor.@Nullable Guard heldGuard() {
+    return null;
   }
 
   /// A step under the guard.

@@ -4,6 +4,7 @@ import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.metadata.image.ImageListener;
+import io.millrace.metadata.impairment.DirectoryCondition;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
 import java.util.ArrayList;
@@ -95,6 +96,8 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
 
   private List<Uuid> cordonedDirs;
   private boolean cordonsSupported;
+  private List<DirectoryCondition> conditions = List.of();
+  private Consumer<List<DirectoryCondition>> onDecision = _ -> {};
   private volatile BrokerState state = BrokerState.NOT_RUNNING;
   private volatile long brokerEpoch = -1;
   private long imageOffset = -1;
@@ -233,6 +236,23 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     loop.execute(() -> {
       failedDirs.putIfAbsent(directory, false);
       if (registered) {
+        communicateAfter(0);
+      }
+    });
+  }
+
+  /// Sets the conditions that heartbeats report.
+  ///
+  /// @param urgent whether to send a heartbeat at once
+  /// @param listener receives the controller's decision from each response
+  public void report(
+      List<DirectoryCondition> current,
+      boolean urgent,
+      Consumer<List<DirectoryCondition>> listener) {
+    loop.execute(() -> {
+      conditions = current;
+      onDecision = listener;
+      if (urgent && registered) {
         communicateAfter(0);
       }
     });
@@ -436,6 +456,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
             .setWantFence(!ready)
             .setWantShutDown(state == BrokerState.PENDING_CONTROLLED_SHUTDOWN)
             .setOfflineLogDirs(new ArrayList<>(failedDirs.keySet()));
+    DirectoryCondition.attach(conditions, request);
     // Null leaves the cordons as they are; an empty list lifts them.
     if (caughtUp && cordonsSupported) {
       request.setCordonedLogDirs(cordonedDirs);
@@ -459,6 +480,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
       registered &= error != Errors.STALE_BROKER_EPOCH;
       return retryMs();
     }
+    onDecision.accept(DirectoryCondition.in(response));
     reportedDirs.forEach(dir -> failedDirs.put(dir, true));
     switch (state) {
       case STARTING, RECOVERY -> onHeartbeatWhileStarting(response);

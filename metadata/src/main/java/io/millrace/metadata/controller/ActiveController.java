@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.image.ImageLoader;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
@@ -58,6 +59,7 @@ public final class ActiveController
   private final @Nullable LocalController local;
   private final LeaderConnection remote;
   private final Set<Pending> waiting = new LinkedHashSet<>();
+  private LeaderAndEpoch leader = LeaderAndEpoch.UNKNOWN;
   private int leaderId = -1;
   private boolean closed;
 
@@ -211,6 +213,10 @@ public final class ActiveController
   public void handleLeaderChange(LeaderAndEpoch changed) {
     int newLeaderId = changed.leaderId().orElse(-1);
     loop.execute(() -> {
+      if (!ImageLoader.supersedes(changed, leader)) {
+        return;
+      }
+      leader = changed;
       leaderId = newLeaderId;
       // What a former leader was asked comes to `waiting` by this.
       remote.onLeader(newLeaderId == nodeId && local != null ? -1 : newLeaderId);

@@ -8,6 +8,8 @@ import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.Plugins;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.impairment.ClusterConditions;
+import io.millrace.metadata.impairment.DirectoryCondition;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
@@ -36,12 +38,14 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
+import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
 import org.apache.kafka.controller.BrokerSessions;
 import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.controller.EligibleLeaders;
+import org.apache.kafka.controller.ImpairedReplicas;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.QuorumFeatures;
 import org.apache.kafka.controller.RegionReassignments;
@@ -85,6 +89,8 @@ public final class ControllerHost implements AutoCloseable {
 
   private final QuorumController controller;
   private final Reassignments reassignments;
+  private final ClusterConditions conditions = new ClusterConditions();
+  private final ImpairedReplicas impaired;
   private final Supplier<MetadataImage> latestImage;
   private final RunningClock clock;
   private final EventLoop loop;
@@ -115,6 +121,7 @@ public final class ControllerHost implements AutoCloseable {
       DelegationTokenCache tokens) {
     this.controller = controller;
     this.latestImage = image;
+    this.impaired = new ImpairedReplicas(controller, conditions, staticProperties);
     this.restarts = new BrokerRestarts(nodeId, clock, sessionTimeoutNanos);
     this.reassignments =
         new Reassignments(
@@ -339,7 +346,7 @@ public final class ControllerHost implements AutoCloseable {
   }
 
   /// Takes a broker's heartbeat, its own or one on its behalf. Any thread.
-  public CompletableFuture<BrokerHeartbeatReply> heartbeat(
+  public CompletableFuture<BrokerHeartbeatResponseData> heartbeat(
       ControllerRequestContext context, BrokerHeartbeatRequestData request) {
     CompletableFuture<BrokerHeartbeatReply> reply =
         controller.processBrokerHeartbeat(context, request);
@@ -348,7 +355,32 @@ public final class ControllerHost implements AutoCloseable {
       restarts.onHeartbeat(request.brokerId());
       sessions.onHeartbeat(request.brokerId(), request.brokerEpoch());
     }
-    return reply;
+    return reply.thenApply(accepted -> respond(request, accepted));
+  }
+
+  private BrokerHeartbeatResponseData respond(
+      BrokerHeartbeatRequestData request, BrokerHeartbeatReply reply) {
+    int broker = request.brokerId();
+    var decided =
+        conditions.onReport(
+            broker,
+            DirectoryCondition.in(request),
+            () ->
+                latestImage.get().cluster().brokers().values().stream()
+                    .filter(peer -> !peer.fenced() && peer.id() != broker)
+                    .map(BrokerRegistration::id)
+                    .toList());
+    impaired.onHeartbeat(broker, decided.stream().anyMatch(DirectoryCondition::isImpaired));
+    var response = toResponse(reply);
+    DirectoryCondition.attach(decided, response);
+    return response;
+  }
+
+  public static BrokerHeartbeatResponseData toResponse(BrokerHeartbeatReply reply) {
+    return new BrokerHeartbeatResponseData()
+        .setIsCaughtUp(reply.isCaughtUp())
+        .setIsFenced(reply.isFenced())
+        .setShouldShutDown(reply.shouldShutDown());
   }
 
   /// Begins the brokers' sessions with this controller, which has just been elected. Any thread.
@@ -363,6 +395,7 @@ public final class ControllerHost implements AutoCloseable {
   public void beginSessions(ControllerLinks links, int formerId, MetadataImage image) {
     sessions.onElected();
     restarts.onElected();
+    conditions.clear();
     if (image.cluster().brokers().values().stream().allMatch(BrokerRegistration::fenced)) {
       // Nobody has a session. And an empty metadata log has no features yet: asking would cost this
       // controller its office.

@@ -28,7 +28,6 @@ import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.controller.LinkRecords;
-import org.apache.kafka.metadata.BrokerHeartbeatReply;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the requests that a broker sends to its controller to the controller in this process, and
@@ -101,7 +100,7 @@ public final class LocalController {
 
   private CompletableFuture<BrokerHeartbeatResponseData> heartbeat(
       BrokerHeartbeatRequestData request, short version) {
-    CompletableFuture<BrokerHeartbeatReply> answer;
+    CompletableFuture<BrokerHeartbeatResponseData> answer;
     try {
       answer = host.heartbeat(context(request, version, heartbeatDeadlineNanos), request);
     } catch (ApiException e) {
@@ -110,12 +109,7 @@ public final class LocalController {
           new BrokerHeartbeatResponseData().setErrorCode(code(e)));
     }
     return answer.handle((reply, failure) ->
-        failure != null
-            ? new BrokerHeartbeatResponseData().setErrorCode(code(failure))
-            : new BrokerHeartbeatResponseData()
-                .setIsCaughtUp(reply.isCaughtUp())
-                .setIsFenced(reply.isFenced())
-                .setShouldShutDown(reply.shouldShutDown()));
+        failure != null ? new BrokerHeartbeatResponseData().setErrorCode(code(failure)) : reply);
   }
 
   private CompletableFuture<BrokerRegistrationResponseData> register(

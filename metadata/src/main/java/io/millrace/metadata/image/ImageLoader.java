@@ -25,6 +25,7 @@ import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.RaftClient;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.KRaftVersion;
+import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.SnapshotReader;
 
 /// Builds the cluster's image from committed records and snapshots, and gives it to the listeners.
@@ -49,6 +50,7 @@ public final class ImageLoader implements RaftClient.Listener<ApiMessageAndVersi
   private final List<ImageListener> listeners = new ArrayList<>();
   private LeaderAndEpoch leader = LeaderAndEpoch.UNKNOWN;
   private MetadataImage loaded = MetadataImage.EMPTY;
+  private volatile OffsetAndEpoch loadedEnd = new OffsetAndEpoch(0, 0);
   private boolean published;
   private boolean stopped;
   private volatile MetadataImage image = MetadataImage.EMPTY;
@@ -93,6 +95,18 @@ public final class ImageLoader implements RaftClient.Listener<ApiMessageAndVersi
     return cache;
   }
 
+  /// The end of the loaded batches. Earlier ones are ignored, so a second source may run ahead of
+  /// Raft. Any thread.
+  public OffsetAndEpoch loadedEnd() {
+    return loadedEnd;
+  }
+
+  /// Whether `next` is a later epoch, or the first news of this epoch's leader.
+  public static boolean supersedes(LeaderAndEpoch next, LeaderAndEpoch known) {
+    return next.epoch() > known.epoch()
+        || (next.epoch() == known.epoch() && known.leaderId().isEmpty());
+  }
+
   /// No listener is called any more once `onStopped` runs.
   public void stop(Runnable onStopped) {
     loop.execute(() -> {
@@ -107,15 +121,22 @@ public final class ImageLoader implements RaftClient.Listener<ApiMessageAndVersi
         "committed metadata cannot be applied",
         () -> {
           try (reader) {
+            long before = loadedEnd.offset();
             while (reader.hasNext()) {
               load(reader.next());
             }
-            batches.maybeFlushBatches(leader, true);
+            if (loadedEnd.offset() > before) {
+              batches.maybeFlushBatches(leader, true);
+            }
           }
         });
   }
 
   private void load(Batch<ApiMessageAndVersion> batch) {
+    if (batch.lastOffset() < loadedEnd.offset()) {
+      return;
+    }
+    loadedEnd = new OffsetAndEpoch(batch.lastOffset() + 1, batch.epoch());
     List<ApiMessageAndVersion> records = batch.records();
     int from = 0;
     int cut = settings.nextCut(records, from, loaded);
@@ -154,6 +175,10 @@ public final class ImageLoader implements RaftClient.Listener<ApiMessageAndVersi
   }
 
   private void load(SnapshotReader<ApiMessageAndVersion> reader) {
+    if (reader.snapshotId().offset() < loadedEnd.offset()) {
+      return;
+    }
+    loadedEnd = reader.snapshotId();
     long startedNanos = time.nanoseconds();
     MetadataDelta delta = deltaFrom(loaded);
     while (reader.hasNext()) {
@@ -183,6 +208,9 @@ public final class ImageLoader implements RaftClient.Listener<ApiMessageAndVersi
     step(
         "a listener failed on a change of leader",
         () -> {
+          if (!supersedes(changed, leader)) {
+            return;
+          }
           leader = changed;
           for (ImageListener listener : listeners) {
             listener.onLeaderChange(changed.leaderId().orElse(-1), changed.epoch());

@@ -52,7 +52,10 @@ public final class SnapshotSchedule implements ImageListener {
   public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
     long now = world.clock().nanos();
     latest = image;
-    latestIsAligned = manifest.provenance().isOffsetBatchAligned();
+    // While the disk is slow, the image may be ahead of the local log.
+    latestIsAligned =
+        manifest.provenance().isOffsetBatchAligned()
+            && image.offset() < raft.client().highWatermark().orElse(Long.MAX_VALUE);
     if (manifest.type() == LoaderManifestType.SNAPSHOT) {
       rule.onSnapshot(now);
       return;

@@ -125,6 +125,17 @@ public final class ReplicaFetchers {
     }
   }
 
+  /// Makes the fetcher send the partition's position again, after [#begin].
+  public void restart(Partition partition) {
+    Assignment now =
+        assigned.get(
+            new FollowedPartition.Key(partition.id().topicId(), partition.id().partition()));
+    if (now != null) {
+      unfollow(partition);
+      follow(partition, now.lane.broker(), now.leaderEpoch);
+    }
+  }
+
   private void leave(FollowedPartition.Key key, Assignment before) {
     ReplicaFetcher fetcher = fetchers.get(before.lane);
     if (fetcher != null) {

@@ -34,6 +34,16 @@ public final class AppendAnswer {
   int leaderEpoch;
   long waitNanos;
 
+  @Nullable Thread worker;
+
+  /// For an append on the calling worker, which lets readers continue during its disk calls.
+  /// [Partition#afterDiskCall] must follow it.
+  public static AppendAnswer onWorker() {
+    var answer = new AppendAnswer();
+    answer.worker = Thread.currentThread();
+    return answer;
+  }
+
   /// Another append begins to fill this answer.
   void begin(short acks, int bytes) {
     clear();

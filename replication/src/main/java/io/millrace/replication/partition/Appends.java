@@ -33,7 +33,13 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
     answer.begin(requiredAcks, length);
     Effects effects;
     synchronized (replica) {
+      if (replica.suspendedSteps > 0) {
+        partition.awaitSteps();
+      }
       Errors error = replica.checkEpoch(expectedEpoch, true);
+      if (error == Errors.NONE && partition.disk().isBlocked() && !partition.disk().mayWait()) {
+        error = Errors.KAFKA_STORAGE_ERROR;
+      }
       if (error != Errors.NONE) {
         answer.refuse(error, null);
         return;
@@ -78,9 +84,11 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
       return;
     }
 
+    replica.appender = answer.worker;
     AppendOutcome outcome =
         replica.log.appendAsLeader(
             bytes, position, length, replica.state.leaderEpoch(), origin, produceVersion);
+    replica.appender = null;
     answer.error = outcome.match(this, answer);
     if (answer.error == Errors.KAFKA_STORAGE_ERROR
         && origin.isClient()

@@ -15,6 +15,10 @@ final class FollowerProgress {
   private static final int OFTEN = 4;
 
   private final int brokerId;
+
+  /// Whether its last fetch came from an impaired directory.
+  boolean impaired;
+
   private long logEndOffset = -1;
   private long logStartOffset = -1;
   private long brokerEpoch = UNKNOWN_EPOCH;

@@ -4,6 +4,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.RecordRemoval;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.hosted.Impairment;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.segment.RangeFit;
@@ -11,6 +12,7 @@ import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedOutcome;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
+import io.millrace.replication.follower.ImpairedFetch;
 import io.millrace.replication.state.LeaderState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,10 +45,24 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
   ///
   /// @return whether it is kept back
   boolean postpones(LeaderState next) {
-    if (replica.cutting) {
+    boolean busy = replica.cutting || replica.suspendedSteps > 0;
+    if (busy && (postponed == null || postponed.partitionEpoch() <= next.partitionEpoch())) {
       postponed = next;
     }
-    return replica.cutting;
+    return busy;
+  }
+
+  void resume() {
+    LeaderState next;
+    synchronized (replica) {
+      replica.progress++;
+      next = postponed;
+      postponed = null;
+    }
+    replica.watchers.signal();
+    if (next != null) {
+      partition.apply(next);
+    }
   }
 
   FollowerPosition.Readiness position(int leaderEpoch, FollowerPosition into) {
@@ -55,11 +71,24 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       if (replica.stopped || leaderEpoch < replica.state.leaderEpoch()) {
         return FollowerPosition.Readiness.GONE;
       }
-      if (replica.cutting || leaderEpoch > replica.state.leaderEpoch()) {
+      if (replica.cutting
+          || replica.suspendedSteps > 0
+          || leaderEpoch > replica.state.leaderEpoch()) {
         return FollowerPosition.Readiness.LATER;
       }
       FollowerReplica follower = replica.follower(leaderEpoch);
-      return follower == null ? FollowerPosition.Readiness.GONE : follower.position(into);
+      if (follower == null) {
+        return FollowerPosition.Readiness.GONE;
+      }
+      FollowerPosition.Readiness readiness = follower.position(into);
+      if (partition.hosted().directory().isImpaired()) {
+        into.logStartOffset = ImpairedFetch.mark(into.logStartOffset);
+      }
+      // The fetcher's other partitions would wait for this sync too.
+      return readiness == FollowerPosition.Readiness.SYNCING
+              && partition.hosted().directory().has(Impairment.STALLED)
+          ? FollowerPosition.Readiness.LATER
+          : readiness;
     }
   }
 
@@ -72,6 +101,9 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       FollowerReplica follower = replica.follower(leaderEpoch);
       if (follower == null || follower.fetchOffset() != fetchOffset) {
         return FetchedOutcome.STALE;
+      }
+      if (fetched.recordsLength > 0 && partition.disk().isBlocked()) {
+        return FetchedOutcome.REFUSED;
       }
       if (follower.mustCopyAgain(fetched, bytes)) {
         return FetchedOutcome.COPY_AGAIN;
@@ -225,6 +257,7 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
   void rewrite(long target, LogDirectories.DiskStep change) {
     IOException failure = null;
     boolean damaged = false;
+    partition.awaitSteps();
     long formerStart = partition.logStartOffset();
     try {
       replica.host.maintain(partition, change);

@@ -182,6 +182,7 @@ final class LeaderReplica implements ReplicaRole {
         replica.log.logEndOffset(),
         host.nanos(),
         fetch.readOffset());
+    follower.impaired = fetch.followerImpaired;
     maybeExpand(follower);
   }
 
@@ -207,7 +208,7 @@ final class LeaderReplica implements ReplicaRole {
   /// Without this a follower that is nearly there could be left behind by every append.
   private boolean isAboutToJoin(FollowerProgress follower, long end, long now) {
     return !follower.isSilentSinceRemoval()
-        && hasStableLink(follower)
+        && isStable(follower)
         && follower.isCaughtUp(end, now, maxLagNanos)
         && mayJoinIsr(follower.brokerId(), follower.brokerEpoch());
   }
@@ -230,7 +231,8 @@ final class LeaderReplica implements ReplicaRole {
     }
     long low = own;
     for (FollowerProgress follower : followers) {
-      if (inMaximalIsr(follower.brokerId()) || mayJoinIsr(follower.brokerId(), -1)) {
+      if (inMaximalIsr(follower.brokerId())
+          || (!follower.impaired && mayJoinIsr(follower.brokerId(), -1))) {
         low = Math.min(low, follower.logStartOffset());
       }
     }
@@ -243,10 +245,10 @@ final class LeaderReplica implements ReplicaRole {
     return host.mayJoinIsr(broker, brokerEpoch) && !host.isDirectoryOffline(replica.id, broker);
   }
 
-  /// A link that keeps failing would stall writes after each join. Waiting gains nothing while they
-  /// are refused anyway.
-  private boolean hasStableLink(FollowerProgress follower) {
-    return host.reachability(follower.brokerId()) == Reachability.REACHABLE
+  /// A link or disk that keeps failing would stall writes after each join. Waiting gains nothing
+  /// while they are refused anyway.
+  private boolean isStable(FollowerProgress follower) {
+    return (!follower.impaired && host.reachability(follower.brokerId()) == Reachability.REACHABLE)
         || replica.underMinInSync();
   }
 
@@ -277,7 +279,7 @@ final class LeaderReplica implements ReplicaRole {
         && !replica.state.isInSync(follower.brokerId())
         && follower.logEndOffset() >= replica.highWatermark()
         && follower.logEndOffset() >= epochStart
-        && hasStableLink(follower)
+        && isStable(follower)
         && follower.logStartOffset() >= replica.log.logStartOffset()
         && mayJoinIsr(follower.brokerId(), follower.brokerEpoch())) {
       List<IsrProposal.Member> members = isrMembers(follower.brokerId(), List.of());

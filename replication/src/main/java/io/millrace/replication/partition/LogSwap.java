@@ -61,6 +61,7 @@ public final class LogSwap {
     synchronized (replica) {
       PartitionLog log = replica.log;
       if (replica.cutting
+          || replica.suspendedSteps > 0
           || replica.stopped
           || log.truncations() != truncations
           || copy.recoveryPoint() < log.durableEnd()

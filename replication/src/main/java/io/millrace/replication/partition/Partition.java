@@ -18,6 +18,8 @@ import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.replication.traffic.TrafficTotals;
 import io.millrace.replication.waiting.AckWaiter;
 import io.millrace.replication.waiting.Watcher;
+import io.millrace.runtime.DiskMonitor;
+import io.millrace.runtime.DiskStalledException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -283,6 +285,9 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   @Override
   public void guarded(LogStep step) throws IOException {
     synchronized (replica) {
+      if (!awaitSteps()) {
+        throw new DiskStalledException(hosted.directory().path());
+      }
       if (replica.isUsable()) {
         step.run(replica.log);
       }
@@ -293,7 +298,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   public void makeDurable(LogStep step) throws IOException {
     Effects effects;
     synchronized (replica) {
-      if (!replica.isUsable()) {
+      if (!awaitSteps() || !replica.isUsable()) {
         return;
       }
       step.run(replica.log);
@@ -303,6 +308,27 @@ public final class Partition implements LogOwner, TrafficBook.Source {
       effects.end(replica);
     }
     effects.run(this, replica);
+  }
+
+  public DiskMonitor disk() {
+    return hosted.directory().monitor();
+  }
+
+  @Override
+  public DiskMonitor.@Nullable Guard heldGuard() {
+    return isGuarded() ? new SuspendedStep(this, replica) : null;
+  }
+
+  /// Waits for each [SuspendedStep]. Returns false on a connection loop if one hangs.
+  public boolean awaitSteps() {
+    synchronized (replica) {
+      return replica.suspendedSteps == 0 || SuspendedStep.awaitNone(replica, disk().mayWait());
+    }
+  }
+
+  /// A slow disk call has returned. Applies postponed metadata, and wakes fetches.
+  public void afterDiskCall() {
+    following.resume();
   }
 
   /// Finds what the reader may have, and notes how far a follower has come. The slice in the answer

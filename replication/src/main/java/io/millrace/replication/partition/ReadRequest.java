@@ -56,4 +56,10 @@ public final class ReadRequest {
   long readOffset() {
     return sentOffset < 0 ? fetchOffset : Math.max(fetchOffset, sentOffset);
   }
+
+  /// See [io.millrace.replication.follower.ImpairedFetch].
+  public boolean followerImpaired;
+
+  /// Whether a lookup that needs the device returns nothing, and signals the watchers later.
+  public boolean cachedOnly;
 }

@@ -8,6 +8,7 @@ import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.tier.RemoteRead;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.ReplicaView;
+import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// What readers are given: consumers up to the high watermark, followers up to the log end. A
 /// follower's fetch offset acknowledges what lies below it.
 final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
+
+  /// How long a fetch waits for a cold lookup, even if its client wants no wait.
+  private static final int COLD_WAIT_MS = 500;
 
   private final Partition partition;
   private final Replica replica;
@@ -158,8 +162,13 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
     return request.replicaId < 0 && replica.isMirror();
   }
 
-  /// A follower that catches up waits while this broker has sent as much as it may.
+  /// A follower that catches up waits while its directory is impaired, or the quota is exceeded.
   private boolean mustWait(ReadRequest request, ReadAnswer answer) {
+    if (request.followerImpaired
+        && !replica.state.isInSync(request.replicaId)
+        && !replica.underMinInSync()) {
+      return true;
+    }
     return answer.throttled
         && !replica.state.isInSync(request.replicaId)
         && replica.host.quotas().leader().isExceeded();
@@ -185,7 +194,14 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
 
   private void records(ReadRequest request, long limit, ReadAnswer answer) {
     Errors error;
+    DiskMonitor disk = partition.disk();
+    boolean hasRecords = request.readOffset() < limit;
+    if (hasRecords && disk.isBlocked() && !disk.mayWait()) {
+      answer.refuse(Errors.KAFKA_STORAGE_ERROR);
+      return;
+    }
     try {
+      disk.requireCachedReads(request.cachedOnly);
       error = local(request, request.readOffset(), limit, answer);
       FileSlice sent = answer.slice;
       if (sent != null && request.sentOffset >= 0) {
@@ -193,13 +209,15 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
         answer.nextOffset = Math.clamp(next, answer.readOffset, limit);
       }
       if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE && request.replicaId < 0) {
+        disk.requireCachedReads(false);
         error = remote(request, limit, answer);
       }
     } catch (IncompleteSegmentException _) {
       error = Errors.KAFKA_STORAGE_ERROR;
     } catch (IOException e) {
-      replica.effects.failDisk(e);
-      error = Errors.KAFKA_STORAGE_ERROR;
+      error = onFailure(e, answer);
+    } finally {
+      disk.requireCachedReads(false);
     }
     if (error != Errors.NONE) {
       replica.traffic.failedFetchRequests += Traffic.isFailure(error) ? 1 : 0;
@@ -288,7 +306,18 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
 
   @Override
   public Errors onFailed(LogRead.Failed failed, ReadAnswer answer) {
-    replica.effects.failDisk(failed.cause());
+    return onFailure(failed.cause(), answer);
+  }
+
+  private Errors onFailure(IOException cause, ReadAnswer answer) {
+    if (cause instanceof DiskMonitor.NotCachedException cold) {
+      cold.load(partition::afterDiskCall);
+      answer.release();
+      answer.more = false;
+      answer.remoteWaitMs = COLD_WAIT_MS;
+      return Errors.NONE;
+    }
+    replica.effects.failDisk(cause);
     return Errors.KAFKA_STORAGE_ERROR;
   }
 

@@ -69,6 +69,15 @@ final class Replica {
   /// A worker cuts the log, without the guard: nobody else touches the log meanwhile.
   boolean cutting;
 
+  /// Steps that have released the guard during a disk call. See [SuspendedStep].
+  int suspendedSteps;
+
+  /// Those of them whose call hangs.
+  int stalledSteps;
+
+  /// The worker that is appending for a client, because the disk is too slow for a loop.
+  @Nullable Thread appender;
+
   /// While the log changes its directory, nothing behind this offset is acknowledged.
   private long heldAt = Long.MAX_VALUE;
 
@@ -182,7 +191,7 @@ final class Replica {
 
   /// The leadership, null when this replica does not lead.
   @Nullable LeaderReplica leader() {
-    return role instanceof LeaderReplica leader ? leader : null;
+    return stalledSteps == 0 && role instanceof LeaderReplica leader ? leader : null;
   }
 
   /// What the leader asks of the controller, null for nothing, or where this replica does not lead.
@@ -193,6 +202,7 @@ final class Replica {
   /// The following of that leader epoch, null when there is none or the log is being cut.
   @Nullable FollowerReplica follower(int leaderEpoch) {
     return !cutting
+            && suspendedSteps == 0
             && role instanceof FollowerReplica follower
             && follower.leaderEpoch() == leaderEpoch
         ? follower
@@ -312,11 +322,11 @@ final class Replica {
 
   /// Whether anybody but a worker that cuts it may touch the log.
   boolean isUsable() {
-    return !offline && !deleted && !cutting;
+    return !offline && !deleted && !cutting && suspendedSteps == 0;
   }
 
   Errors leaderError() {
-    if (offline) {
+    if (offline || stalledSteps > 0) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
     return leading ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER;
@@ -398,7 +408,7 @@ final class Replica {
 
   PartitionStatus status() {
     Map<Integer, Long> lags = new TreeMap<>();
-    boolean usable = isUsable();
+    boolean usable = isUsable() || (suspendedSteps > 0 && stalledSteps == 0);
     LeaderReplica leader = leader();
     if (leader != null) {
       for (FollowerProgress follower : leader.followers()) {

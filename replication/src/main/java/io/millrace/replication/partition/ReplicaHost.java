@@ -63,6 +63,11 @@ public interface ReplicaHost {
   /// The partition's leader has something to tell the controller.
   void onProposal(Partition partition);
 
+  /// Runs a task on a worker. Called under a guard, and only after a disk call has hung.
+  default void afterStep(Runnable task) {
+    throw new UnsupportedOperationException("this host has no monitored disk");
+  }
+
   /// `flush.messages` is reached.
   void requestFlush(Partition partition);
 

@@ -41,36 +41,46 @@ final class RoleTransitions {
   void apply(LeaderState next) {
     Effects effects;
     synchronized (replica) {
-      if (next.partitionEpoch() < replica.state.partitionEpoch() || following.postpones(next)) {
+      if (next.partitionEpoch() < replica.state.partitionEpoch()) {
         return;
       }
       effects = replica.begin();
-      LeaderState previous = replica.state;
-      replica.state = next;
-      replica.log.usage().markActive();
-      if (previous.leader() == replica.brokerId && next.leader() == replica.brokerId) {
-        replica.traffic.onState(previous, next);
-      }
-      replica.progress++;
-      if (!replica.stopped) {
-        partition.comparison().onState(previous);
-        replica.become(nextRole(previous), reason(previous, next), effects);
-      }
-      replica.advance(effects);
-      if (!replica.isLeading()) {
+      if (!following.postpones(next)) {
+        takeOver(next, effects);
+      } else if (next.leader() != replica.brokerId) {
         effects.fail(replica.acks.takeAll(), Errors.NOT_LEADER_OR_FOLLOWER);
-      } else {
-        endMirroredTransactions();
-        serveWhatIsThere(effects);
       }
       effects.end(replica);
     }
     effects.run(partition, replica);
   }
 
+  private void takeOver(LeaderState next, Effects effects) {
+    LeaderState previous = replica.state;
+    replica.state = next;
+    replica.log.usage().markActive();
+    if (previous.leader() == replica.brokerId && next.leader() == replica.brokerId) {
+      replica.traffic.onState(previous, next);
+    }
+    replica.progress++;
+    if (!replica.stopped) {
+      partition.comparison().onState(previous);
+      replica.become(nextRole(previous), reason(previous, next), effects);
+    }
+    replica.advance(effects);
+    if (!replica.isLeading()) {
+      effects.fail(replica.acks.takeAll(), Errors.NOT_LEADER_OR_FOLLOWER);
+    } else {
+      endMirroredTransactions();
+      serveWhatIsThere(effects);
+    }
+  }
+
   /// Repeated on each tick, because a full disk can refuse the markers.
   private void endMirroredTransactions() {
-    if (replica.isPromoted() && replica.log.producers().firstUnstableOffset() >= 0) {
+    if (replica.suspendedSteps == 0
+        && replica.isPromoted()
+        && replica.log.producers().firstUnstableOffset() >= 0) {
       new PromotedProducers(replica).endMirroredTransactions();
     }
   }

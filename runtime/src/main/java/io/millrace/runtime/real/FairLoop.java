@@ -1,16 +1,16 @@
 package io.millrace.runtime.real;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import io.netty.util.concurrent.FastThreadLocalThread;
-import io.millrace.runtime.real.stall.Watchdog;
 import io.millrace.runtime.real.kernel.TimeSlice;
+import io.millrace.runtime.real.stall.Watchdog;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Netty's loop, made to look at its sockets often: between the turns of bulk readers, and after a
 /// millisecond of tasks. Netty's own runs tasks for a second.
@@ -29,13 +29,26 @@ final class FairLoop extends SingleThreadIoEventLoop {
   }
 
   /// Connection loops, which call disks.
-static MultiThreadIoEventLoopGroup group(int loops, Transport transport, Watchdog watchdog) {
-var started = new AtomicInteger();
-return group(loops, transport, work -> watchdog.startLoop("loop-1-" + started.incrementAndGet(), transport == Transport.EPOLL, () -> FastThreadLocalThread.runWithFastThreadLocal(work))); }
+  static MultiThreadIoEventLoopGroup group(int loops, Transport transport, Watchdog watchdog) {
+    var started = new AtomicInteger();
+    return group(
+        loops,
+        transport,
+        work ->
+            watchdog.startLoop(
+                "loop-1-" + started.incrementAndGet(),
+                transport == Transport.EPOLL,
+                () -> FastThreadLocalThread.runWithFastThreadLocal(work)));
+  }
 
-static MultiThreadIoEventLoopGroup controlGroup(Transport transport) { return group(1, transport, work -> new DefaultThreadFactory("control", true).newThread(work).start()); }
+  static MultiThreadIoEventLoopGroup controlGroup(Transport transport) {
+    return group(
+        1, transport, work -> new DefaultThreadFactory("control", true).newThread(work).start());
+  }
 
-private static MultiThreadIoEventLoopGroup group(int loops, Transport transport, Executor starter) { return new MultiThreadIoEventLoopGroup(loops, starter, transport.handlers()) {
+  private static MultiThreadIoEventLoopGroup group(
+      int loops, Transport transport, Executor starter) {
+    return new MultiThreadIoEventLoopGroup(loops, starter, transport.handlers()) {
       @Override
       protected FairLoop newChild(Executor threads, IoHandlerFactory handlers, Object... unused) {
         return new FairLoop(this, threads, handlers);

@@ -1,6 +1,5 @@
 package io.millrace.runtime.real;
 
-import io.millrace.runtime.real.stall.MonitoredFile;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.DiskFile;
@@ -9,6 +8,7 @@ import io.millrace.runtime.real.file.ColdReads;
 import io.millrace.runtime.real.file.NioFile;
 import io.millrace.runtime.real.file.ReadAhead;
 import io.millrace.runtime.real.file.SliceRegion;
+import io.millrace.runtime.real.stall.MonitoredFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -463,7 +463,8 @@ final class Output implements ChannelFutureListener {
     if (!part.recent) {
       pages.onSending(part.file, part.position, part.length, part.warming);
     }
-    DiskFile file = part.file; if (MonitoredFile.unwrap(file) instanceof NioFile && !encrypts) {
+    DiskFile file = part.file;
+    if (MonitoredFile.unwrap(file) instanceof NioFile && !encrypts) {
       try {
         handOver(new SliceRegion(file, part.position, part.length), -part.length);
       } catch (IOException e) {
@@ -488,7 +489,8 @@ final class Output implements ChannelFutureListener {
       }
       elsewhereBytes -= n;
       handOver(copy.writerIndex(n), n);
-    } catch (IOException e) { MonitoredFile.afterCalls(file, copy::release);
+    } catch (IOException e) {
+      MonitoredFile.afterCalls(file, copy::release);
       fail(e);
     } finally {
       part.file.release();

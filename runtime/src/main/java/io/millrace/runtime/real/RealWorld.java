@@ -1,7 +1,5 @@
 package io.millrace.runtime.real;
 
-import io.millrace.runtime.real.stall.MonitoredDisk;
-import io.millrace.runtime.real.stall.Watchdog;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.Entropy;
@@ -15,6 +13,8 @@ import io.millrace.runtime.World;
 import io.millrace.runtime.real.file.ColdReads;
 import io.millrace.runtime.real.file.NioDisk;
 import io.millrace.runtime.real.kernel.TimeSlice;
+import io.millrace.runtime.real.stall.MonitoredDisk;
+import io.millrace.runtime.real.stall.Watchdog;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.PlatformDependent;
@@ -45,7 +45,9 @@ public final class RealWorld implements World, AutoCloseable {
 
   private final Clock clock = new SystemClock();
   private final Entropy entropy = new SystemEntropy();
-  private final Watchdog watchdog = new Watchdog(); private final Disk disk; private final NettyLoop controlLoop;
+  private final Watchdog watchdog = new Watchdog();
+  private final Disk disk;
+  private final NettyLoop controlLoop;
   private final FaultHandler faults;
   private final MultiThreadIoEventLoopGroup group;
   private final List<NettyLoop> loops;
@@ -71,15 +73,24 @@ public final class RealWorld implements World, AutoCloseable {
       made.add(new NettyLoop((FairLoop) executor, name, faults, ofLoop));
     }
     loops = List.copyOf(made);
-controlLoop = new NettyLoop((FairLoop) FairLoop.controlGroup(transport).next(), "control", faults, new LoopMemory(memory.directBytes(), options.loops + 1));
-controlLoop.netty().terminationFuture().addListener(_ -> onLoopEnded("control"));
+    controlLoop =
+        new NettyLoop(
+            (FairLoop) FairLoop.controlGroup(transport).next(),
+            "control",
+            faults,
+            new LoopMemory(memory.directBytes(), options.loops + 1));
+    controlLoop.netty().terminationFuture().addListener(_ -> onLoopEnded("control"));
     workers = new ThreadWorkers("worker", options.workers, TimeSlice::usual, faults);
     coldReaders =
         new ThreadWorkers("cold-reader", options.coldReaders, TimeSlice::yielding, faults);
     network = new NettyNetwork(transport, group, loops, workers, new ColdReads(coldReaders));
-disk = new MonitoredDisk(new NioDisk(), watchdog, coldReaders, this::replaceStuckThreads); }
+    disk = new MonitoredDisk(new NioDisk(), watchdog, coldReaders, this::replaceStuckThreads);
+  }
 
-private void replaceStuckThreads() { workers.replaceStuckThreads(); coldReaders.replaceStuckThreads(); }
+  private void replaceStuckThreads() {
+    workers.replaceStuckThreads();
+    coldReaders.replaceStuckThreads();
+  }
 
   /// Netty ends a loop whose own code runs out of memory; its connections would never be served.
   private void onLoopEnded(String name) {
@@ -131,9 +142,12 @@ private void replaceStuckThreads() { workers.replaceStuckThreads(); coldReaders.
     return List.copyOf(loops);
   }
 
-  @Override public EventLoop controlLoop() { return controlLoop; }
+  @Override
+  public EventLoop controlLoop() {
+    return controlLoop;
+  }
 
-@Override
+  @Override
   public EventLoop dedicatedLoop(String name) {
     return threadLoop(name, TimeSlice.prompt());
   }
@@ -185,11 +199,14 @@ private void replaceStuckThreads() { workers.replaceStuckThreads(); coldReaders.
     closing = true;
     network.close();
     group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
-    controlLoop.netty().shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(); dedicated.forEach(ThreadLoop::stop);
+    controlLoop.netty().shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+    dedicated.forEach(ThreadLoop::stop);
     coldReaders.stop();
     pools.forEach(ThreadWorkers::stop);
     workers.stop();
-    loops.forEach(NettyLoop::freeMemory); controlLoop.freeMemory(); watchdog.close();
+    loops.forEach(NettyLoop::freeMemory);
+    controlLoop.freeMemory();
+    watchdog.close();
   }
 
   /// What can be chosen about it.

@@ -1,14 +1,14 @@
 package io.millrace.runtime.real;
 
-import java.util.HashMap;
 import io.millrace.runtime.DiskMonitor;
-import java.util.Map;
 import io.millrace.runtime.FaultHandler;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.real.kernel.TimeSlice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -20,7 +20,7 @@ final class ThreadWorkers implements Workers {
 
   private static final int MAX_EXTRA_THREADS = 128;
 
-private final String name;
+  private final String name;
   private final int limit;
   private final Supplier<TimeSlice> slices;
   private final FaultHandler faults;
@@ -30,7 +30,7 @@ private final String name;
   private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
   private final List<Thread> threads = new ArrayList<>();
   private final Map<Thread, Long> busySinceNanos = new HashMap<>();
-private int idle;
+  private int idle;
   private boolean stopped;
 
   ThreadWorkers(String name, int limit, Supplier<TimeSlice> slices, FaultHandler faults) {
@@ -55,18 +55,35 @@ private int idle;
     }
   }
 
-  private void startThread() { Thread thread = Threads.unstarted(name + "-" + threads.size(), faults, this::run); threads.add(thread); thread.start(); }
+  private void startThread() {
+    Thread thread = Threads.unstarted(name + "-" + threads.size(), faults, this::run);
+    threads.add(thread);
+    thread.start();
+  }
 
-/// Adds a thread for each one that a hanging disk may hold, until those return.
-void replaceStuckThreads() { lock.lock(); try {
-long allowed = allowedThreads();
-while (threads.size() >= limit && threads.size() < allowed && !stopped) { startThread(); }
-} finally { lock.unlock(); } }
+  /// Adds a thread for each one that a hanging disk may hold, until those return.
+  void replaceStuckThreads() {
+    lock.lock();
+    try {
+      long allowed = allowedThreads();
+      while (threads.size() >= limit && threads.size() < allowed && !stopped) {
+        startThread();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
 
-private long allowedThreads() { long now = System.nanoTime();
-return limit + busySinceNanos.values().stream().filter(since -> now - since >= DiskMonitor.TIMEOUT_NANOS).limit(MAX_EXTRA_THREADS).count(); }
+  private long allowedThreads() {
+    long now = System.nanoTime();
+    return limit
+        + busySinceNanos.values().stream()
+            .filter(since -> now - since >= DiskMonitor.TIMEOUT_NANOS)
+            .limit(MAX_EXTRA_THREADS)
+            .count();
+  }
 
-private void run() {
+  private void run() {
     TimeSlice slice = slices.get();
     @Nullable Runnable job;
     while ((job = next()) != null) {
@@ -83,11 +100,15 @@ private void run() {
     lock.lock();
     try {
       Thread self = Thread.currentThread();
-busySinceNanos.remove(self);
-if (threads.size() > limit && threads.size() > allowedThreads() && !stopped) { threads.remove(self); return null; }
-while (true) {
+      busySinceNanos.remove(self);
+      if (threads.size() > limit && threads.size() > allowedThreads() && !stopped) {
+        threads.remove(self);
+        return null;
+      }
+      while (true) {
         Runnable job = jobs.poll();
-        if (job != null || stopped) { busySinceNanos.put(self, System.nanoTime());
+        if (job != null || stopped) {
+          busySinceNanos.put(self, System.nanoTime());
           return job;
         }
         idle++;

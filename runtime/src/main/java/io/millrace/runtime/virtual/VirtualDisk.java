@@ -1,11 +1,10 @@
 package io.millrace.runtime.virtual;
 
-import io.millrace.runtime.DiskMonitor;
-import java.util.Comparator;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.DiskFullException;
+import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.FileLimitException;
 import io.millrace.runtime.Volume;
 import io.millrace.runtime.virtual.DiskFaults.Operation;
@@ -17,6 +16,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +43,7 @@ public final class VirtualDisk implements Disk {
 
   private static final Set<String> DEFERRABLE = Set.of("truncate", "delete", "rename");
 
-private Witness witness = (_, _, _) -> {};
+  private Witness witness = (_, _, _) -> {};
 
   private final String name;
   private final Scheduler scheduler;
@@ -55,11 +55,11 @@ private Witness witness = (_, _, _) -> {};
   private final TreeSet<Path> locks = new TreeSet<>();
   private final CRC32C crc = new CRC32C();
   private final List<VirtualFile> handles = new ArrayList<>();
-  
-/// A subdirectory precedes its parent.
-private final Map<Path, VirtualMonitor> monitors = new TreeMap<>(Comparator.reverseOrder());
 
-private int mount;
+  /// A subdirectory precedes its parent.
+  private final Map<Path, VirtualMonitor> monitors = new TreeMap<>(Comparator.reverseOrder());
+
+  private int mount;
   private boolean mounted;
   private int boots = 1;
   private int volumeMounts = 1;
@@ -143,7 +143,8 @@ private int mount;
   /// The process has ended: its handles and locks are gone, and files that only they kept.
   void processEnded() {
     mounted = false;
-    locks.clear(); monitors.clear();
+    locks.clear();
+    monitors.clear();
     handles.clear();
     recount();
   }
@@ -259,14 +260,25 @@ private int mount;
       throw new NodeCrashed(name);
     }
     long nanos = faults.nanos(kind, scheduler.now());
-elapse(kind, path, what, nanos + faults.hangNanos(path, scheduler.now() + nanos));
-faults.check(kind, path); }
+    elapse(kind, path, what, nanos + faults.hangNanos(path, scheduler.now() + nanos));
+    faults.check(kind, path);
+  }
 
-private void elapse(Operation kind, Path path, String call, long nanos) throws IOException {
-for (var monitor : monitors.entrySet()) { if (path.startsWith(monitor.getKey())) { monitor.getValue().elapse(kind, nanos, DEFERRABLE.contains(call)); return; } }
-scheduler.elapse(nanos); }
+  private void elapse(Operation kind, Path path, String call, long nanos) throws IOException {
+    for (var monitor : monitors.entrySet()) {
+      if (path.startsWith(monitor.getKey())) {
+        monitor.getValue().elapse(kind, nanos, DEFERRABLE.contains(call));
+        return;
+      }
+    }
+    scheduler.elapse(nanos);
+  }
 
-@Override public DiskMonitor monitor(Path directory, DiskMonitor.Owner owner) { return monitors.computeIfAbsent(directory, _ -> new VirtualMonitor(directory, scheduler, faults)); }
+  @Override
+  public DiskMonitor monitor(Path directory, DiskMonitor.Owner owner) {
+    return monitors.computeIfAbsent(
+        directory, _ -> new VirtualMonitor(directory, scheduler, faults));
+  }
 
   // Handles.
 

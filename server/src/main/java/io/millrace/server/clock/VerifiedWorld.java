@@ -69,5 +69,8 @@ public record VerifiedWorld(World machine, VerifiedClock clock) implements World
     machine.tidyUp();
   }
 
-@Override public EventLoop controlLoop() { return machine.controlLoop(); }
+  @Override
+  public EventLoop controlLoop() {
+    return machine.controlLoop();
+  }
 }

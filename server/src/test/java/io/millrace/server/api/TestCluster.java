@@ -1,5 +1,6 @@
 package io.millrace.server.api;
 
+import io.millrace.metadata.controller.ControllerHost;
 import io.millrace.metadata.controller.Reassignments;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.connection.ApiTable;
@@ -79,7 +80,10 @@ public final class TestCluster {
         new ControllerCalls(
             controller,
             controller::registerBroker,
-            controller::processBrokerHeartbeat,
+            (context, heartbeat) ->
+                controller
+                    .processBrokerHeartbeat(context, heartbeat)
+                    .thenApply(ControllerHost::toResponse),
             new Reassignments(controller, (_, _) -> CompletableFuture.completedFuture(null)),
             (listener, header, request, onResponse) ->
                 onResponse.accept(emptyAnswer(header.requestApiKey())),

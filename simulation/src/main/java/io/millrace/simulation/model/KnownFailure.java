@@ -14,17 +14,14 @@ public enum KnownFailure {
   REGIONAL_GROUP_SKIPS,
   /// An offset reset at a mirror makes the group skip records after a switch.
   RESET_AT_MIRROR_SKIPS,
-  /// Partitions stay with a leader whose disk is full. This and the next two end the run.
-  FULL_DISK_STOPS_WRITES,
-  SLOW_DISK_STOPS_WRITES,
-  HANGING_DISK_STOPS_WRITES;
+  /// Partitions stay with a leader whose disk is full. This ends the run.
+  FULL_DISK_STOPS_WRITES;
 
   /// The known reason for a healthy majority to make no progress during this fault.
   public static Optional<KnownFailure> ofOutage(FaultKind fault) {
     return switch (fault) {
       case PERMANENT_FULL_DISK -> Optional.of(FULL_DISK_STOPS_WRITES);
-      case PERMANENT_SLOW_DISK -> Optional.of(SLOW_DISK_STOPS_WRITES);
-      case PERMANENT_HANGING_DISK -> Optional.of(HANGING_DISK_STOPS_WRITES);
+
       default -> Optional.empty();
     };
   }

@@ -27,12 +27,14 @@ public enum Pause {
   COORDINATOR,
 
   /// A worker decompresses a batch before it is taken.
-  DECOMPRESSION;
+  DECOMPRESSION,
+  /// A worker appends a batch to a slow disk.
+  SLOW_DISK;
 
   /// Whether the connection waits with a request that a handler has seen, and will see again.
   boolean holdsRequest() {
     return switch (this) {
-      case METADATA, COORDINATOR, DECOMPRESSION -> true;
+      case METADATA, COORDINATOR, DECOMPRESSION, SLOW_DISK -> true;
       case NOT_ADMITTED, NOT_SERVING, MEMORY, UNREAD_RESPONSES, THROTTLED, UNANSWERED_REQUESTS ->
           false;
     };

@@ -1,10 +1,10 @@
 package io.millrace.runtime.real.file;
 
-import io.millrace.runtime.real.stall.MonitoredFile;
 import io.millrace.runtime.CacheLines;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.real.kernel.LibC;
+import io.millrace.runtime.real.stall.MonitoredFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -36,7 +36,8 @@ public final class ColdReads {
     file.retain();
     workers.execute(() -> {
       try {
-        if (!MonitoredFile.readRaw(file, raw -> raw instanceof NioFile real && discards(real, position, length))) {
+        if (!MonitoredFile.readRaw(
+            file, raw -> raw instanceof NioFile real && discards(real, position, length))) {
           read(file, position, length);
         }
       } catch (IOException e) {

@@ -86,9 +86,12 @@ public final class NioFile implements DiskFile {
   }
 
   /// As [#enter], but null if that needs a disk call.
-@Nullable Descriptor enterIfOpen() { Descriptor last = descriptor; return last.enter() ? last : null; }
+  @Nullable Descriptor enterIfOpen() {
+    Descriptor last = descriptor;
+    return last.enter() ? last : null;
+  }
 
-private Descriptor reopen() throws IOException {
+  private Descriptor reopen() throws IOException {
     synchronized (naming) {
       if (descriptor.enter()) {
         return descriptor;

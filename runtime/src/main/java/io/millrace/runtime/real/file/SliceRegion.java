@@ -14,9 +14,10 @@ public final class SliceRegion extends DefaultFileRegion {
   private final Descriptor descriptor;
 
   /// @param file a [NioFile], monitored or not
-public SliceRegion(DiskFile file, long position, int length) throws IOException {
-Descriptor kept = ((NioFile) MonitoredFile.unwrap(file)).enterIfOpen();
-Descriptor open = kept != null ? kept : MonitoredFile.readRaw(file, raw -> ((NioFile) raw).enter());
+  public SliceRegion(DiskFile file, long position, int length) throws IOException {
+    Descriptor kept = ((NioFile) MonitoredFile.unwrap(file)).enterIfOpen();
+    Descriptor open =
+        kept != null ? kept : MonitoredFile.readRaw(file, raw -> ((NioFile) raw).enter());
     super(open.channel(), position, length);
     this.descriptor = open;
     this.file = file;

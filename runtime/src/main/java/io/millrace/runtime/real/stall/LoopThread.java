@@ -1,10 +1,11 @@
 package io.millrace.runtime.real.stall;
 
-import java.util.concurrent.Semaphore;
 import io.millrace.runtime.real.kernel.TimeSlice;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
 /// The thread of a connection loop, which can abandon a disk call.
 ///
 /// The loop is a virtual thread with one carrier. For a disk call it yields; the carrier makes the
@@ -13,68 +14,107 @@ import java.util.Objects;
 ///
 /// A loop that cannot yield hands the call to a helper thread and waits, with the same outcomes.
 final class LoopThread {
-private static final ThreadLocal<@Nullable LoopThread> CURRENT = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable LoopThread> CURRENT = new ThreadLocal<>();
 
-private final String name;
-private final Watchdog watchdog;
-private final Semaphore finished = new Semaphore(0);
-private volatile LoopCall call = new LoopCall();
+  private final String name;
+  private final Watchdog watchdog;
+  private final Semaphore finished = new Semaphore(0);
+  private volatile LoopCall call = new LoopCall();
 
-// Published to the watchdog by the call's sequence number.
-private @Nullable Runnable continuation;
-private boolean onCarrier;
+  // Published to the watchdog by the call's sequence number.
+  private @Nullable Runnable continuation;
+  private boolean onCarrier;
 
-// Used by the watchdog only.
-private long observedSequence;
-private int unchangedTicks;
+  // Used by the watchdog only.
+  private long observedSequence;
+  private int unchangedTicks;
 
-/// Used by the loop only.
-boolean requiresCachedReads;
+  /// Used by the loop only.
+  boolean requiresCachedReads;
 
-LoopThread(String name, Watchdog watchdog) { this.name = name; this.watchdog = watchdog; }
+  LoopThread(String name, Watchdog watchdog) {
+    this.name = name;
+    this.watchdog = watchdog;
+  }
 
-/// Null on other threads.
-static @Nullable LoopThread current() { return CURRENT.get(); }
+  /// Null on other threads.
+  static @Nullable LoopThread current() {
+    return CURRENT.get();
+  }
 
-void start(Runnable loop, boolean virtual) {
-Runnable work = () -> { CURRENT.set(this); loop.run(); };
-if (virtual) { Continuations.startPinned(name, next -> continuation = next, work); startCarrier(); }
-else { Thread.ofPlatform().name(name).daemon().start(work); } }
+  void start(Runnable loop, boolean virtual) {
+    Runnable work =
+        () -> {
+          CURRENT.set(this);
+          loop.run();
+        };
+    if (virtual) {
+      Continuations.startPinned(name, next -> continuation = next, work);
+      startCarrier();
+    } else {
+      Thread.ofPlatform().name(name).daemon().start(work);
+    }
+  }
 
-private void startCarrier() { Thread.ofPlatform().name(name).daemon().start(this::carry); }
+  private void startCarrier() {
+    Thread.ofPlatform().name(name).daemon().start(this::carry);
+  }
 
-private void carry() {
-TimeSlice slice = TimeSlice.prompt();
-do {
-Runnable loop = Objects.requireNonNull(continuation);
-continuation = null;
-slice.maybeAsk();
-loop.run();
-onCarrier = true;
-} while (continuation != null && call.execute(watchdog)); }
+  private void carry() {
+    TimeSlice slice = TimeSlice.prompt();
+    do {
+      Runnable loop = Objects.requireNonNull(continuation);
+      continuation = null;
+      slice.maybeAsk();
+      loop.run();
+      onCarrier = true;
+    } while (continuation != null && call.execute(watchdog));
+  }
 
-LoopCall nextCall() { return call; }
+  LoopCall nextCall() {
+    return call;
+  }
 
-/// @return null if the call was abandoned
-@Nullable Object execute(Device device, CallKind kind, DiskAction<?> action, boolean mustSucceed) throws IOException {
-LoopCall current = call;
-current.prepare(device, kind, action, mustSucceed);
-onCarrier = false;
-if (Thread.currentThread().isVirtual()) { Continuations.yieldCarrier(); }
-if (!onCarrier) {
-watchdog.helpers().execute(() -> { if (current.execute(watchdog)) { finished.release(); } });
-finished.acquireUninterruptibly(); }
-return current.result(); }
+  /// @return null if the call was abandoned
+  @Nullable Object execute(Device device, CallKind kind, DiskAction<?> action, boolean mustSucceed)
+      throws IOException {
+    LoopCall current = call;
+    current.prepare(device, kind, action, mustSucceed);
+    onCarrier = false;
+    if (Thread.currentThread().isVirtual()) {
+      Continuations.yieldCarrier();
+    }
+    if (!onCarrier) {
+      watchdog
+          .helpers()
+          .execute(() -> {
+            if (current.execute(watchdog)) {
+              finished.release();
+            }
+          });
+      finished.acquireUninterruptibly();
+    }
+    return current.result();
+  }
 
-/// Whether no call is running, and none has run since the last tick.
-boolean isIdle() { long sequence = call.sequence(); return sequence == observedSequence && (sequence & 1) == 0; }
+  /// Whether no call is running, and none has run since the last tick.
+  boolean isIdle() {
+    long sequence = call.sequence();
+    return sequence == observedSequence && (sequence & 1) == 0;
+  }
 
-void onTick() {
-long sequence = call.sequence();
-unchangedTicks = sequence == observedSequence ? unchangedTicks + 1 : 0;
-observedSequence = sequence;
-if (unchangedTicks >= Watchdog.TIMEOUT_TICKS && call.abandon(sequence)) {
-call = new LoopCall();
-observedSequence = 0;
-if (onCarrier) { startCarrier(); } else { finished.release(); } } }
+  void onTick() {
+    long sequence = call.sequence();
+    unchangedTicks = sequence == observedSequence ? unchangedTicks + 1 : 0;
+    observedSequence = sequence;
+    if (unchangedTicks >= Watchdog.TIMEOUT_TICKS && call.abandon(sequence)) {
+      call = new LoopCall();
+      observedSequence = 0;
+      if (onCarrier) {
+        startCarrier();
+      } else {
+        finished.release();
+      }
+    }
+  }
 }

@@ -59,7 +59,6 @@ import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.controller.EligibleLeaders;
 import org.apache.kafka.controller.RestoredUsers;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.metadata.BrokerHeartbeatReply;
 import org.apache.kafka.metadata.BrokerRegistrationReply;
 import org.apache.kafka.server.config.ServerConfigs;
 
@@ -88,7 +87,7 @@ public final class ControllerCalls {
   /// How heartbeats of brokers reach the controller.
   @FunctionalInterface
   public interface Heartbeats {
-    CompletionStage<BrokerHeartbeatReply> take(
+    CompletionStage<BrokerHeartbeatResponseData> take(
         ControllerRequestContext context, BrokerHeartbeatRequestData request);
   }
 
@@ -264,10 +263,7 @@ public final class ControllerCalls {
         .take(contexts.of(request, timeoutMs), body)
         .handle((reply, failure) ->
             failure == null
-                ? new BrokerHeartbeatResponseData()
-                    .setIsCaughtUp(reply.isCaughtUp())
-                    .setIsFenced(reply.isFenced())
-                    .setShouldShutDown(reply.shouldShutDown())
+                ? reply
                 : new BrokerHeartbeatResponseData().setErrorCode(codeOf(failure)));
   }
 

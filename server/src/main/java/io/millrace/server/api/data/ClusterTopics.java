@@ -1,5 +1,6 @@
 package io.millrace.server.api.data;
 
+import io.millrace.log.directory.LogDirectories;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.region.RegionLinks;
@@ -87,5 +88,9 @@ public final class ClusterTopics {
     return topic.partitions().containsKey(index)
         ? Errors.NOT_LEADER_OR_FOLLOWER
         : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+  }
+
+  LogDirectories directories() {
+    return partitions.directories();
   }
 }

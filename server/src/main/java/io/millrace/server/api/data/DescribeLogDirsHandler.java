@@ -1,5 +1,6 @@
 package io.millrace.server.api.data;
 
+import io.millrace.log.hosted.Impairment;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -82,12 +84,11 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
     if (!directory.isOnline()) {
       return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
     }
-    try {
-      result.setTotalBytes(disk.totalBytes(directory.path()));
-      result.setUsableBytes(disk.usableBytes(directory.path()));
-    } catch (IOException e) {
-      return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
+    DescribeLogDirsResult volume = volume(directory);
+    if (volume.errorCode() != Errors.NONE.code()) {
+      return result.setErrorCode(volume.errorCode());
     }
+    result.setTotalBytes(volume.totalBytes()).setUsableBytes(volume.usableBytes());
     Map<String, DescribeLogDirsTopic> byTopic = new LinkedHashMap<>();
     for (Partition partition : hosted) {
       if (partition.hosted().directory() == directory
@@ -116,6 +117,28 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
     return result.setTopics(List.copyOf(byTopic.values())).setIsCordoned(isCordoned(directory));
   }
 
+  /// The sizes are unknown (-1) while the disk hangs.
+  private DescribeLogDirsResult volume(LogDirectory directory) {
+    var measured = new DescribeLogDirsResult();
+    Runnable measure =
+        () -> {
+          try {
+            measured.setTotalBytes(disk.totalBytes(directory.path()));
+            measured.setUsableBytes(disk.usableBytes(directory.path()));
+          } catch (IOException e) {
+            measured.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
+          }
+        };
+    BooleanSupplier hangs =
+        () -> directory.has(Impairment.STALLED) || directory.monitor().isBlocked();
+    return !hangs.getAsBoolean()
+            && directory
+                .monitor()
+                .runOrDetach(partitions.directories().workers(directory), measure, hangs)
+        ? measured
+        : new DescribeLogDirsResult();
+  }
+
   private boolean isCordoned(LogDirectory directory) {
     List<String> names = cordoned.get();
     return names.contains(ServerLogConfigs.CORDONED_LOG_DIRS_ALL)
@@ -140,11 +163,6 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
             .setPartitionIndex(partition.id().partition())
             .setOffsetLag(0)
             .setIsFutureKey(false);
-    try {
-      partition.guarded(log -> answer.setPartitionSize(log.size()));
-    } catch (IOException e) {
-      answer.setPartitionSize(-1);
-    }
-    return answer;
+    return answer.setPartitionSize(partition.status().bytes());
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.network.request.connection.Answer;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.connection.WireHeader;
 import io.millrace.network.request.traffic.LoopTraffic;
+import io.millrace.replication.follower.ImpairedFetch;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
@@ -96,6 +97,7 @@ final class FetchAnswer extends Answer {
     this.results = answers(partitions.size());
     this.pipelined = request.pipelining && context.session() != null;
     this.receivedNanos = pipelined ? sessions.clock().nanos() : 0;
+    ask.cachedOnly = true;
     ask.replicaId = request.replicaId;
     ask.replicaEpoch = request.replicaEpoch;
     ask.leaderOnly = request.fromFollower() || request.version < FIRST_FROM_FOLLOWERS;
@@ -214,7 +216,8 @@ final class FetchAnswer extends Answer {
     ask.currentLeaderEpoch = asked.currentLeaderEpoch;
     ask.fetchOffset = asked.fetchOffset;
     ask.sentOffset = pipelined ? asked.sentOffset : -1;
-    ask.followerLogStart = asked.logStartOffset;
+    ask.followerLogStart = ImpairedFetch.logStartOffset(asked.logStartOffset);
+    ask.followerImpaired = request.fromFollower() && ImpairedFetch.isMarked(asked.logStartOffset);
     ask.lastFetchedEpoch = asked.lastFetchedEpoch;
     ask.maxBytes = (int) Math.max(0, Math.min(asked.maxBytes, request.maxBytes - bytesSoFar));
     ask.minOneBatch = bytesSoFar == 0;

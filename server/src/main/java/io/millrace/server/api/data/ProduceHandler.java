@@ -44,6 +44,7 @@ public final class ProduceHandler implements WireHandler {
   private static final int LENGTH_OFFSET = 8;
   private static final int LENGTH_OVERHEAD = 12;
   private static final int MAGIC_OFFSET = 16;
+  private static final int MAX_TIMESTAMP_OFFSET = 35;
 
   private final ClusterTopics topics;
   private final Authorization authorization;
@@ -142,14 +143,20 @@ public final class ProduceHandler implements WireHandler {
       if (answer.isDecided()) {
         continue;
       }
-      AppendAnswer result = answer.scratch();
-      BatchOpening opened = progress.takeOpened();
-      if (refusal != Errors.NONE) {
-        result.refuse(refusal, null);
-      } else {
-        append(topic, progress, opened, answer, index, in.bytes(), at, length, result);
-      }
       Partition partition = topic == null ? null : topic.partition(index);
+      BatchOpening opened = progress.takeOpened();
+      AppendAnswer result = progress.takeAppended();
+      if (result != null) {
+        ProduceRefusals.afterAppend(in.bytes(), at, result);
+      } else {
+        result = answer.scratch();
+        if (refusal != Errors.NONE) {
+          result.refuse(refusal, null);
+        } else if (!append(
+            connection, partition, progress, opened, answer, index, in.bytes(), at, length)) {
+          return false;
+        }
+      }
       if (isEarly(partition, answer, result) && connection.pauses().awaitMetadata()) {
         answer.abandon();
         progress.restart();
@@ -208,23 +215,35 @@ public final class ProduceHandler implements WireHandler {
         && partition.maySoonLead();
   }
 
-  private void append(
-      @Nullable HostedTopic topic,
+  /// @return false if the request waits for a worker
+  private boolean append(
+      WireConnection connection,
+      @Nullable Partition partition,
       ProduceProgress progress,
       @Nullable BatchOpening opened,
       ProduceAnswer answer,
       int index,
       ByteBuffer bytes,
       int at,
-      int length,
-      AppendAnswer result) {
-    Partition partition = topic == null ? null : topic.partition(index);
+      int length) {
+    AppendAnswer result = answer.scratch();
     if (answer.acks() < -1 || answer.acks() > 1) {
       result.refuse(Errors.INVALID_REQUIRED_ACKS, null);
     } else if (partition == null) {
       result.refuse(absent(answer, index), null);
+    } else if (opened != null && opened.error() != Errors.NONE) {
+      result.refuse(opened.error(), opened.message(), opened.recordErrors());
     } else if (opened != null) {
-      ProduceOpenings.finish(opened, partition, answer, result);
+      if (!store(
+          connection,
+          partition,
+          answer,
+          opened.bytes(),
+          opened.position(),
+          opened.length(),
+          AppendOrigin.CLIENT_OPENED)) {
+        return false;
+      }
       ProduceRefusals.afterAppend(bytes, at, result);
     } else {
       String fault = batchFault(bytes, at, length, answer.version());
@@ -238,12 +257,46 @@ public final class ProduceHandler implements WireHandler {
             && answer.version() < FIRST_ZSTD_VERSION) {
           result.refuse(Errors.UNSUPPORTED_COMPRESSION_TYPE, null);
         } else if (!progress.refusals().apply(partition, result)) {
-          partition.append(
-              bytes, at, length, answer.acks(), AppendOrigin.CLIENT, answer.version(), -1, result);
+          if (!store(connection, partition, answer, bytes, at, length, AppendOrigin.CLIENT)) {
+            return false;
+          }
           ProduceRefusals.afterAppend(bytes, at, result);
         }
       }
     }
+    return true;
+  }
+
+  /// @return false if a worker makes the append, or repeats one that the loop has abandoned
+  private boolean store(
+      WireConnection connection,
+      Partition partition,
+      ProduceAnswer answer,
+      ByteBuffer bytes,
+      int at,
+      int length,
+      AppendOrigin origin) {
+    short acks = answer.acks();
+    short version = answer.version();
+    // An append sets these fields in place, even if it fails.
+    long baseOffset = bytes.getLong(at);
+    long crcAndAttributes = bytes.getLong(at + MAGIC_OFFSET);
+    long maxTimestamp = bytes.getLong(at + MAX_TIMESTAMP_OFFSET);
+    if (!SlowAppend.isNeeded(partition, topics)) {
+      partition.append(bytes, at, length, acks, origin, version, -1, answer.scratch());
+      if (answer.scratch().error() != Errors.KAFKA_STORAGE_ERROR
+          || !SlowAppend.isNeeded(partition, topics)) {
+        return true;
+      }
+    }
+    ByteBuffer batch = ByteBuffer.allocate(length).put(0, bytes, at, length);
+    batch
+        .putLong(0, baseOffset)
+        .putLong(MAGIC_OFFSET, crcAndAttributes)
+        .putLong(MAX_TIMESTAMP_OFFSET, maxTimestamp);
+    new SlowAppend(connection, topics, answer, partition)
+        .begin(result -> partition.append(batch, 0, length, acks, origin, version, -1, result));
+    return false;
   }
 
   private Errors absent(ProduceAnswer answer, int index) {

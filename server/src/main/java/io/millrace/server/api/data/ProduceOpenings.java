@@ -1,14 +1,10 @@
 package io.millrace.server.api.data;
 
-import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.BatchOpening;
 import io.millrace.network.request.connection.Pause;
 import io.millrace.network.request.connection.WireConnection;
-import io.millrace.replication.partition.AppendAnswer;
-import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Workers;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.protocol.Errors;
 
 /// Has workers open what a loop must not. The request waits in the connection's buffer meanwhile,
 /// and goes on with the partition where it stopped.
@@ -50,23 +46,5 @@ final class ProduceOpenings {
           }
         };
     workers.execute(connection.counted(open));
-  }
-
-  /// Appends what was opened, or refuses it.
-  static void finish(
-      BatchOpening opened, Partition partition, ProduceAnswer answer, AppendAnswer result) {
-    if (opened.error() != Errors.NONE) {
-      result.refuse(opened.error(), opened.message(), opened.recordErrors());
-    } else {
-      partition.append(
-          opened.bytes(),
-          opened.position(),
-          opened.length(),
-          answer.acks(),
-          AppendOrigin.CLIENT_OPENED,
-          answer.version(),
-          -1,
-          result);
-    }
   }
 }

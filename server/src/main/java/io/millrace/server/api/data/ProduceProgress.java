@@ -1,6 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.log.append.BatchOpening;
+import io.millrace.replication.partition.AppendAnswer;
 import io.millrace.runtime.Invariant;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class ProduceProgress {
   private @Nullable ProduceAnswer begun;
 
   private @Nullable BatchOpening opened;
+  private @Nullable AppendAnswer appended;
 
   private void move(State to, State... from) {
     Invariant.check(
@@ -75,6 +77,19 @@ final class ProduceProgress {
   void awaitOpening(ProduceAnswer soFar) {
     move(State.AWAITING_OPENING, State.NEW, State.VERIFIED, State.OPENED);
     begun = soFar;
+  }
+
+  /// A [SlowAppend] passes through the same states as an opening.
+  void appended(AppendAnswer result) {
+    move(State.OPENED, State.AWAITING_OPENING);
+    appended = result;
+  }
+
+  /// Returns its result once, for the first partition that is not decided.
+  @Nullable AppendAnswer takeAppended() {
+    AppendAnswer taken = appended;
+    appended = null;
+    return taken;
   }
 
   void opened(BatchOpening opening) {

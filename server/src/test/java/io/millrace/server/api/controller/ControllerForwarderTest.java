@@ -2,6 +2,7 @@ package io.millrace.server.api.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.controller.ControllerHost;
 import io.millrace.metadata.controller.Reassignments;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.connection.ApiCaller;
@@ -66,7 +67,10 @@ class ControllerForwarderTest {
       return new ControllerCalls(
           controller,
           controller::registerBroker,
-          controller::processBrokerHeartbeat,
+          (context, heartbeat) ->
+              controller
+                  .processBrokerHeartbeat(context, heartbeat)
+                  .thenApply(ControllerHost::toResponse),
           new Reassignments(controller, (_, _) -> CompletableFuture.completedFuture(null)),
           (_, _, _, onResponse) -> onResponse.accept(new DescribeQuorumResponseData()),
           STILL,

@@ -1,0 +1,184 @@
+package io.millrace.acceptance.durability;
+
+import static io.millrace.acceptance.harness.Clients.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// Three nodes with one event loop and two disks each. Disk `a` also holds the metadata log.
+@OnlyMillrace
+class HangingDiskTest {
+  private static final Path HOME = Suite.scratchDirectory("hanging");
+  private static final Path FAULT = HOME.resolve("fault");
+  private static final String SHIM =
+      "../benchmark/src/main/resources/io/millrace/benchmark/broker/faulty-disk.c";
+  private static Clients clients;
+
+  @BeforeAll
+  static void start() throws IOException {
+    String library = HOME.resolve("faulty-disk.so").toString();
+    Program.ofSystem(
+            "cc",
+            "gcc",
+            "-O",
+            "-shared",
+            "-fPIC",
+            "-o",
+            library,
+            Suite.basedir().resolve(SHIM).toString())
+        .run()
+        .expectSuccess();
+    String started =
+        Millrace.command(
+                "cluster",
+                "start",
+                "--nodes",
+                "3",
+                "--json",
+                "--dir",
+                HOME + "/cluster",
+                "--set",
+                "log.dirs=" + HOME + "/{id}a," + HOME + "/{id}b",
+                "--set",
+                "metadata.log.dir=" + HOME + "/{id}a",
+                "--set",
+                "log.retention.check.interval.ms=500")
+            .with("LD_PRELOAD", library)
+            .with("FAULTY_DISK", FAULT.toString())
+            .with("MILLRACE_OPTS", "-XX:ActiveProcessorCount=2 -XX:TieredStopAtLevel=1")
+            .run()
+            .expectSuccess()
+            .out();
+    clients = new Clients(new ObjectMapper().readTree(started).path("bootstrap").asText());
+  }
+
+  @AfterEach
+  void repair() throws IOException {
+    Files.deleteIfExists(FAULT);
+  }
+
+  @AfterAll
+  static void stop() {
+    Millrace.command("cluster", "stop", "--dir", HOME + "/cluster").run();
+    clients.close();
+    Suite.delete(HOME);
+  }
+
+  @Test
+  void writesHangOnTheMetadataDiskOfTheActiveController() throws IOException {
+    survives(
+        "write",
+        get(clients.admin().describeMetadataQuorum().quorumInfo()).leaderId(),
+        "a",
+        Map.of());
+  }
+
+  @Test
+  void syncsHang() throws IOException {
+    survives("sync", 1, "b", Map.of("flush.messages", "1"));
+  }
+
+  @Test
+  void everyCallHangs() throws IOException {
+    survives("all", 2, "b", Map.of("segment.ms", "1", "message.timestamp.type", "LogAppendTime"));
+  }
+
+  @Test
+  void retentionHangsInARenameUnderThePartitionsGuard() throws IOException {
+    survives("rename", 3, "b", Map.of("retention.ms", "1"));
+  }
+
+  private void survives(String call, int broker, String disk, Map<String, String> settings)
+      throws IOException {
+    Path directory = HOME.resolve(broker + disk);
+    int second = broker % 3 + 1;
+    int third = second % 3 + 1;
+    String led = topic(List.of(broker, second, third), settings);
+    String followed = topic(List.of(second, third, broker), settings);
+    String single = topic(List.of(broker), Map.of());
+    try (var producer = clients.producer()) {
+      write(producer, "before", led, followed, single);
+      Files.writeString(FAULT, call + " 0 " + directory);
+
+      write(producer, "first", led, followed);
+
+      for (String topic : List.of(led, followed)) {
+        Await.until(
+            "the replica leaves the ISR",
+            () -> state(topic, partitionIn(directory, topic)),
+            it -> it.isr().size() == 2 && it.leader().id() != broker);
+      }
+      write(producer, "during", led, followed);
+      get(
+          producer.send(
+              new ProducerRecord<>(single, 1 - partitionIn(directory, single), null, "healthy")));
+      assertThat(Millrace.command("health", "-b", clients.bootstrap()).run().out())
+          .contains("the disk of " + directory + " on broker " + broker)
+          .doesNotContain("advertised.listeners");
+      assertThat(state(single, partitionIn(directory, single)).leader().id()).isEqualTo(broker);
+
+      repair();
+      Await.until(
+          "the replica leads again",
+          () -> state(led, partitionIn(directory, led)),
+          it -> it.isr().size() == 3 && it.leader().id() == broker);
+      write(producer, "after", led, followed, single);
+    }
+    if (!settings.containsKey("retention.ms")) {
+      assertThat(clients.readAll(led))
+          .extracting(ConsumerRecord::value)
+          .containsExactly(
+              "before", "first", "during", "after", "before", "first", "during", "after");
+    }
+  }
+
+  /// Each broker puts one of its two partitions on each disk.
+  private static String topic(List<Integer> replicas, Map<String, String> settings) {
+    String name = Suite.unique("disk");
+    get(
+        clients
+            .admin()
+            .createTopics(
+                List.of(new NewTopic(name, Map.of(0, replicas, 1, replicas)).configs(settings)))
+            .all());
+    return name;
+  }
+
+  private static int partitionIn(Path directory, String topic) {
+    return Files.exists(directory.resolve(topic + "-0")) ? 0 : 1;
+  }
+
+  private static TopicPartitionInfo state(String topic, int partition) {
+    return Clients.at(get(clients.admin().describeTopics(List.of(topic)).allTopicNames()), topic)
+        .partitions()
+        .get(partition);
+  }
+
+  private static void write(Producer<String, String> producer, String value, String... topics) {
+    for (String topic : topics) {
+      for (int partition = 0; partition < 2; partition++) {
+        get(producer.send(new ProducerRecord<>(topic, partition, null, value)));
+      }
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.millrace.metadata.impairment;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.DirectoryId;
+import org.apache.kafka.common.Uuid;
+
+/// The latest [DirectoryCondition]s of all brokers, at the active controller. Nothing is stored:
+/// each heartbeat repeats them. Thread-safe.
+public final class ClusterConditions {
+  private static final int SLOW_FACTOR = 5;
+  private static final int STILL_SLOW_FACTOR = 2;
+
+  /// A directory with this latency may be about to stall.
+  private static final int SUSPECT_MS = 500;
+
+  private final Map<Integer, List<DirectoryCondition>> brokers = new TreeMap<>();
+
+  public synchronized void clear() {
+    brokers.clear();
+  }
+
+  /// Records a report. A directory is slow if most other brokers are much faster.
+  ///
+  /// @param peers the other unfenced brokers
+  /// @return the report with that decision
+  public synchronized List<DirectoryCondition> onReport(
+      int broker, List<DirectoryCondition> report, Supplier<List<Integer>> peers) {
+    List<DirectoryCondition> decided =
+        report.stream()
+            .map(it -> it.withSlow(it.sustainedMs() > 0 && isSlow(it, peers.get())))
+            .toList();
+    brokers.put(broker, decided);
+    return decided;
+  }
+
+  private boolean isSlow(DirectoryCondition directory, List<Integer> peers) {
+    if (!brokers.keySet().containsAll(peers)) {
+      return directory.slow();
+    }
+    long factor = directory.slow() ? STILL_SLOW_FACTOR : SLOW_FACTOR;
+    long faster =
+        peers.stream()
+            .filter(peer ->
+                of(peer).stream()
+                    .allMatch(it ->
+                        factor * Math.max(it.sustainedMs(), directory.slow() ? 0 : it.recentMs())
+                            <= directory.sustainedMs()))
+            .count();
+    return 2 * faster > peers.size();
+  }
+
+  public synchronized boolean isImpaired(int broker, Uuid directory) {
+    return matches(broker, directory, DirectoryCondition::isImpaired);
+  }
+
+  public synchronized boolean canTakeOver(int broker, Uuid directory) {
+    return brokers.containsKey(broker)
+        && !matches(broker, directory, it -> it.isImpaired() || it.recentMs() >= SUSPECT_MS);
+  }
+
+  private boolean matches(int broker, Uuid directory, Predicate<DirectoryCondition> test) {
+    List<DirectoryCondition> all = of(broker);
+    return DirectoryId.reserved(directory)
+        ? !all.isEmpty() && all.stream().allMatch(test)
+        : all.stream().anyMatch(it -> it.id().equals(directory) && test.test(it));
+  }
+
+  private List<DirectoryCondition> of(int broker) {
+    return brokers.getOrDefault(broker, List.of());
+  }
+}

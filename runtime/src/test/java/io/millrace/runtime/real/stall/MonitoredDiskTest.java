@@ -1,0 +1,201 @@
+package io.millrace.runtime.real.stall;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.runtime.Disk;
+import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.DiskMonitor;
+import io.millrace.runtime.DiskStalledException;
+import io.millrace.runtime.real.file.NioDisk;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Real threads over files whose calls the test holds.
+@Timeout(60)
+class MonitoredDiskTest implements DiskMonitor.Owner, DiskMonitor.Guard {
+  @TempDir Path home;
+  private final Watchdog watchdog = new Watchdog();
+  private final CountDownLatch repaired = new CountDownLatch(1);
+  private final CountDownLatch stalled = new CountDownLatch(1);
+  private final Object guard = new Object();
+  private final List<String> events = new CopyOnWriteArrayList<>();
+  private volatile String hangingCall = "";
+  private MonitoredDisk disk;
+  private DiskMonitor monitor;
+  private DiskFile file;
+
+  @BeforeEach
+  void open() throws IOException {
+    disk =
+        new MonitoredDisk(held(Disk.class, new NioDisk()), watchdog, watchdog.helpers(), () -> {});
+    monitor = disk.monitor(home, this);
+    file = disk.open(home.resolve("segment"));
+    file.write(ByteBuffer.wrap(new byte[] {1}), 0);
+  }
+
+  @AfterEach
+  void close() {
+    repaired.countDown();
+    file.release();
+    watchdog.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLoopAbandonsAWriteAndItsRollbackRunsAfterIt(boolean virtual) throws Exception {
+    hangingCall = "write";
+    onLoop(
+        virtual,
+        () -> {
+          synchronized (guard) {
+            assertThatThrownBy(() -> file.write(ByteBuffer.allocate(9), 1))
+                .isInstanceOf(DiskStalledException.class);
+            assertThat(Thread.holdsLock(guard)).isTrue();
+          }
+          file.truncate(1);
+          assertThatThrownBy(file::size).isInstanceOf(DiskStalledException.class);
+          assertThat(disk.exists(home.resolve("unknown"))).isTrue();
+        });
+    assertThat(monitor.sample().pendingNanos()).isGreaterThanOrEqualTo(DiskMonitor.TIMEOUT_NANOS);
+    repaired.countDown();
+    assertThat(disk.read(file.path())).containsExactly(1);
+    assertThat(monitor.isBlocked()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read", "write"})
+  void anAbandonedCallDoesNotUseTheLoopsBuffer(String call) throws Exception {
+    hangingCall = call;
+    ByteBuffer reused = ByteBuffer.allocateDirect(1).put(0, (byte) 1);
+    onLoop(
+        true,
+        () ->
+            assertThatThrownBy(
+                    call.equals("read") ? () -> file.read(reused, 0) : () -> file.write(reused, 0))
+                .isInstanceOf(DiskStalledException.class));
+    reused.put(0, (byte) 7);
+    repaired.countDown();
+    assertThat(disk.read(file.path())).containsExactly(1);
+    assertThat(reused.get(0)).isEqualTo((byte) 7);
+  }
+
+  @Test
+  void aLoopTransfersMoreThanItsCallBuffer() throws Exception {
+    byte[] content = new byte[3 * LoopCall.BUFFER_BYTES + 5];
+    new Random(1).nextBytes(content);
+    ByteBuffer read = ByteBuffer.allocate(content.length + 9);
+    onLoop(
+        true,
+        () -> {
+          file.write(ByteBuffer.allocateDirect(content.length).put(0, content), 1);
+          assertThat(file.read(read, 1)).isEqualTo(content.length);
+        });
+    assertThat(read.flip()).isEqualTo(ByteBuffer.wrap(content));
+  }
+
+  @Test
+  void aColdReadIsLoadedElsewhereAndThenSucceeds() throws Exception {
+    onLoop(
+        true,
+        () -> {
+          var loaded = new Semaphore(0);
+          monitor.requireCachedReads(true);
+          assertThatThrownBy(() -> file.read(ByteBuffer.allocate(1), 0))
+              .isInstanceOfSatisfying(
+                  DiskMonitor.NotCachedException.class, cold -> cold.load(loaded::release));
+          loaded.acquireUninterruptibly();
+          assertThat(file.read(ByteBuffer.allocate(1), 0)).isOne();
+        });
+  }
+
+  @Test
+  void aWorkerReleasesItsGuardAndFinishesItsStepLater() throws Exception {
+    hangingCall = "rename";
+    var step =
+        new FutureTask<>(() -> {
+          synchronized (guard) {
+            disk.rename(file.path(), home.resolve("renamed"));
+            return disk.list(home);
+          }
+        });
+    watchdog.helpers().execute(step);
+    stalled.await();
+    synchronized (guard) {
+      assertThat(events).containsExactly("suspend");
+    }
+    repaired.countDown();
+    assertThat(step.get()).containsExactly("renamed");
+    assertThat(events).containsExactly("suspend", "resume");
+  }
+
+  private void onLoop(boolean virtual, DiskAction.Command work) throws Exception {
+    var task = new FutureTask<>(work::run);
+    watchdog.startLoop("loop", virtual, task);
+    task.get();
+  }
+
+  /// Holds [#hangingCall] until the repair, and reports nothing as cached.
+  private <T> T held(Class<T> type, T real) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> {
+              if (method.getName().equals(hangingCall)) {
+                repaired.await();
+              }
+              Object result =
+                  method.getName().equals("isResident")
+                      ? Boolean.FALSE
+                      : method.invoke(real, arguments);
+              return result instanceof DiskFile opened ? held(DiskFile.class, opened) : result;
+            }));
+  }
+
+  @Override
+  public DiskMonitor.@Nullable Guard heldGuard(String folder) {
+    return Thread.holdsLock(guard) ? this : null;
+  }
+
+  @Override
+  public Object monitor() {
+    return guard;
+  }
+
+  @Override
+  public boolean admitsReaders() {
+    return false;
+  }
+
+  @Override
+  public void onSuspend() {
+    events.add("suspend");
+  }
+
+  @Override
+  public void onStall() {
+    stalled.countDown();
+  }
+
+  @Override
+  public void onResume() {
+    events.add("resume");
+  }
+}

@@ -1,0 +1,88 @@
+package io.millrace.server.api.data;
+
+import io.millrace.log.hosted.Impairment;
+import io.millrace.network.request.connection.Pause;
+import io.millrace.network.request.connection.WireConnection;
+import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.Partition;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Appends one batch on a worker of its directory, because the disk is too slow for a loop. The
+/// request waits as in [ProduceOpenings]. Owned by the connection's loop.
+final class SlowAppend {
+  private static final long CHECK_NANOS = 100_000_000L;
+
+  private final WireConnection connection;
+  private final ClusterTopics topics;
+  private final ProduceAnswer answer;
+  private final Partition partition;
+  private volatile boolean finished;
+
+  SlowAppend(
+      WireConnection connection, ClusterTopics topics, ProduceAnswer answer, Partition partition) {
+    this.connection = connection;
+    this.topics = topics;
+    this.answer = answer;
+    this.partition = partition;
+  }
+
+  static boolean isNeeded(Partition partition, ClusterTopics topics) {
+    return partition.disk().isSlow() && partition.isLeader() && !mustFail(partition, topics);
+  }
+
+  /// A stalled disk must not hold up the client's other requests, unless it is the only disk.
+  private static boolean mustFail(Partition partition, ClusterTopics topics) {
+    return partition.hosted().directory().has(Impairment.STALLED)
+        && (topics.directories().directories().size() > 1
+            || topics.image().cluster().brokers().size() > 1);
+  }
+
+  /// @param append must not use the connection's buffer
+  void begin(Consumer<AppendAnswer> append) {
+    answer.hold();
+    progress().awaitOpening(answer);
+    connection.pauses().hold(Pause.SLOW_DISK);
+    topics
+        .directories()
+        .workers(partition.hosted().directory())
+        .execute(() -> {
+          if (partition.awaitSteps() && !finished) {
+            AppendAnswer result = AppendAnswer.onWorker();
+            try {
+              append.accept(result);
+              partition.afterDiskCall();
+            } finally {
+              connection.context().mailbox().post(() -> finish(result));
+            }
+          }
+        });
+    checkLater();
+  }
+
+  private void checkLater() {
+    connection.loop().schedule(CHECK_NANOS, () -> connection.context().step(this::check));
+  }
+
+  private void check() {
+    if (connection.isClosed() || mustFail(partition, topics)) {
+      var unknown = new AppendAnswer();
+      unknown.refuse(Errors.REQUEST_TIMED_OUT, "The partition's disk does not respond");
+      finish(unknown);
+    } else if (!finished) {
+      checkLater();
+    }
+  }
+
+  private void finish(AppendAnswer result) {
+    if (!finished) {
+      finished = true;
+      progress().appended(result);
+      connection.pauses().release(Pause.SLOW_DISK);
+    }
+  }
+
+  private ProduceProgress progress() {
+    return ConnectionData.of(connection).progress();
+  }
+}
