@@ -6,6 +6,7 @@ import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.directory.DeletionReason;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -82,7 +83,7 @@ class CompactionTest {
     node.runFor(300);
     assertThat(node.log(accounts).compactable().compactedBelow()).isPositive();
 
-    node.run(() -> node.directories().delete(accounts));
+    node.run(() -> node.directories().delete(accounts, new DeletionReason.Reassigned()));
     node.create(accounts, HostedWorld.DATA);
     for (int i = 0; i < 20; i++) {
       append(node, accounts, 50);

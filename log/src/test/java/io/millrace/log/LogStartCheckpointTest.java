@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.directory.DeletionReason;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +55,7 @@ class LogStartCheckpointTest {
     node.run(() -> {
       node.log(ONE).incrementLogStartOffset(9);
       node.directories().storeLogStarts(node.directory(HostedWorld.DATA));
-      node.directories().delete(ONE);
+      node.directories().delete(ONE, new DeletionReason.Reassigned());
     });
     node.create(ONE, HostedWorld.DATA);
     node.append(ONE, 3);

@@ -3,6 +3,7 @@ package io.millrace.log;
 import static io.millrace.log.HostedWorld.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.directory.DeletionReason;
 import io.millrace.log.format.OffsetCheckpoint;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +34,7 @@ class SameNameTest {
     fill(OTHER, 7);
     hosted.runFor(ROUND_SECONDS);
 
-    hosted.run(() -> hosted.directories().delete(ORDERS));
+    hosted.run(() -> hosted.directories().delete(ORDERS, new DeletionReason.Reassigned()));
     fill(ORDERS, 10);
     hosted.kill();
     hosted.start();
@@ -68,7 +69,8 @@ class SameNameTest {
     hosted.start();
     all.forEach(partition -> fill(partition, 5));
     hosted.runFor(ROUND_SECONDS);
-    all.forEach(partition -> hosted.run(() -> hosted.directories().delete(partition)));
+    all.forEach(partition ->
+        hosted.run(() -> hosted.directories().delete(partition, new DeletionReason.Reassigned())));
     List<Path> synced = hosted.watchSyncs();
 
     all.forEach(partition -> hosted.create(partition, DATA));
