@@ -24,7 +24,7 @@ const calls = (state) => ({
   groups: (q) => cluster.groups(state, q),
   group: (q) => cluster.group(q.get('id')),
   brokers: () => cluster.brokers(state),
-  links: () => ({ rows: [] }),
+  links: () => ({ rows: [], mirrors: [] }),
   access: (q) => cluster.access(q),
   changes: (q) => cluster.changes(q),
   message: (q) => records.one(q),

@@ -2,6 +2,7 @@ import { render } from 'preact';
 import './look/frame.css';
 import './look/tables.css';
 import './look/parts.css';
+import './look/links.css';
 import './look/topic.css';
 import { Frame } from './frame';
 import { listenToKeys } from './keys';

@@ -45,7 +45,7 @@ export function GroupLine({ group, short, flat }: { group: GroupRow; short?: boo
   return (
     <Row>
       <td class="name-cell">
-        <a href={toGroup(group.id)}>{plain(group.id) || '(no name)'}</a>
+        <a href={toGroup(group.id)}>{plain(group.id) || '(no name)'}</a> {group.kind === 'share' && <span class="chip">share group</span>}
         {group.reason && !flat && (
           <small>
             {plain(group.reason)}

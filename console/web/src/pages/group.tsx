@@ -56,6 +56,7 @@ function Details({ id }: { id: string }) {
         return (
           <>
             <h1>{plain(group.headline)}</h1>
+            {group.kind === 'share' && <span class="chip">share group</span>}
             {group.reason && <p>{plain(group.reason)}</p>}
             {group.flow && <Flow flow={group.flow} above="Committed" below="Lag" state />}
             <div class="line actions">

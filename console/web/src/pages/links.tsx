@@ -1,4 +1,7 @@
 /** Links to other clusters: state, lag, and how much a failover would lose. */
+import { Diagram } from '../links/diagram';
+import { FailoverPlan } from '../links/failover';
+import { lag, rpo, RpoChart, type RpoSample } from '../links/rpo';
 import { Command } from '../parts/copy';
 import { Say } from '../parts/marks';
 import { Row } from '../parts/rows';
@@ -22,24 +25,47 @@ interface Link {
   problems: string[];
   skipped: string[];
   commands: string[];
+  remoteClusterId: string;
+  gaps: string[];
+  history: RpoSample[];
   topicCount: number;
   topics: { name: string; partitions: number; failure?: string; lag?: number; rpoMs?: number }[];
 }
 
+/** Another cluster's link to this one. */
+interface Mirror {
+  name: string;
+  clusterId: string;
+  state: string;
+  lag?: number;
+  rpoMs?: number;
+  reportAgeMs: number;
+  troubled: boolean;
+  history: RpoSample[];
+}
+
+const isSame = (link: Link, mirror: Mirror) => link.name === mirror.name && link.remoteClusterId === mirror.clusterId;
+
 export function Links() {
   return (
-    <Answer of={usePolled<{ rows: Link[] }>('links')}>
-      {({ rows }) => (
+    <Answer of={usePolled<{ rows: Link[]; mirrors: Mirror[] }>('links')}>
+      {({ rows, mirrors }) => (
         <>
-          <h1>{headline(rows)}</h1>
-          {!rows.length && (
+          <h1>{headline(rows, mirrors)}</h1>
+          {!rows.length && !mirrors.length && (
             <>
-              <Empty>A link mirrors topics of another cluster with the same offsets. It is listed where the mirror is.</Empty>
+              <Empty>A link mirrors topics of another cluster with the same offsets.</Empty>
               <Command text="millrace link create --help" />
             </>
           )}
           {rows.map((link) => (
-            <LinkSection key={link.name} link={link} />
+            <LinkSection key={link.name} link={link} mirror={mirrors.find((mirror) => isSame(link, mirror))} />
+          ))}
+          {withoutLink(mirrors, rows).map((mirror) => (
+            <section key={mirror.name + mirror.clusterId}>
+              <h2>{plain(mirror.name)}</h2>
+              <Outgoing mirror={mirror} remote={mirror.clusterId} />
+            </section>
           ))}
         </>
       )}
@@ -47,18 +73,38 @@ export function Links() {
   );
 }
 
-function headline(links: Link[]): string {
+const withoutLink = (mirrors: Mirror[], links: Link[]) => mirrors.filter((mirror) => !links.some((link) => isSame(link, mirror)));
+
+function headline(rows: Link[], mirrors: Mirror[]): string {
+  const links = [
+    ...rows.map((link) => link.findings.length > 0 || mirrors.some((mirror) => mirror.troubled && isSame(link, mirror))),
+    ...withoutLink(mirrors, rows).map((mirror) => mirror.troubled),
+  ];
   if (!links.length) return 'This cluster has no links.';
-  const troubled = links.filter((link) => link.findings.length).length;
+  const troubled = links.filter(Boolean).length;
   if (troubled) return `${many(troubled, 'link needs', 'links need')} attention.`;
   return links.length === 1 ? 'The link is healthy.' : `All ${many(links.length, 'link')} are healthy.`;
 }
 
 const isMirror = (link: Link) => !['FAILED_OVER', 'PRIMARY', 'STOPPED', 'FENCED'].includes(link.state);
-const rpo = (ms?: number) => (ms === undefined ? 'unknown' : ms < 2000 ? `${digits(ms)} ms` : duration(ms));
-const lag = (records?: number) => (records === undefined ? 'unknown' : digits(records));
+const isPrimary = (link: Link) => ['FAILED_OVER', 'PRIMARY', 'STOPPED'].includes(link.state);
+const caption = (of: Link | Mirror) => `lag ${lag(of.lag)}, RPO ${rpo(of.rpoMs)}`;
 
-function LinkSection({ link }: { link: Link }) {
+function Outgoing({ mirror, remote }: { mirror: Mirror; remote: string }) {
+  return (
+    <>
+      <Diagram remote={remote} state={mirror.state} outgoing troubled={mirror.troubled} caption={caption(mirror)} />
+      <p>
+        <Say level={mirror.troubled ? 'warn' : 'ok'}>
+          The mirror reported {mirror.state} {duration(mirror.reportAgeMs)} ago. Its console shows errors and the failover plan.
+        </Say>
+      </p>
+      <RpoChart samples={mirror.history} />
+    </>
+  );
+}
+
+function LinkSection({ link, mirror }: { link: Link; mirror?: Mirror }) {
   return (
     <>
       <h2>{plain(link.name)}</h2>
@@ -67,7 +113,15 @@ function LinkSection({ link }: { link: Link }) {
         {isMirror(link) && ` Lag ${lag(link.lag)}, RPO ${rpo(link.rpoMs)}. Atomicity at a failover: ${plain(link.atomicity)}.`}
         {link.waitingFor && ` Waiting for ${plain(link.waitingFor)}.`}
       </p>
-      {[...link.findings, ...link.problems].map((text) => (
+      {mirror && isPrimary(link) ? (
+        <Outgoing mirror={mirror} remote={link.remote} />
+      ) : (
+        <>
+          <Diagram remote={link.remote} state={link.state} outgoing={isPrimary(link)} troubled={link.findings.length > 0} caption={caption(link)} />
+          <RpoChart samples={link.history} />
+        </>
+      )}
+      {[...new Set([...link.findings, ...link.problems, ...link.gaps])].map((text) => (
         <p key={text}>
           <Say level="warn">{plain(text)}</Say>
         </p>
@@ -82,6 +136,7 @@ function LinkSection({ link }: { link: Link }) {
           ))}
         </details>
       )}
+      {!isPrimary(link) && <FailoverPlan link={link.name} />}
       <details>
         <summary>Commands</summary>
         <p>A change shows its plan first; --execute applies it.</p>

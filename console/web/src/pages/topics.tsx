@@ -159,7 +159,7 @@ function TopicLine({ topic }: { topic: TopicRow | undefined }) {
   return (
     <Row>
       <td class="name-cell">
-        <a href={toTopic(topic.name)}>{plain(topic.name)}</a>
+        <a href={toTopic(topic.name)}>{plain(topic.name)}</a> {topic.linkRole && <span class="chip">{topic.linkRole}</span>}
         {topic.notInSync ? <Say level="warn">{topic.notInSync} not in sync</Say> : null}
       </td>
       <td class="n wide-only">{topic.count === undefined ? 'unknown' : digits(topic.count)}</td>

@@ -88,6 +88,8 @@ export interface Overview {
 
 export interface TopicRow {
   name: string;
+  /** Such as `mirror`. */
+  linkRole?: string;
   internal?: boolean;
   partitions: number;
   replicas: number;
@@ -122,6 +124,7 @@ export interface TopicPartition {
 
 export interface Topic {
   name: string;
+  linkRole?: string;
   id?: string;
   internal?: boolean;
   config?: { partitions: number; replicas: number };

@@ -72,6 +72,13 @@ function Sentence({ of }: { of: Figures | undefined }) {
   const leaderless = of.partitions.filter((p) => p.leader === undefined || p.leader < 0).length;
   return (
     <p class="soft">
+      {of.linkRole && (
+        <>
+          <a class="chip" href="/links">
+            {of.linkRole}
+          </a>{' '}
+        </>
+      )}
       {many(of.partitions.length, 'partition')}, {many(of.config?.replicas ?? of.partitions[0]?.replicas.length ?? 1, 'replica')}{' '}
       each
       {behind === 0 && leaderless === 0 && ', all in sync'}

@@ -8,10 +8,12 @@ import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.RpoSample;
 import io.millrace.admin.plan.Consent;
 import io.millrace.linking.atomicity.MirrorLeaders;
 import io.millrace.linking.coordinator.LinkCoordinator;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.host.RpoHistory;
 import io.millrace.linking.lease.LeaseGrantor;
 import io.millrace.linking.lease.LeaseRemoval;
 import io.millrace.linking.operation.HandshakeHandler;
@@ -42,6 +44,7 @@ import io.millrace.network.management.OperationContext;
 import io.millrace.network.management.OperationHandler;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.network.request.ErrorResponses;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -117,6 +120,17 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
               .whenComplete((_, _) -> client.close())
               .thenApply(RemoteMetadata::clusterId);
         });
+    read(RpoHistory.OF_BROKER, (_, _) -> completedFuture(host.rpoHistory().read(host.nowMs())));
+    read(
+        RpoSample.HISTORY,
+        (_, request) ->
+            host.brokers()
+                .collect(RpoHistory.OF_BROKER, request)
+                .thenApply(report ->
+                    report.brokers().values().stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparingLong(RpoSample::fromMs))
+                        .toList()));
     registerSync(coordinator);
   }
 

@@ -2,6 +2,7 @@ package io.millrace.admin.health;
 
 import io.millrace.admin.link.LinkGap;
 import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.text.Counts;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds links that do not protect their topics, and switches that have not completed.
 public final class LinkHealth {
-  private static final long MAX_RPO_MS = 60_000;
+  public static final long MAX_RPO_MS = 60_000;
 
   private LinkHealth() {}
 
@@ -43,6 +44,13 @@ public final class LinkHealth {
               ProblemKind.LINK_FAILING,
               "reports " + Counts.of(link.problems().size(), "error"),
               "status"));
+    }
+    if (link.state() == LinkState.MIRRORING
+        && !problems.isEmpty()
+        && link.rpoMs() instanceof Long rpoMs
+        && rpoMs > MAX_RPO_MS) {
+      problems.add(
+          problem(link, ProblemKind.LINK_BROKEN, "no longer protects new records", "status"));
     }
     long missed = LinkGap.unacknowledgedOffsets(link.gaps());
     if (missed > 0) {

@@ -38,6 +38,7 @@ public enum ProblemKind {
   PRODUCER_STATE_FULL(Impact.ADVISORY, Visibility.CLUSTER),
   CORRUPT_RECORDS(Impact.ADVISORY, Visibility.PUBLIC),
   COORDINATOR_UNREADABLE(Impact.DATA_UNAVAILABLE, Visibility.CLUSTER),
+  LINK_BROKEN(Impact.UNPROTECTED, Visibility.CLUSTER),
   LINK_FAILING(Impact.ADVISORY, Visibility.CLUSTER),
   LINK_GAP(Impact.ADVISORY, Visibility.CLUSTER),
   LINK_LAGGING(Impact.ADVISORY, Visibility.CLUSTER),
@@ -62,6 +63,8 @@ public enum ProblemKind {
     DATA_UNAVAILABLE,
     /// Redundancy is reduced or in doubt: stopping another node could cause an outage.
     DEGRADED,
+    /// Clients are served, but new records get no copy in another cluster.
+    UNPROTECTED,
     /// Needs attention, but waiting does not resolve it.
     ADVISORY
   }
@@ -87,7 +90,9 @@ public enum ProblemKind {
 
   /// Whether it makes the cluster unhealthy. All other kinds are warnings.
   public boolean isError() {
-    return impact == Impact.OUTAGE || impact == Impact.DATA_UNAVAILABLE;
+    return impact == Impact.OUTAGE
+        || impact == Impact.DATA_UNAVAILABLE
+        || impact == Impact.UNPROTECTED;
   }
 
   /// Whether a rolling restart must wait until it is resolved.

@@ -51,6 +51,14 @@ class LinkHealthTest {
   }
 
   @Test
+  void aFailureThatStopsTheCopyIsAnErrorButAllowsRestarts() {
+    assertThat(LinkHealth.problems(link(LinkState.MIRRORING, 60_001L, "unreachable")))
+        .map(Problem::kind)
+        .anyMatch(ProblemKind::isError)
+        .noneMatch(ProblemKind::blocksRestart);
+  }
+
+  @Test
   void namesNoTopic() {
     assertThat(LinkHealth.problems(link(LinkState.MIRRORING, 1L, "payroll-0 fails")))
         .extracting(Problem::text)

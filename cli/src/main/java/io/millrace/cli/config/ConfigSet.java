@@ -1,6 +1,7 @@
 package io.millrace.cli.config;
 
 import io.millrace.admin.config.ConfigChange;
+import io.millrace.admin.text.Secrets;
 import io.millrace.cli.command.Console;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,12 +26,14 @@ public final class ConfigSet extends ConfigCommand {
 
   @Override
   protected int run(Admin admin) {
+    Map<String, String> shown = new LinkedHashMap<>(settings);
+    shown.replaceAll((key, value) -> Secrets.has(key) ? "(hidden)" : value);
     return alter(
         admin,
         settings.entrySet().stream()
             .map(it -> ConfigChange.operation(it.getKey(), it.getValue()))
             .toList(),
         "set",
-        settings);
+        shown);
   }
 }

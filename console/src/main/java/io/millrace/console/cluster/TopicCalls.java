@@ -13,6 +13,8 @@ import io.millrace.console.figures.TopicTraffic;
 import io.millrace.console.figures.Traffic;
 import io.millrace.console.group.GroupCalls;
 import io.millrace.console.group.GroupRow;
+import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.SideTopics;
 import io.millrace.server.NodeView;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -71,6 +73,7 @@ final class TopicCalls {
       String name,
       String id,
       boolean internal,
+      @Nullable String linkRole,
       Shape config,
       @Nullable Double rate,
       @Nullable Long bytes,
@@ -147,14 +150,22 @@ final class TopicCalls {
     return found;
   }
 
-  private static TopicRow row(
-      TopicShapes.Shape topic, @Nullable GroupRow slowest, Traffic traffic) {
+  private @Nullable String linkRole(String topic) {
+    if (LinkedTopic.of(node.image(), topic) instanceof LinkedTopic linked
+        && linked.mode() != LinkedTopic.Mode.WRITABLE) {
+      return linked.isMirror() ? "mirror" : "fenced";
+    }
+    return SideTopics.contains(node.image(), topic) ? "side topic" : null;
+  }
+
+  private TopicRow row(TopicShapes.Shape topic, @Nullable GroupRow slowest, Traffic traffic) {
     TopicTraffic seen = traffic.ofTopic(topic.name());
     Rates rates = seen.rates();
     Long count = traffic.recordCount(topic.name(), topic.partitions());
     return new TopicRow(
         topic.name(),
         Topic.isInternal(topic.name()),
+        linkRole(topic.name()),
         topic.partitions(),
         topic.replicas(),
         count == null ? null : count.toString(),
@@ -196,6 +207,7 @@ final class TopicCalls {
             name,
             topic.id().toString(),
             row.internal(),
+            row.linkRole(),
             new Shape(row.partitions(), row.replicas()),
             row.records(),
             row.bytes(),

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A topic as the list shows it.
 ///
+/// @param linkRole null for an ordinary writable topic
 /// @param count stored records, as text because it may exceed 53 bits; null if unknown
 /// @param records written a second; rates are null while nothing is known of them
 /// @param bytes of one replica of each partition
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 record TopicRow(
     String name,
     boolean internal,
+    @Nullable String linkRole,
     int partitions,
     int replicas,
     @Nullable String count,

@@ -90,7 +90,8 @@ final class LinkDriver {
     }
     this.gate = cut == null ? null : new OffsetGate(host, cut);
     this.switchover = new Switchover(host, link, groups, cut);
-    this.observer = new LinkObserver(host, link, previous == null ? null : previous.observer);
+    this.observer =
+        new LinkObserver(host, link, previous == null ? null : previous.observer, this::progress);
     if (previous != null && link.state() == LinkState.PAUSED) {
       // A pause resolves nothing.
       problems.putAll(previous.problems);

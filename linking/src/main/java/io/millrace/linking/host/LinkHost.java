@@ -48,6 +48,7 @@ public final class LinkHost {
   private final EventLoop loop;
   private final MetadataWriter writer;
   private final BrokerCalls brokers;
+  private final RpoHistory rpoHistory = new RpoHistory();
   private final Map<String, RemoteCluster> remotes = new TreeMap<>();
   private volatile MetadataImage image = MetadataImage.EMPTY;
   private volatile boolean closed;
@@ -74,6 +75,10 @@ public final class LinkHost {
 
   public EventLoop loop() {
     return loop;
+  }
+
+  public RpoHistory rpoHistory() {
+    return rpoHistory;
   }
 
   public BrokerCalls brokers() {

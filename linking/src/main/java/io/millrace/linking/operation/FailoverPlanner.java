@@ -139,6 +139,11 @@ record FailoverPlanner(LinkHost host, OperationContext context, List<String> acc
       draft.warn(new SwitchWarnings(host, link).compactedTopics());
     }
     draft.warn(risks.progress().skipped());
+    if (!Long.valueOf(0).equals(assessment.lag())) {
+      draft.warn(
+          List.of(
+              "Clients may have read records that are missing here. Restart consumers that do not validate leader epochs, and delete the state.dir of Streams applications."));
+    }
     draft.warn(
         risks.progress().problems().stream()
             .map(new LinkAccess(context, link.spec())::message)

@@ -41,6 +41,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
@@ -177,6 +178,12 @@ record Preflight(LinkHost host, LinkSpec spec) {
       warnings.add("No topic matches yet, or the link may not describe any.");
     }
     List<Risk> risks = new ArrayList<>();
+    if (source.topics().values().stream()
+            .anyMatch(topic -> Topic.GROUP_METADATA_TOPIC_NAME.equals(topic.name()))
+        && !(spec.groupsInclude().isEmpty() && spec.groupsExclude().isEmpty())) {
+      warnings.add(
+          "To keep transactions whole, this cluster's brokers read the ids and offsets of all groups and transactions at the source, regardless of the filters. Deny the link READ on the internal topics to prevent that.");
+    }
     boolean acls = Boolean.TRUE.equals(spec.acls());
     if (acls) {
       warnings.add(

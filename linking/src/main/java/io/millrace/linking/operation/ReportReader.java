@@ -19,6 +19,7 @@ import io.millrace.linking.state.PeerOperations;
 import io.millrace.linking.state.PeerOperations.ReportRequest;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
+import io.millrace.linking.sync.TopicVisibility;
 import io.millrace.linking.tail.TailSaver;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkedTopic;
@@ -170,6 +171,17 @@ public record ReportReader(LinkHost host) {
               new OutdatedPrimary(host, link).thirdPrimary(),
               (report, problem) -> report.withPending(problem.stream().toList()));
     }
+    var access = new LinkAccess(context, link.spec());
+    return compareWithSource(context, link)
+        .thenCompose(report ->
+            new TopicVisibility(host, link)
+                .check()
+                .thenApply(hidden ->
+                    report.withPending(
+                        hidden.stream().map(risk -> access.message(risk.detail())).toList())));
+  }
+
+  private CompletableFuture<LinkReport> compareWithSource(OperationContext context, Link link) {
     return link.state() == LinkState.STOPPED
         ? host.metadata(link)
             .thenCompose(source ->

@@ -12,6 +12,7 @@ import io.millrace.linking.ledger.LinkEvent;
 import io.millrace.linking.ledger.SourceFacts;
 import io.millrace.linking.peer.MirrorRegistry.SourceView;
 import io.millrace.linking.remote.RemoteMetadata;
+import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
@@ -35,13 +36,16 @@ public final class LinkObserver {
 
   private final LinkHost host;
   private final Link link;
+  private final Supplier<LinkProgress> progress;
   private SourceView source = SourceView.NONE;
   private List<String> thirdPrimaries = List.of();
   private long unmirroredOffsets;
   private long respondedNanos;
   private boolean stopped;
 
-  public LinkObserver(LinkHost host, Link link, @Nullable LinkObserver previous) {
+  public LinkObserver(
+      LinkHost host, Link link, @Nullable LinkObserver previous, Supplier<LinkProgress> progress) {
+    this.progress = progress;
     this.host = host;
     this.link = link;
     respondedNanos = previous == null ? Long.MIN_VALUE : previous.respondedNanos;
@@ -49,6 +53,9 @@ public final class LinkObserver {
       source = new SourceView(List.of(), List.of(), false, previous.source.rpoMs());
     }
     repeat(0, this::observeSource);
+    if (!link.state().acceptsWrites()) {
+      repeat(INTERVAL_MS, this::sampleRpo);
+    }
     if (link.state().acceptsWrites()) {
       repeat(
           0,
@@ -105,6 +112,19 @@ public final class LinkObserver {
         });
   }
 
+  /// Independent of the source, so that the history continues during an outage.
+  private CompletableFuture<?> sampleRpo() {
+    return host.brokers()
+        .partitions(link)
+        .thenAccept(logs ->
+            host.rpoHistory()
+                .add(
+                    link.name(),
+                    "",
+                    host.nowMs(),
+                    MirrorLag.of(link.partitions(host.image()), logs).totalRpoMs(progress.get())));
+  }
+
   private CompletableFuture<?> observeSource() {
     var gaps = new Gaps(host.image(), link);
     return host.brokers()
@@ -152,7 +172,8 @@ public final class LinkObserver {
     return host.callRemote(
             link,
             MirrorRegistry.HEARTBEAT,
-            new MirrorRegistry.Heartbeat(link, host.identity(), ids, lag.lag(), lag.rpoMs()))
+            new MirrorRegistry.Heartbeat(
+                link, host.identity(), ids, lag.lag(), lag.totalRpoMs(progress.get())))
         .thenAccept(view -> source = view);
   }
 

@@ -141,6 +141,7 @@ public final class MirrorRegistry {
     if (latest.size() > MAX_MIRRORS) {
       latest.pollFirstEntry();
     }
+    host.rpoHistory().add(link.name(), request.sender.clusterId(), host.nowMs(), request.rpoMs);
     maybeRegister(context, request);
     Set<String> ids = Set.copyOf(readable);
     boolean hasOtherLease =

@@ -15,6 +15,7 @@ import io.millrace.linking.state.Link;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,6 @@ record GroupRisks(LinkHost host, Link link) {
 
   private record Key(String group, TopicPartition partition) {}
 
-  /// A planned switch replaces the start offsets of the share groups that the link owns.
   CompletableFuture<List<Risk>> beforeSwitch(SourceGroups source) {
     return source
         .fetch(false, new TreeSet<>())
@@ -85,18 +85,24 @@ record GroupRisks(LinkHost host, Link link) {
       return Risk.of(
           Risk.Kind.SKIPS_RECORDS,
           resource,
-          "It has offsets here that did not come from the source, such as those of a reset or of a transaction that a failover has undone."
+          "Group "
+              + group.id()
+              + " has offsets here that did not come from the source, such as those of a reset or of a transaction that a failover has undone."
               + REMEDY);
     }
     return Risk.of(
         Risk.Kind.LOSES_OFFSETS,
         resource,
-        "It keeps its own offsets in this cluster. Consumers that move here continue from those."
+        "Group "
+            + group.id()
+            + " keeps its own offsets in this cluster. Consumers that move here continue from those."
             + REMEDY);
   }
 
   /// The share groups that start beyond their last copied offsets.
-  CompletableFuture<List<Risk>> shareGroups() {
+  ///
+  /// @param planned whether the switch replaces the start offsets of the groups that the link owns
+  CompletableFuture<List<Risk>> shareGroups(boolean planned) {
     return host.brokers()
         .collect(SyncOperations.SHARE_STARTS, new LinkName(link.name()))
         .thenCombine(
@@ -106,6 +112,16 @@ record GroupRisks(LinkHost host, Link link) {
               Map<Key, Long> copied =
                   index(parts.stream().flatMap(it -> it.copied().stream()).toList());
               Map<String, List<Risk.Range>> ahead = new TreeMap<>();
+              Set<String> topics = link.topics(host.image()).keySet();
+              Set<String> uncompared =
+                  parts.stream()
+                      .flatMap(it -> it.current().stream())
+                      .filter(it ->
+                          it.offset() > 0
+                              && topics.contains(it.partition().topic())
+                              && !copied.containsKey(new Key(it.group(), it.partition())))
+                      .map(GroupOffset::group)
+                      .collect(Collectors.toSet());
               parts.stream()
                   .flatMap(it -> it.current().stream())
                   .forEach(start -> {
@@ -117,20 +133,29 @@ record GroupRisks(LinkHost host, Link link) {
                     }
                   });
               var observer = new GroupOwners(host, link).observer();
-              return survey.groups().stream()
-                  .filter(group -> ahead.containsKey(group.id()))
-                  .map(group ->
-                      skips(
-                          group.id(),
-                          ahead.getOrDefault(group.id(), List.of()),
-                          observer.apply(group).owner() == Owner.LINK))
-                  .toList();
+              List<Risk> risks = new ArrayList<>();
+              for (GroupActivity group : survey.groups()) {
+                boolean linked = observer.apply(group).owner() == Owner.LINK;
+                if (ahead.get(group.id()) instanceof List<Risk.Range> ranges
+                    && !(planned && linked)) {
+                  risks.add(skips(group.id(), ranges, linked));
+                } else if (uncompared.contains(group.id())) {
+                  risks.add(
+                      Risk.of(
+                          Risk.Kind.UNKNOWN,
+                          "group " + group.id(),
+                          "The start offsets of "
+                              + group.id()
+                              + " in this cluster have not been compared with the source's."));
+                }
+              }
+              return risks;
             });
   }
 
   private static Risk skips(String group, List<Risk.Range> ranges, boolean reset) {
     long count = ranges.stream().mapToLong(range -> range.to() - range.from()).sum();
-    String cause = reset ? "It was reset in this cluster" : "It has consumed in this cluster";
+    String cause = "Group " + group + (reset ? " was reset" : " has consumed") + " in this cluster";
     Risk risk =
         Risk.of(
                 Risk.Kind.SKIPS_RECORDS,

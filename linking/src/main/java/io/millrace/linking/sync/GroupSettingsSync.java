@@ -139,7 +139,9 @@ public final class GroupSettingsSync {
                   Risk.of(
                       Risk.Kind.WEAKENS_GUARANTEE,
                       "group " + group,
-                      "Its settings, such as isolation and dead letters, are not copied. Grant the link DESCRIBE_CONFIGS on it at the source."));
+                      "The settings of "
+                          + group
+                          + ", such as isolation and dead letters, are not copied. Grant the link DESCRIBE_CONFIGS on it at the source."));
               continue;
             }
             Requests.check(

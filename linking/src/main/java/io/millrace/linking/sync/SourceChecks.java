@@ -143,12 +143,12 @@ public final class SourceChecks {
                     Risk.of(
                         Risk.Kind.UNKNOWN,
                         check,
-                        "They have not been compared with the source's yet.")))
+                        "The " + check + " have not been compared with the source's yet.")))
         .toList();
   }
 
   /// The parts of the topic filters that the link is known not to see.
-  public List<Risk> hiddenTopics() {
+  private List<Risk> hiddenTopics() {
     return findings(TOPICS + " topic ");
   }
 
@@ -156,7 +156,7 @@ public final class SourceChecks {
   public List<String> problems() {
     return Stream.of(hiddenTopics(), findings(GROUP_SETTINGS), brokenWayBack())
         .flatMap(List::stream)
-        .map(Risk::describe)
+        .map(Risk::detail)
         .toList();
   }
 

@@ -178,7 +178,9 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
 
   private static Risk missing(String group, String reason) {
     return Risk.of(
-        Risk.Kind.LOSES_OFFSETS, "group " + group, "Its offsets are missing here: " + reason + ".");
+        Risk.Kind.LOSES_OFFSETS,
+        "group " + group,
+        "The offsets of " + group + " are missing here: " + reason + ".");
   }
 
   private CompletableFuture<List<String>> list(

@@ -95,13 +95,17 @@ record SourceUsers(LinkHost host, Link link) {
             Risk.of(
                 Risk.Kind.EXPOSES_DATA,
                 "user " + user,
-                "It was deleted at the source, but can still authenticate here. Delete it here too."));
+                "User "
+                    + user
+                    + " was deleted at the source, but can still authenticate here. Delete it here too."));
       } else if (!deleted && !existsHere(user)) {
         risks.add(
             Risk.of(
                 Risk.Kind.WEAKENS_GUARANTEE,
                 "user " + user,
-                "It is missing here, so its clients cannot authenticate. Links do not copy users."));
+                "User "
+                    + user
+                    + " is missing here, so its clients cannot authenticate. Links do not copy users."));
       }
     });
     return risks;

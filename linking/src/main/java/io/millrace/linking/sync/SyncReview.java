@@ -29,6 +29,7 @@ public record SyncReview(LinkHost host, Link link) {
         List.of(
             new TopicVisibility(host, link).check(),
             orUnknown(new GroupRisks(host, link).beforeSwitch(groups)),
+            new GroupRisks(host, link).shareGroups(true),
             orUnknown(groups.missing()),
             orUnknown(new GroupSettingsSync(groups).read()),
             new SourceUsers(host, link).currentRisks(),
@@ -41,7 +42,7 @@ public record SyncReview(LinkHost host, Link link) {
     return all(
         List.of(
             groups.beforeFailover(),
-            groups.shareGroups(),
+            groups.shareGroups(false),
             completedFuture(new SourceChecks(host, link).findings()),
             completedFuture(new SourceUsers(host, link).recordedRisks()),
             completedFuture(deadLetters())));
@@ -54,7 +55,9 @@ public record SyncReview(LinkHost host, Link link) {
                 Risk.of(
                     Risk.Kind.WEAKENS_GUARANTEE,
                     "topic " + topic,
-                    "This dead-letter topic is missing here. It is created empty; earlier letters stay at the source."))
+                    "The dead-letter topic "
+                        + topic
+                        + " is missing here. It is created empty; earlier letters stay at the source."))
             .toList();
   }
 

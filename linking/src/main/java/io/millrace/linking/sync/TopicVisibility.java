@@ -26,10 +26,10 @@ import org.apache.kafka.common.resource.ResourceType;
 ///
 /// Brokers authorize a name before they look it up. Each filter is therefore tried with a name that
 /// only a wildcard or prefixed ACL covers, and so is each name that an ACL denies to any user.
-record TopicVisibility(LinkHost host, Link link) {
+public record TopicVisibility(LinkHost host, Link link) {
   private static final String ANY_TEXT = "0millrace-link-probe";
 
-  CompletableFuture<List<Risk>> check() {
+  public CompletableFuture<List<Risk>> check() {
     return new AclSync(host, link)
         .source()
         .thenCompose(this::probe)
@@ -90,7 +90,9 @@ record TopicVisibility(LinkHost host, Link link) {
                         Risk.of(
                             Risk.Kind.LOSES_RECORDS,
                             "topic " + link.prefix() + byName.get(name),
-                            "The link cannot see the whole filter, so matching topics may be missing. Grant it DESCRIBE on this name or pattern at the source, or narrow the filter."))
+                            "The link cannot see the whole filter, so matching topics may be missing. Grant it DESCRIBE on "
+                                + byName.get(name)
+                                + " at the source, or narrow the filter."))
                     .toList());
   }
 }

@@ -15,7 +15,12 @@ final class ClustersConverge {
             && end.program.topicNames().stream().allMatch(end.operator::leftUsable)
             && !end.operator.any(it -> it.is("links/promote"));
     for (ClusterView view : end.views()) {
-      require(view.health().healthy(), view, view.health().problems());
+      // Links are judged below: an operator may have broken them.
+      require(
+          view.health().problems().stream()
+              .noneMatch(it -> it.severity().equals("error") && !it.kind().equals("link_broken")),
+          view,
+          view.health().problems());
       if (regular) {
         for (LinkStatus link : view.links()) {
           require(

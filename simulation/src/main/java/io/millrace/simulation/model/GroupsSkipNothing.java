@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /// A group gets every record that the primary keeps, unless its offsets were reset there, and no
 /// aborted record. A copier processes each exactly once, unless a failover's plan said otherwise.
@@ -42,7 +41,7 @@ final class GroupsSkipNothing {
     for (ClusterView view : end.views()) {
       for (String value : end.clients.deliveredTo(group, view.name())) {
         if (end.clients.item(value).write().aborted) {
-          fail(null, "got the aborted " + end.clients.item(value));
+          fail("got the aborted " + end.clients.item(value));
         }
       }
     }
@@ -60,13 +59,14 @@ final class GroupsSkipNothing {
                   && !view.keeps(item)
                   && end.isCleanedUp(item, view))
           .findFirst()
-          .ifPresent(item -> fail(null, "never got " + item));
+          .ifPresent(item -> fail("never got " + item));
     }
   }
 
   private void checkDeliveries(ClusterView primary) {
     boolean regional = group.kind() == ClientKind.REGIONAL_CONSUMER;
-    List<ClusterView> places = regional ? List.of(primary) : end.views();
+    List<ClusterView> places =
+        regional && keepsOwnOffsets(primary) ? List.of(primary) : end.views();
     primary
         .log(input)
         .offsets()
@@ -88,14 +88,39 @@ final class GroupsSkipNothing {
                   + offset
                   + " in "
                   + primary.name();
-          if (resets.isEmpty()) {
-            fail(
-                regional && end.views().size() > 1 ? KnownFailure.REGIONAL_GROUP_SKIPS : null,
-                message);
-          } else if (!regional && resets.stream().noneMatch(it -> it.atPrimary)) {
-            fail(KnownFailure.RESET_AT_MIRROR_SKIPS, message);
+          if (resets.stream().noneMatch(reset -> regional || isDeliberate(reset))) {
+            fail(message);
           }
         });
+  }
+
+  /// At a mirror, a regional group starts from copied offsets. It is independent once it has
+  /// committed there, which the plan of the next switch states.
+  private boolean keepsOwnOffsets(ClusterView primary) {
+    List<Attempt> switches = end.operator.switches();
+    return primary.name().equals(Topology.ORIGIN)
+        && (switches.isEmpty()
+            || (end.operator.followedRunbook()
+                && namesGroup(switches.getFirst())
+                && !end.operator.any(it -> it.has("group", group.name()))));
+  }
+
+  /// Whether a reset was sent to a primary, possibly during its switch, or a plan has named it.
+  private boolean isDeliberate(Attempt reset) {
+    return reset.atPrimary
+        || !end.operator.followedRunbook()
+        || end.operator.switches().stream()
+            .anyMatch(it ->
+                it.isAt(reset.step.cluster())
+                    && (namesGroup(it)
+                        || (it.sentNanos < reset.acceptedNanos
+                            && reset.sentNanos < it.healedNanos)));
+  }
+
+  private boolean namesGroup(Attempt change) {
+    return change.plan != null
+        && change.plan.review().risks().stream()
+            .anyMatch(risk -> risk.resource().equals("group " + group.name()));
   }
 
   private void checkCopies(ClusterView primary) {
@@ -116,26 +141,23 @@ final class GroupsSkipNothing {
         if (primary.keeps(copy)
             && !kept.add(value)
             && original.write().producer.kind() != ClientKind.PLAIN) {
-          fail(null, "copied twice: " + original + ", again as " + copy);
+          fail("copied twice: " + original + ", again as " + copy);
         }
         if (primary.keeps(copy)
             && end.isMissing(original, primary)
             && end.operator
                 .all("links/failover")
                 .allMatch(it -> it.promisedWholeTransactions(original.write().producer))) {
-          fail(null, "keeps a copy of the undone " + original);
+          fail("keeps a copy of the undone " + original);
         }
       }
     }
     end.items(primary, input)
         .filter(item -> !copied.contains(item.value()))
-        .forEach(item -> fail(null, "did not copy " + item));
+        .forEach(item -> fail("did not copy " + item));
   }
 
-  private void fail(@Nullable KnownFailure known, String message) {
-    if (known == null) {
-      throw new InvariantBroken(GroupsSkipNothing.class, group.name() + " " + message).at(input);
-    }
-    end.report(known, group.name() + " " + message);
+  private void fail(String message) {
+    throw new InvariantBroken(GroupsSkipNothing.class, group.name() + " " + message).at(input);
   }
 }

@@ -10,10 +10,6 @@ public enum KnownFailure {
   /// A topic deletion, a trim, a changed setting or an unclean election destroys the last copy of a
   /// record.
   NO_WAY_BACK,
-  /// A link overwrites the offsets of a group that consumes independently in both clusters.
-  REGIONAL_GROUP_SKIPS,
-  /// An offset reset at a mirror makes the group skip records after a switch.
-  RESET_AT_MIRROR_SKIPS,
   /// Partitions stay with a leader whose disk is full. This ends the run.
   FULL_DISK_STOPS_WRITES;
 

@@ -3,9 +3,12 @@ package io.millrace.simulation.scene;
 import static io.millrace.simulation.scene.LinkPair.LINK;
 import static io.millrace.simulation.scene.LinkPair.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.plan.Risk;
 import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.simulation.link.Site;
 import java.util.List;
@@ -67,6 +70,44 @@ public final class GroupOwnerScenes {
       it.east.deleteGroup(group);
       it.pair.await(() -> it.east.committed(group) == 5);
     }
+  }
+
+  public static void aResetAtTheMirrorSkipsNothingWithoutConsent() {
+    var it = new GroupOwnerScenes();
+    it.west.commit("billing", ORDERS, 5);
+    for (var change :
+        List.of(LinkOperations.REVERSE, LinkOperations.PROMOTE, LinkOperations.FAILOVER)) {
+      assertThat(it.pair.west.read(change, LINK).review().risks())
+          .filteredOn(Risk::consentRequired)
+          .flatMap(Risk::ranges)
+          .containsExactly(new Risk.Range(ORDERS, 1, 5));
+      assertThatThrownBy(() -> it.pair.west.apply(change, LINK))
+          .hasMessageContaining("skips-records");
+    }
+
+    it.pair.west.apply(LinkOperations.REVERSE, new LinkName(LINK.name(), List.of("skips-records")));
+    it.pair.await(it.pair.west, LinkState.PRIMARY);
+    it.pair.runSeconds(3);
+    assertThat(it.west.committed("billing")).isEqualTo(5);
+    assertThat(it.east.committed("billing")).isEqualTo(1);
+  }
+
+  public static void plansNameAResetShareGroupAndOffsetsFromAnOutage() {
+    var it = new GroupOwnerScenes();
+    it.east.setShareStart("jobs", ORDERS, 1);
+    it.pair.await(() -> it.west.shareStart("jobs") == 1);
+    it.pair.clusters.isolate(it.pair.east);
+    it.west.setShareStart("jobs", ORDERS, 4);
+    assertThatThrownBy(it.pair::failOver).hasMessageContaining("skips-records");
+
+    it.west.setShareStart("jobs", ORDERS, 1);
+    it.east.commit("outage", ORDERS, 3);
+    it.pair.failOver();
+    it.pair.heal();
+    it.pair.runSeconds(3);
+    assertThat(it.pair.east.read(LinkOperations.REVERSE, LINK).review().risks())
+        .map(Risk::resource)
+        .containsExactly("group outage");
   }
 
   public static void aGroupThatMovesLateStillFollowsThePrimary() {

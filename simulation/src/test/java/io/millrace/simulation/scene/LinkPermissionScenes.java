@@ -1,5 +1,6 @@
 package io.millrace.simulation.scene;
 
+import static io.millrace.simulation.scene.LinkPair.LINK;
 import static io.millrace.simulation.scene.LinkPair.ORDERS;
 import static io.millrace.simulation.scene.LinkPair.SPEC;
 import static io.millrace.simulation.scene.LinkSecurityScenes.USER;
@@ -11,15 +12,18 @@ import static io.millrace.simulation.scene.LinkSecurityScenes.revoke;
 import static io.millrace.simulation.scene.LinkSecurityScenes.secured;
 import static io.millrace.simulation.scene.LinkSecurityScenes.setQuota;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.plan.Risk;
 import io.millrace.simulation.link.Site;
 import java.util.List;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
@@ -80,7 +84,7 @@ public final class LinkPermissionScenes {
     pair.west.apply(LinkOperations.CREATE, SPEC);
     addAcl(
         pair.east, USER, ResourceType.TOPIC, "payroll", AclOperation.ALL, AclPermissionType.DENY);
-    pair.await(() -> pair.status(pair.west).problems().toString().contains("topic payroll"));
+    pair.await(() -> pair.status(pair.west).problems().toString().contains("DESCRIBE on payroll"));
   }
 
   public static void credentialsChangeWithoutARestartAndTheWayBackIsChecked() {
@@ -121,6 +125,52 @@ public final class LinkPermissionScenes {
 
     setPassword(west, USER);
     pair.await(() -> pair.status(pair.east).problems().isEmpty());
+  }
+
+  public static void plansNameMissingGroupsAndUsersAndDeletedUsers() {
+    LinkPair pair = trusted();
+    grant(pair.east, USER, ResourceType.GROUP, "*", AclOperation.DESCRIBE);
+    new SiteAdmin(pair.clusters, pair.east).commit("reports", ORDERS, 0);
+    addUser(pair.east, "shop");
+    pair.clusters.sites().forEach(site -> addUser(site, "former"));
+    create(pair, "groups_exclude=reports");
+    pair.runSeconds(3);
+    pair.clusters.isolate(pair.east);
+    pair.restartLeader(pair.west);
+    assertThat(pair.west.read(LinkOperations.FAILOVER, LINK).review().risks())
+        .map(Risk::resource)
+        .contains("group reports", "user shop")
+        .doesNotContain("user former");
+
+    pair.failOver();
+    deleteUser(pair.west, "former");
+    pair.heal();
+    assertThatThrownBy(() -> pair.reverseTo(pair.east)).hasMessageContaining("exposes-data");
+    deleteUser(pair.east, "former");
+    pair.reverseTo(pair.east);
+  }
+
+  private static void addUser(Site site, String name) {
+    site.send(
+        new AlterUserScramCredentialsRequestData()
+            .setUpsertions(
+                List.of(
+                    new AlterUserScramCredentialsRequestData.ScramCredentialUpsertion()
+                        .setName(name)
+                        .setMechanism((byte) 1)
+                        .setIterations(4096)
+                        .setSalt(new byte[16])
+                        .setSaltedPassword(new byte[32]))));
+  }
+
+  private static void deleteUser(Site site, String name) {
+    site.send(
+        new AlterUserScramCredentialsRequestData()
+            .setDeletions(
+                List.of(
+                    new AlterUserScramCredentialsRequestData.ScramCredentialDeletion()
+                        .setName(name)
+                        .setMechanism((byte) 1))));
   }
 
   private static void setPassword(SiteAdmin site, String password) {

@@ -82,9 +82,9 @@ public final class LinkSecurityScenes {
 
     assertThat(pair.west.values(ORDERS)).containsExactly("a", "b");
     assertThat(pair.west.read(LinkOperations.REPORT, LINK).pending())
-        .singleElement()
-        .asString()
-        .contains("offsets 2 to 2");
+        .satisfiesExactly(
+            it -> assertThat(it).contains("offsets 2 to 2"),
+            it -> assertThat(it).contains("cannot see the whole filter"));
   }
 
   public static void copiedAclsAndQuotasFollowAndLocalOnesStay() {
