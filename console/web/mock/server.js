@@ -25,6 +25,7 @@ const calls = (state) => ({
   group: (q) => cluster.group(q.get('id')),
   brokers: () => cluster.brokers(state),
   links: () => ({ rows: [], mirrors: [] }),
+  trash: () => ({ rows: [], total: 0, warnings: [] }),
   access: (q) => cluster.access(q),
   changes: (q) => cluster.changes(q),
   message: (q) => records.one(q),

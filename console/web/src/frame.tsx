@@ -20,6 +20,7 @@ const PAGES = [
   ['groups', 'Groups'],
   ['brokers', 'Brokers'],
   ['links', 'Links'],
+  ['trash', 'Trash'],
   ['access', 'Access'],
   ['changes', 'Changes'],
 ] as const;

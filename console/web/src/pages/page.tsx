@@ -10,6 +10,7 @@ import { Groups } from './groups';
 import { Links } from './links';
 import { Overview } from './overview';
 import { Topics } from './topics';
+import { Trash } from './trash';
 import { Topic } from '../topic/topic';
 
 export function Page() {
@@ -28,6 +29,8 @@ export function Page() {
       return query.has('settings') ? <BrokerSettings id={query.get('settings')!} key={query.get('settings')} /> : <Brokers />;
     case 'links':
       return <Links />;
+    case 'trash':
+      return <Trash />;
     case 'access':
       return <Access />;
     case 'changes':

@@ -30,6 +30,7 @@ import io.millrace.cli.records.ProduceCommand;
 import io.millrace.cli.sim.Sim;
 import io.millrace.cli.size.SizeCommand;
 import io.millrace.cli.tier.TierCommands;
+import io.millrace.cli.trash.TrashCommands;
 import io.millrace.cli.txn.TxnCommands;
 import io.millrace.cli.user.UserCommands;
 import java.io.PrintWriter;
@@ -69,6 +70,7 @@ final class CommandLines {
           "scrub",
           "txn",
           "link",
+          "trash",
           "tier",
           "backup",
           "connect",
@@ -155,6 +157,7 @@ final class CommandLines {
       case "quorum" -> OperateCommands.quorum(console);
       case "backup" -> TierCommands.backup(console);
       case "tier" -> TierCommands.commandLine(console);
+      case "trash" -> TrashCommands.commandLine(console);
       case "link" -> LinkCommands.commandLine(console);
       case "scrub" -> OperateCommands.scrub(console);
       case "txn" -> TxnCommands.commandLine(console);

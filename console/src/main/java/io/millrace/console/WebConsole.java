@@ -11,6 +11,7 @@ import io.millrace.console.call.Visitor.Rights;
 import io.millrace.console.change.ChangeLog;
 import io.millrace.console.change.Planners;
 import io.millrace.console.change.Plans;
+import io.millrace.console.change.TrashCalls;
 import io.millrace.console.cluster.ClusterCalls;
 import io.millrace.console.cluster.LinksCall;
 import io.millrace.console.cluster.SessionCall;
@@ -222,6 +223,7 @@ public final class WebConsole implements AutoCloseable {
         .get("access", new AccessCall(node))
         .get("topic/keys", new HotKeysCall(clients, records.masks()));
     Plans.addTo(routes);
+    new TrashCalls(node, !records.masks().isEmpty()).addTo(routes);
     var guard = new ActionGuard(new AuditedActions(node));
     Planners.addTo(routes, node, clients, watch, guard);
     ChangeLog changes = new ChangeLog(node, clients, reports);

@@ -154,6 +154,39 @@ class RightsTableTest {
     }
   }
 
+  @Test
+  void theTrashNeedsThePermissionsOfTheOriginal(@TempDir Path dir) throws Exception {
+    Map<String, String> settings =
+        Map.of(
+            "authorizer.class.name",
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "super.users",
+            "User:ANONYMOUS");
+    try (Node node = TestNodes.start(dir, settings, List.of());
+        NodeClients clients = new NodeClients(node.view())) {
+      fill(clients);
+      clients.admin().deleteTopics(List.of(TOPIC)).all().get();
+      while (node.view().image().topics().getTopic(TOPIC) != null) {
+        Thread.yield();
+      }
+      Routes routes =
+          WebConsole.routes(node.view(), clients, RecordSettings.of(Map.of()), "1", "password");
+      String restore = "plan {\"kind\":\"restore-trash\",\"id\":\"payroll\"}";
+      String purge = restore.replace("restore", "purge");
+
+      assertThat(ask(node, routes, "all", "trash").text).contains(TOPIC);
+      assertThat(ask(node, routes, "no-topic", "trash").text).doesNotContain(TOPIC);
+      assertThat(ask(node, routes, "all", restore).text).contains("offsets 0..0");
+      assertThat(ask(node, routes, "no-group", restore).text).contains(TOPIC).doesNotContain(GROUP);
+      assertThat(ask(node, routes, "no-topic", restore).status).isEqualTo(404);
+      assertThat(ask(node, routes, "no-read", restore.replace("}", ",\"as\":\"mine\"}")).status)
+          .isEqualTo(403);
+      assertThat(ask(node, routes, "no-write", restore).status).isEqualTo(403);
+      assertThat(ask(node, routes, "no-read", purge).status).isEqualTo(200);
+      assertThat(ask(node, routes, "no-delete", purge).status).isEqualTo(403);
+    }
+  }
+
   private static void fill(NodeClients clients) throws Exception {
     Admin admin = clients.admin();
     admin

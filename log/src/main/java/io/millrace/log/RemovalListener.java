@@ -32,4 +32,14 @@ public interface RemovalListener {
   default boolean releaseSpace() throws IOException {
     return false;
   }
+
+  /// The offset from which remote segments must stay; [Long#MAX_VALUE] for none.
+  default long keepsRemoteFrom() {
+    return Long.MAX_VALUE;
+  }
+
+  /// Whether compaction removes records that the topic kept before a recent change.
+  default boolean isCompactionChanged() {
+    return false;
+  }
 }

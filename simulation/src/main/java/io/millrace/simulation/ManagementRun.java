@@ -14,6 +14,7 @@ import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.recovery.BackupContents;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.replica.ReplicaPlan;
+import io.millrace.admin.trash.TrashOperations;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.server.NodeAssembly;
@@ -159,6 +160,7 @@ public final class ManagementRun {
     for (Operation<?, ?> operation : node.operations().registry().operations()) {
       if (operation.kind() != Operation.Kind.INTERNAL
           && !needsLink(operation)
+          && !needsTrashEntry(operation)
           && call(broker, operation) instanceof ClusterReport<?> report) {
         expect(
             report.unavailable().keySet().equals(down)
@@ -167,6 +169,10 @@ public final class ManagementRun {
             report);
       }
     }
+  }
+
+  private static boolean needsTrashEntry(Operation<?, ?> operation) {
+    return operation.equals(TrashOperations.RESTORE) || operation.equals(TrashOperations.PURGE);
   }
 
   /// These need a second cluster.

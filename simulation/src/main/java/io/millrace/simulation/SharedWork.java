@@ -191,6 +191,13 @@ final class SharedWork {
     applications.stream().filter(it -> it.kind().isProducer()).forEach(Application::stop);
     world.runFor(SECOND);
     eventually(() -> model.check(read(), clockErrorNanos.getAsLong()));
+    if (!model.trash.isEmpty()) {
+      eventually(() ->
+          model.trash.check(
+              clusters.sites().stream()
+                  .flatMap(site -> new ClusterReader(program, clusters, site).readTrash().stream())
+                  .toList()));
+    }
   }
 
   private void requireWrites(long sinceNanos) {

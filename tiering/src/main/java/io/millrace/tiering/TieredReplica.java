@@ -66,6 +66,11 @@ final class TieredReplica implements RemoteLog {
     return partition;
   }
 
+  /// Null until the catalog is read. Any thread.
+  @Nullable Chain chain() {
+    return keeper.chain();
+  }
+
   /// Follows the replica's role, its settings and the catalog.
   ///
   /// @param expire whether retention is due

@@ -1,5 +1,7 @@
 package io.millrace.tiering;
 
+import io.millrace.log.trash.LogExtent;
+import io.millrace.log.trash.RemoteTrash;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
@@ -13,8 +15,10 @@ import io.millrace.tiering.host.TieringSettings;
 import io.millrace.tiering.lead.Leadership;
 import io.millrace.tiering.lead.Sweeper;
 import io.millrace.tiering.lead.Turns;
+import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.RemoteCache;
 import io.millrace.tiering.restore.OwnerProbe;
+import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,7 +27,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -36,7 +42,7 @@ import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /// Tiered storage of one broker: follows the metadata, and has each tiered replica looked after.
-public final class Tiering {
+public final class Tiering implements RemoteTrash {
 
   /// The catalog's topic loses its useless beginning in steps of so many records.
   private static final long TRIM_RECORDS = 10_000;
@@ -63,7 +69,11 @@ public final class Tiering {
 
   /// @param createCatalog asks the controller for [Catalog#TOPIC]; called until the topic is there
   public Tiering(
-      TierHost host, Peers brokers, Supplier<TopicTable> hosted, Runnable createCatalog) {
+      TierHost host,
+      Peers brokers,
+      Supplier<TopicTable> hosted,
+      Runnable createCatalog,
+      Predicate<Uuid> inTrash) {
     this.host = host;
     this.hosted = hosted;
     this.createCatalog = createCatalog;
@@ -71,7 +81,7 @@ public final class Tiering {
     this.cache = new RemoteCache(host);
     this.tasks = new Turns(host.control(), () -> host.settings().leadersAtOnce());
     this.compactions = new Turns(host.control(), () -> 1);
-    this.sweeper = new Sweeper(host, catalog, tasks);
+    this.sweeper = new Sweeper(host, catalog, tasks, inTrash);
   }
 
   public void start() {
@@ -164,6 +174,44 @@ public final class Tiering {
         .execute(() ->
             then.accept(
                 replicas().stream().map(TieredReplica::status).filter(Objects::nonNull).toList()));
+  }
+
+  @Override
+  public Split split(TopicIdPartition id, long offset, long localStart) {
+    Chain chain =
+        hosted.get().partition(id.topicPartition()) instanceof Partition partition
+            ? replicaOf(partition).chain()
+            : null;
+    if (chain == null) {
+      return new Split(Long.MAX_VALUE, 0);
+    }
+    return new Split(
+        chain.links().stream()
+            .takeWhile(link -> link.from() < offset)
+            .mapToLong(link -> link.segment().timestampMs())
+            .max()
+            .orElse(-1),
+        chain.from(offset).stream()
+            .takeWhile(link -> link.from() < localStart)
+            .mapToLong(Chain.Link::bytes)
+            .sum());
+  }
+
+  @Override
+  public CompletableFuture<Void> restore(
+      TopicIdPartition source, TopicIdPartition target, LogExtent log, long localStart) {
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    var restore =
+        new RemoteRestore(
+            host,
+            catalog,
+            target,
+            Completion.of(_ -> result.complete(null), result::completeExceptionally));
+    host.control()
+        .execute(() ->
+            restore.begin(
+                source, new Chain.Extent(log.start(), localStart, log.end(), log.leaderEpochs())));
+    return result;
   }
 
   public TierTraffic traffic() {

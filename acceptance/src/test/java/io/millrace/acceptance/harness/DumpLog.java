@@ -180,7 +180,7 @@ public final class DumpLog {
   private static List<Path> matching(List<Path> files, Pattern name) {
     return files.stream()
         .filter(file -> name.matcher(file.getFileName().toString()).matches())
-        .filter(file -> !folder(file).endsWith("-delete"))
+        .filter(file -> !folder(file).endsWith("-delete") && !folder(file).endsWith("-stray"))
         .toList();
   }
 

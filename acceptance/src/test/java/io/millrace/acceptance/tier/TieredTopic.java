@@ -29,6 +29,7 @@ final class TieredTopic {
           "log.retention.check.interval.ms=200",
           "log.initial.task.delay.ms=200",
           "log.segment.delete.delay.ms=200",
+          "trash.retention.ms=0",
           "rlmm.config.remote.log.metadata.topic.num.partitions=3",
           "offsets.topic.num.partitions=1",
           "transaction.state.log.num.partitions=1");

@@ -55,6 +55,6 @@ final class ConflictHealth {
         ProblemKind.COMMITTED_TRUNCATED,
         "a leader lacked committed records from offset %s on, and broker %s has saved them in %s"
             .formatted(conflict.savedOffset(), broker, conflict.savedFolder()),
-        "Read them with kafka-dump-log --print-data-log, produce those that you need again, and remove the folder.");
+        "Find them with millrace trash list. Restore them as another topic and produce those that you need again, or purge them.");
   }
 }

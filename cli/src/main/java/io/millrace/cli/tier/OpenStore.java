@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 
 /// A store while a command uses it.
@@ -114,6 +115,11 @@ final class OpenStore implements AutoCloseable {
   }
 
   private Set<TopicIdPartition> partitions() {
+    return partitions(List.of());
+  }
+
+  /// Omits deleted topics that are kept for the trash, unless `topics` has their ids.
+  private Set<TopicIdPartition> partitions(List<String> topics) {
     Set<TopicIdPartition> all = new LinkedHashSet<>(ask(Inventory::partitions));
     all.addAll(ask(Inventory::ownedPartitions));
     for (TopicIdPartition each : ask(Inventory::segmentFolders)) {
@@ -121,6 +127,12 @@ final class OpenStore implements AutoCloseable {
         all.add(each);
       }
     }
+    Set<Uuid> deleted =
+        ask(Inventory::deletedPartitions).stream()
+            .map(TopicIdPartition::topicId)
+            .collect(Collectors.toSet());
+    all.removeIf(
+        each -> deleted.contains(each.topicId()) && !topics.contains(each.topicId().toString()));
     return all;
   }
 
@@ -128,7 +140,7 @@ final class OpenStore implements AutoCloseable {
   ///
   /// @param topics names or ids; empty for all
   Collection<List<TopicIdPartition>> topics(List<String> topics) {
-    Set<TopicIdPartition> all = partitions();
+    Set<TopicIdPartition> all = partitions(topics);
     if (all.isEmpty()) {
       throw CommandFailure.failed(
           url + " holds no topic",

@@ -41,7 +41,7 @@ public final class Planners {
     add(routes, "set-quota", new QuotaPlanner(node));
   }
 
-  private static void add(Routes routes, String kind, Planner planner) {
+  static void add(Routes routes, String kind, Planner planner) {
     routes.plan(
         kind,
         (visitor, request) -> {

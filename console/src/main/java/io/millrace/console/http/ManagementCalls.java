@@ -4,6 +4,7 @@ import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.trash.TrashOperations;
 import io.millrace.console.access.NodeRights;
 import io.millrace.console.call.RefusalLog;
 import io.millrace.console.call.Visitor;
@@ -51,6 +52,9 @@ public record ManagementCalls(OperationDispatcher dispatcher, boolean masked, Re
   }
 
   private @Nullable String restriction(Visitor visitor, Operation<?, ?> operation, Head head) {
+    if (masked && operation.equals(TrashOperations.RESTORE) && !head.reads()) {
+      return "This operation can rename a topic, and console.masks is set";
+    }
     return switch (operation.kind()) {
       case READ -> null;
       case READ_RECORDS ->

@@ -8,7 +8,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
@@ -19,6 +21,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard.DeletedTopic;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +37,7 @@ final class DeletedTopics {
 
   private final CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime;
   private final EventLoop loop;
+  volatile @Nullable BiConsumer<Uuid, List<ImportedOffset>> listener;
   private final Supplier<MetadataImage> newest;
 
   /// @param loop has the timer between two attempts
@@ -93,8 +97,15 @@ final class DeletedTopics {
         .toList();
   }
 
-  private static CoordinatorResult<Void, CoordinatorRecord> cleanUp(
+  private CoordinatorResult<Void, CoordinatorRecord> cleanUp(
       GroupCoordinatorShard shard, List<DeletedTopic> deleted) {
+    if (listener instanceof BiConsumer<Uuid, List<ImportedOffset>> trash) {
+      var byTopic =
+          ImportedOffset.ofAll(shard, Long.MAX_VALUE)
+              .collect(Collectors.groupingBy(offset -> offset.partition().topic()));
+      deleted.forEach(
+          topic -> trash.accept(topic.id(), byTopic.getOrDefault(topic.name(), List.of())));
+    }
     Set<Uuid> ids = new TreeSet<>(deleted.stream().map(DeletedTopic::id).toList());
     List<CoordinatorRecord> records = new ArrayList<>(shard.onTopicsDeleted(deleted).records());
     records.addAll(shard.maybeCleanupShareGroupState(ids).records());

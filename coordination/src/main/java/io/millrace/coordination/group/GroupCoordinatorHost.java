@@ -12,15 +12,19 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -163,10 +167,13 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   /// All groups that this node coordinates, without those of shards that are not loaded. Any
   /// thread.
   public CompletableFuture<List<GroupView>> groups() {
-    List<CompletableFuture<List<GroupView>>> parts =
-        runtime.scheduleReadAllOperation("look-at-groups", GroupView::of).stream()
-            .map(part -> part.exceptionally(_ -> List.of()))
-            .toList();
+    return concat(runtime.scheduleReadAllOperation("look-at-groups", GroupView::of));
+  }
+
+  /// Omits the shards that fail.
+  private static <T> CompletableFuture<List<T>> concat(List<CompletableFuture<List<T>>> shards) {
+    List<CompletableFuture<List<T>>> parts =
+        shards.stream().map(part -> part.exceptionally(_ -> List.of())).toList();
     return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
         .thenApply(_ -> parts.stream().flatMap(part -> part.resultNow().stream()).toList());
   }
@@ -182,6 +189,42 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         "group-activity",
         new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, shard),
         (state, _) -> GroupActivity.of(state, copies));
+  }
+
+  /// The listener gets a deleted topic's id and one shard's offsets for it, on the shard's loop.
+  public void beforeOffsetsDeleted(BiConsumer<Uuid, List<ImportedOffset>> listener) {
+    deletedTopics.listener = listener;
+  }
+
+  /// The offsets of those groups that this node coordinates. The read precedes all requests that
+  /// are submitted later. Any thread.
+  public CompletableFuture<List<ImportedOffset>> offsetsOfGroups(Collection<String> groups) {
+    Map<Integer, List<String>> byShard =
+        groups.stream()
+            .collect(
+                Collectors.groupingBy(service::partitionFor, TreeMap::new, Collectors.toList()));
+    return concat(
+        byShard.entrySet().stream()
+            .map(shard ->
+                runtime.scheduleReadOperation(
+                    "read-offsets",
+                    new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, shard.getKey()),
+                    (state, committed) ->
+                        shard.getValue().stream()
+                            .flatMap(group -> ImportedOffset.of(state, group, committed).stream())
+                            .toList()))
+            .toList());
+  }
+
+  /// The offsets for a topic in the loaded shards. Any thread.
+  public CompletableFuture<List<ImportedOffset>> offsetsOfTopic(String topic) {
+    return concat(
+        runtime.scheduleReadAllOperation(
+            "read-offsets",
+            (state, committed) ->
+                ImportedOffset.ofAll(state, committed)
+                    .filter(offset -> offset.partition().topic().equals(topic))
+                    .toList()));
   }
 
   /// Stores offsets regardless of group membership. The replacement of a copy is a copy. Any
@@ -251,6 +294,11 @@ public final class GroupCoordinatorHost implements AutoCloseable {
 
   /// Start offsets and lag of the share groups that this node coordinates. Any thread.
   public CompletableFuture<List<DescribeShareGroupOffsetsResponseGroup>> shareOffsets() {
+    return shareOffsets(_ -> true);
+  }
+
+  public CompletableFuture<List<DescribeShareGroupOffsetsResponseGroup>> shareOffsets(
+      Predicate<String> groups) {
     if (newest.topics().getTopic(Topic.SHARE_GROUP_STATE_TOPIC_NAME) == null) {
       return CompletableFuture.completedFuture(List.of());
     }
@@ -260,6 +308,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         .thenCompose(listed -> {
           var parts =
               listed.groups().stream()
+                  .filter(it -> groups.test(it.groupId()))
                   .map(it ->
                       service.describeShareGroupAllOffsets(
                           null,

@@ -43,7 +43,7 @@ public record LogExtent(
     return new LogExtent(start, committed, end, recoveryPoint, merged);
   }
 
-  LeaderEpochs leaderEpochs() {
+  public LeaderEpochs leaderEpochs() {
     LeaderEpochs all = new LeaderEpochs();
     epochs.forEach(all::assign);
     return all;

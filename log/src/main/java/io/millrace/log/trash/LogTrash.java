@@ -50,7 +50,9 @@ public final class LogTrash implements RemovalListener {
     this.id = new TopicIdPartition(hosted.topicId(), hosted.partition());
     this.head =
         trash
-            .items(note -> note.keepBelow() != TrashNote.CLOSED && note.partition().equals(id))
+            .itemsOf(
+                id.topicId(),
+                note -> note.keepBelow() != TrashNote.CLOSED && note.partition().equals(id))
             .stream()
             .filter(item -> item.directory() == hosted.directory())
             .findFirst()
@@ -153,7 +155,11 @@ public final class LogTrash implements RemovalListener {
   }
 
   private TrashNote note(TrashCause cause, LogExtent extent, boolean inSync) {
-    return TrashNote.of(id, cause, log.nowMs(), trash.definition(id.topicId()), extent, inSync);
+    var topic =
+        cause.isHead() && policy() instanceof TopicPolicy policy
+            ? policy.formerDefinition()
+            : trash.definition(id.topicId());
+    return TrashNote.of(id, cause, log.nowMs(), topic, extent, inSync);
   }
 
   /// The item that this log continues without a gap.
@@ -203,7 +209,7 @@ public final class LogTrash implements RemovalListener {
     }
   }
 
-  /// Whether compaction removes records that the topic kept before a recent change.
+  @Override
   public boolean isCompactionChanged() {
     return policy() instanceof TopicPolicy policy && policy.compactsMore(log.config());
   }
@@ -233,9 +239,11 @@ public final class LogTrash implements RemovalListener {
     }
   }
 
-  /// The offset from which remote segments must stay; [Long#MAX_VALUE] for none.
+  @Override
   public long keepsRemoteFrom() {
-    return trash.items(note -> note.cause().isHead() && note.partition().equals(id)).stream()
+    return trash
+        .itemsOf(id.topicId(), note -> note.cause().isHead() && note.partition().equals(id))
+        .stream()
         .mapToLong(item -> item.note().extent().start())
         .reduce(raise == null ? Long.MAX_VALUE : raise.before.start(), Math::min);
   }

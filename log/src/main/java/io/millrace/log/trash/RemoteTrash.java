@@ -13,8 +13,8 @@ public interface RemoteTrash {
 
   Split split(TopicIdPartition partition, long offset, long localStart);
 
-  /// Makes the offsets `[start, end)` of `source` available to `target`, which does not exist yet.
-  /// Fails if any are missing.
+  /// Makes the records of `source` below `localStart` available to `target`, which does not exist
+  /// yet. Fails if any are missing.
   CompletableFuture<Void> restore(
-      TopicIdPartition source, TopicIdPartition target, long start, long end);
+      TopicIdPartition source, TopicIdPartition target, LogExtent log, long localStart);
 }

@@ -195,8 +195,7 @@ public final class Staging {
 
   /// The logs that wait for this topic.
   public List<TrashItem> staged(Uuid topicId) {
-    return trash.items(
-        note -> note.cause() == TrashCause.STAGED && note.partition().topicId().equals(topicId));
+    return trash.itemsOf(topicId, note -> note.cause() == TrashCause.STAGED);
   }
 
   private @Nullable TrashItem find(TopicIdPartition partition) {

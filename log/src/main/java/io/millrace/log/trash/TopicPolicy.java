@@ -2,21 +2,39 @@ package io.millrace.log.trash;
 
 import io.millrace.log.config.LogConfig;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// What the trash needs to know of a topic.
 ///
 /// @param enabled `trash.enable`
 /// @param established the most generous cleanup settings of the last `trash.retention.ms`. Whatever
 ///   they remove is routine
-/// @param changed whether the current settings remove more than that
+/// @param formerSettings the established settings that differ from the current ones
 public record TopicPolicy(
-    boolean enabled, LogConfig established, boolean changed, Definition definition) {
+    boolean enabled,
+    LogConfig established,
+    Map<String, String> formerSettings,
+    Definition definition) {
 
   /// How a restore creates the topic.
   ///
   /// @param partitions 0 if unknown
   public record Definition(int partitions, int replicas, Map<String, String> settings) {
     public static final Definition UNKNOWN = new Definition(0, 0, Map.of());
+
+    public boolean isTiered() {
+      return LogConfig.of(settings).tier().enabled();
+    }
+
+    public Map<String, ?> fields() {
+      return Map.of(
+          "partitions", partitions, "replicas", replicas, "settings", NoteFile.encode(settings));
+    }
+
+    public static Definition parse(NoteFile.Line line) {
+      return new Definition(
+          (int) line.number("partitions"), (int) line.number("replicas"), line.map("settings"));
+    }
   }
 
   /// Whether compaction with these settings removes records that the established ones keep.
@@ -35,5 +53,15 @@ public record TopicPolicy(
         && (!established.delete()
             || Long.compareUnsigned(current.retentionMs(), established.retentionMs()) < 0
             || Long.compareUnsigned(current.retentionBytes(), established.retentionBytes()) < 0);
+  }
+
+  boolean changed() {
+    return !formerSettings.isEmpty();
+  }
+
+  Definition formerDefinition() {
+    Map<String, String> settings = new TreeMap<>(definition.settings);
+    settings.putAll(formerSettings);
+    return new Definition(definition.partitions, definition.replicas, settings);
   }
 }

@@ -18,11 +18,14 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -35,7 +38,11 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe. Methods that throw [IOException] block.
 public final class Trash {
   private static final Logger LOG = LoggerFactory.getLogger(Trash.class);
-  private static final long MAX_RESERVE_BYTES = 2L << 30;
+  private static final long RESERVE_BYTES = 2L << 30;
+
+  /// How long a staged log waits for its topic, whatever the retention.
+  private static final long STAGED_MS = 86_400_000;
+
   private static final int MAX_REPORTED_EVICTIONS = 100;
 
   /// An [OffsetCheckpoint] that marks a [TrashCause#CONFLICT] for earlier releases.
@@ -47,7 +54,7 @@ public final class Trash {
   final World world;
   final Disk disk;
   final TrashHost host;
-  private final Map<Path, TrashItem> items = new LinkedHashMap<>();
+  private final Map<Uuid, Set<TrashItem>> byTopic = new LinkedHashMap<>();
   private final ArrayDeque<Eviction> evictions = new ArrayDeque<>();
   private final Staging staging = new Staging(this);
   private long evictionCount;
@@ -86,14 +93,22 @@ public final class Trash {
     hosted.log().removal().listen(new LogTrash(this, hosted));
   }
 
-  /// The items in online directories, in the order of their arrival.
+  /// The items in online directories.
   public synchronized List<TrashItem> items(Predicate<TrashNote> which) {
-    return items.values().stream()
-        .filter(item -> item.directory().isOnline() && which.test(item.note()))
-        .toList();
+    return select(byTopic.values().stream().flatMap(Set::stream), which);
   }
 
-  /// The same without folders that an operator has removed. Blocks.
+  public synchronized List<TrashItem> itemsOf(Uuid topicId, Predicate<TrashNote> which) {
+    return byTopic.get(topicId) instanceof Set<TrashItem> items
+        ? select(items.stream(), which)
+        : List.of();
+  }
+
+  private static List<TrashItem> select(Stream<TrashItem> items, Predicate<TrashNote> which) {
+    return items.filter(item -> item.directory().isOnline() && which.test(item.note())).toList();
+  }
+
+  /// As [#items], without folders that an operator has removed. Blocks.
   public List<TrashItem> existing(Predicate<TrashNote> which) {
     return items(which).stream().filter(TrashItem::exists).toList();
   }
@@ -109,7 +124,7 @@ public final class Trash {
 
   synchronized TrashItem add(LogDirectory directory, Path folder, TrashNote note) {
     TrashItem item = new TrashItem(disk, directory, folder, note);
-    items.put(folder, item);
+    byTopic.computeIfAbsent(note.partition().topicId(), _ -> new LinkedHashSet<>()).add(item);
     return item;
   }
 
@@ -198,7 +213,9 @@ public final class Trash {
   boolean take(TrashItem item) {
     boolean taken = item.markRemoved();
     synchronized (this) {
-      items.remove(item.folder());
+      byTopic.computeIfPresent(
+          item.note().partition().topicId(),
+          (_, items) -> items.remove(item) && items.isEmpty() ? null : items);
     }
     return taken && disk.exists(item.folder());
   }
@@ -255,13 +272,17 @@ public final class Trash {
     return evictable(directory).stream().mapToLong(TrashItem::bytes).sum();
   }
 
-  /// Evicts items until `usableBytes` are free, and at least a tenth of the volume or 2 GiB,
-  /// whichever is less.
+  /// Evicts items until `usableBytes` and a tenth of the volume are free. On a large volume that
+  /// other data has filled, a small trash stays while 2 GiB and its own size are free.
   ///
   /// @return whether anything was deleted
   public boolean reclaim(LogDirectory directory, long usableBytes) throws IOException {
     long wanted =
-        Math.max(usableBytes, Math.min(MAX_RESERVE_BYTES, disk.totalBytes(directory.path()) / 10));
+        Math.max(
+            usableBytes,
+            Math.min(
+                Math.max(RESERVE_BYTES, reclaimableBytes(directory)),
+                disk.totalBytes(directory.path()) / 10));
     if (disk.usableBytes(directory.path()) >= wanted) {
       return false;
     }
@@ -279,7 +300,8 @@ public final class Trash {
 
   /// Evicts, expires and syncs the items of a directory. Called every second. Blocks.
   public void maintain(LogDirectory directory, BooleanSupplier stopped) {
-    long oldestMs = world.clock().expiryMs() - rules.retentionMs();
+    long nowMs = world.clock().expiryMs();
+    long oldestMs = nowMs - rules.retentionMs();
     try {
       reclaim(directory, 0);
       staging.finishAdoptions(directory);
@@ -289,10 +311,13 @@ public final class Trash {
         }
         if (item.note().cause().isPinned()) {
           item.sync();
-        } else if (item.note().lastRemovalMs() < oldestMs) {
+        } else if (item.note().lastRemovalMs()
+            < (item.note().cause() == TrashCause.STAGED ? nowMs - STAGED_MS : oldestMs)) {
           purge(item);
         } else {
-          item.expireBefore(oldestMs);
+          if (item.note().cause().isHead()) {
+            item.expireBefore(oldestMs);
+          }
           item.sync();
         }
       }

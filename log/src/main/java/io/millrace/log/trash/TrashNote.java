@@ -118,9 +118,7 @@ public record TrashNote(
     fields.put("partition", partition.partition());
     fields.put("cause", cause);
     fields.put("created-ms", createdMs);
-    fields.put("partitions", topic.partitions());
-    fields.put("replicas", topic.replicas());
-    fields.put("settings", NoteFile.encode(topic.settings()));
+    fields.putAll(topic.fields());
     fields.put("in-sync", inSync);
     fields.put("keep-below", keepBelow);
     fields.put("removals", NoteFile.encode(removals));
@@ -144,8 +142,7 @@ public record TrashNote(
             line.text("topic")),
         TrashCause.valueOf(line.text("cause")),
         line.number("created-ms"),
-        new TopicPolicy.Definition(
-            (int) line.number("partitions"), (int) line.number("replicas"), line.map("settings")),
+        TopicPolicy.Definition.parse(line),
         LogExtent.parse(line),
         line.flag("in-sync"),
         line.number("keep-below"),

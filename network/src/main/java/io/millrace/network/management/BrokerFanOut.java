@@ -122,7 +122,7 @@ public final class BrokerFanOut implements AutoCloseable {
     };
   }
 
-  <Q, R> CompletableFuture<R> call(int broker, Operation<Q, R> operation, Q request) {
+  public <Q, R> CompletableFuture<R> call(int broker, Operation<Q, R> operation, Q request) {
     return send(broker, KafkaTransport.read(operation, request))
         .thenApplyAsync(
             response -> KafkaTransport.response(operation, (DescribeConfigsResponseData) response),

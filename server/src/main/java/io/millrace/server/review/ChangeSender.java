@@ -1,6 +1,5 @@
 package io.millrace.server.review;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.change.Change;
 import io.millrace.admin.change.Change.AddPartitions;
@@ -13,6 +12,7 @@ import io.millrace.admin.change.Change.SetFeature;
 import io.millrace.admin.change.Change.Trim;
 import io.millrace.admin.change.ClientConsent;
 import io.millrace.network.management.BrokerFanOut;
+import io.millrace.network.management.KafkaResponses;
 import io.millrace.security.Caller;
 import java.util.List;
 import java.util.Map;
@@ -32,13 +32,10 @@ import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.MessageUtil;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
-import org.apache.kafka.network.RequestConvertToJson;
 
 /// Applies an authorized change through Kafka's APIs. Requests for the controller are sent as the
 /// caller, and those for a particular broker with this node's credentials.
@@ -126,31 +123,10 @@ public record ChangeSender(
   private CompletableFuture<ApiMessage> asCaller(Caller caller, ApiMessage request) {
     return local
         .apply(caller.asking(ApiKeys.forId(request.apiKey())), request)
-        .thenApply(ChangeSender::requireSuccess);
+        .thenApply(KafkaResponses::requireSuccess);
   }
 
   private CompletableFuture<ApiMessage> toBroker(int broker, ApiMessage request) {
-    return brokers.send(broker, request).thenApply(ChangeSender::requireSuccess);
-  }
-
-  /// Each API nests its errors differently, but all use the same two field names.
-  private static ApiMessage requireSuccess(ApiMessage response) {
-    ApiKeys api = ApiKeys.forId(response.apiKey());
-    short version = api.latestVersion(false);
-    throwFirstError(
-        RequestConvertToJson.response(
-            AbstractResponse.parseResponse(
-                api, MessageUtil.toByteBufferAccessor(response, version), version),
-            version));
-    return response;
-  }
-
-  private static void throwFirstError(JsonNode fields) {
-    Errors error = Errors.forCode(fields.path("errorCode").shortValue());
-    if (error != Errors.NONE && error != Errors.ELECTION_NOT_NEEDED) {
-      String message = fields.path("errorMessage").asText("");
-      throw error.exception(message.isEmpty() ? error.message() : message);
-    }
-    fields.forEach(ChangeSender::throwFirstError);
+    return brokers.send(broker, request).thenApply(KafkaResponses::requireSuccess);
   }
 }

@@ -251,6 +251,10 @@ public final class SimulatedCluster {
       properties.put("group.consumer.heartbeat.interval.ms", "400");
     }
     properties.put("auto.create.topics.enable", "false");
+    if (!hasSharedTopics()) {
+      // The leak checks expect deleted files and objects to vanish within the run.
+      properties.put("trash.retention.ms", "0");
+    }
     properties.put("controlled.shutdown.max.retries", "2");
     if (scenario.possibleFaults().stream().anyMatch(FaultKind::isSilent)) {
       properties.put("log.scrub.interval.ms", "2000");

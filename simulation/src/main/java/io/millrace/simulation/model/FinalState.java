@@ -5,6 +5,7 @@ import static io.millrace.simulation.program.Step.MS;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,10 @@ final class FinalState {
   final Program program;
   final ClientHistory clients;
   final OperatorHistory operator;
+
+  /// The acknowledged records that commands have removed from all clusters.
+  final List<Write.Item> removed = new ArrayList<>();
+
   final Map<KnownFailure, String> known = new EnumMap<>(KnownFailure.class);
   private final Map<String, ClusterView> views;
   private final long latestClockNanos;
@@ -76,6 +81,16 @@ final class FinalState {
         || (topic.settings().has("retention.ms")
             && isExpired(item, topic.settings().number("retention.ms"))
             && isBeforeStart(item, view));
+  }
+
+  /// The same for a log that no longer exists.
+  boolean mayBeCleanedUp(Write.Item item) {
+    Program.SharedTopic topic = topic(item.write().topic());
+    return (topic.isCompacted()
+            && clients.items.values().stream()
+                .anyMatch(other -> other.key().equals(item.key()) && !other.equals(item)))
+        || (topic.settings().has("retention.ms")
+            && isExpired(item, topic.settings().number("retention.ms") * 9 / 10));
   }
 
   boolean isRemovedByOperator(Write.Item item, ClusterView view) {

@@ -63,7 +63,7 @@ final class KeptOrReported {
     boolean failedOver = !end.operator.failoversAffecting(item.write()).isEmpty();
     if (end.isRemovedByOperator(item, home) || (failedOver && isSideTopicChanged(end, item))) {
       if (!saved && end.views().stream().noneMatch(view -> view.keeps(item))) {
-        end.report(KnownFailure.NO_WAY_BACK, "no cluster has " + item);
+        end.removed.add(item);
       }
     } else if (end.isAfterBackup(item)) {
       // Disks that all return from a backup can leave no trace of later records.

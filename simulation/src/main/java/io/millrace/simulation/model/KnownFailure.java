@@ -7,9 +7,6 @@ import java.util.Optional;
 /// continues. Each has a program in the tests; its fix removes the constant, and keeps that program
 /// as a regression test.
 public enum KnownFailure {
-  /// A topic deletion, a trim, a changed setting or an unclean election destroys the last copy of a
-  /// record.
-  NO_WAY_BACK,
   /// Partitions stay with a leader whose disk is full. This ends the run.
   FULL_DISK_STOPS_WRITES;
 

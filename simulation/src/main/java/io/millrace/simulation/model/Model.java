@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
 public final class Model {
   public final ClientHistory clients;
   public final OperatorHistory operator;
+  public final RemovedRecordsReturn trash = new RemovedRecordsReturn();
   final Program program;
   final LongSupplier nanos;
 
@@ -52,6 +53,7 @@ public final class Model {
   public void check(Map<String, ClusterView> views, long clockErrorNanos) {
     var end = new FinalState(this, views, clockErrorNanos);
     KeptOrReported.check(end);
+    trash.expect(end);
     TransactionsStayWhole.check(end);
     OneClusterWrites.check(end);
     ClustersConverge.check(end);

@@ -75,6 +75,23 @@ public record ClusterReader(Program program, LinkedClusters clusters, Site site)
     return new ClusterView(site.name, health, links, reports, logs, acls(), listed);
   }
 
+  /// Restores the whole trash, and reads all restored topics.
+  public List<ClusterView.Contents> readTrash() {
+    TrashCommands.restoreAll(
+        program,
+        site,
+        topics(MetadataRequest.Builder.allTopics()).stream()
+            .map(MetadataResponseTopic::name)
+            .toList());
+    return topics(MetadataRequest.Builder.allTopics()).stream()
+        .filter(topic -> topic.name().contains(TrashCommands.RESTORED))
+        .flatMap(topic ->
+            topic.partitions().stream()
+                .map(partition ->
+                    read(new TopicPartition(topic.name(), partition.partitionIndex()))))
+        .toList();
+  }
+
   private Collection<MetadataResponseTopic> topics(MetadataRequest.Builder request) {
     return ((MetadataResponseData) site.send(request.build().data())).topics();
   }

@@ -23,6 +23,7 @@ public record Command(String name, int weight, Options parameters, Consumer<Call
               ManagementCommands.all(),
               BackupCommands.all(),
               TopicCommands.all(),
+              TrashCommands.all(),
               ReviewCommands.all(),
               GroupCommands.all(),
               ClusterCommands.all())

@@ -1,6 +1,5 @@
 package io.millrace.tiering.lead;
 
-import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierHost;
@@ -38,18 +37,14 @@ final class Deletion {
 
   void begin() {
     for (RemoteSegment segment : segments) {
-      Invariant.check(
-          segment.isDiscarded(), "I3: the %s is deleted before it is discarded", segment);
+
       Completion<Done> outcome = host.control().then(_ -> onDeleted(segment), this::onFailed);
-      host.store()
-          .delete(
-              segment.metadata(),
-              host.traffic()
-                  .counted(
-                      TierTraffic.Call.DELETE,
-                      segment.partition().topic(),
-                      segment.size(),
-                      outcome));
+      RemoteRemoval.discarded(
+          host,
+          segment,
+          host.traffic()
+              .counted(
+                  TierTraffic.Call.DELETE, segment.partition().topic(), segment.size(), outcome));
     }
   }
 

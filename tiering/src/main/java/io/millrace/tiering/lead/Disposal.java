@@ -11,6 +11,7 @@ import io.millrace.tiering.store.SegmentStore.Done;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -45,13 +46,20 @@ final class Disposal {
         view.isStartSettled()
             && (tiered || view.log().logStartOffset() == view.log().localStartOffset());
     boolean dropsAll = !tiered && allReplicasAreInSync(view);
+    long trashedFrom =
+        Objects.requireNonNullElse(
+            TierView.ask(view.partition(), log -> log.removal().listener().keepsRemoteFrom()), 0L);
     // No upload of this leader is under way now, so one that is neither live nor staged has failed.
     // The newest go first: if tiering is enabled again halfway, the rest has no gap.
     List<RemoteSegment> unused =
         view.segments().all().stream()
             .filter(segment -> !segment.isDiscarded() && !copies.isStaged(segment))
             .filter(segment ->
-                !segment.isLive() || (settled && (dropsAll || isSpare(segment, serving, view))))
+                !segment.isLive()
+                    || (settled
+                        && (dropsAll
+                            || (segment.endOffset() <= trashedFrom
+                                && isSpare(segment, serving, view)))))
             .sorted(Comparator.comparingLong(RemoteSegment::endOffset).reversed())
             .limit(Catalog.MOST_CHANGES)
             .toList();

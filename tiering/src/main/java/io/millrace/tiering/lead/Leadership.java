@@ -132,7 +132,10 @@ public final class Leadership {
   /// The manifest stays within one pass of the catalog. Otherwise a recovery could join a value
   /// from the manifest with a segment that has already dropped the value's tombstone.
   private boolean mayCompact(TierView view) {
+    // The trash cannot keep what remote compaction replaces.
     return view.config().compact()
+        && Boolean.FALSE.equals(
+            TierView.ask(view.partition(), log -> log.removal().listener().isCompactionChanged()))
         && !store.isReadOnly()
         && gaps.isReconciled()
         && view.segments().all().stream()

@@ -1,6 +1,5 @@
 package io.millrace.tiering.lead;
 
-import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.catalog.Leftover;
@@ -11,11 +10,15 @@ import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.NotOwnerException;
 import io.millrace.tiering.store.SegmentStore.Done;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,13 +39,33 @@ public final class Sweeper {
   private final Turns turns;
   private final Set<TopicIdPartition> sweeping = new HashSet<>();
 
-  public Sweeper(TierHost host, Catalog catalog, Turns turns) {
+  private final Predicate<Uuid> inTrash;
+
+  /// The deleted partitions whose objects the trash keeps, with their last leader epochs.
+  private final Map<TopicIdPartition, Integer> kept = new LinkedHashMap<>();
+
+  /// Those among them whose objects belong to another cluster. Their catalog entries become
+  /// outdated, so they are dropped at once.
+  private final Set<TopicIdPartition> foreign = new HashSet<>();
+
+  public Sweeper(TierHost host, Catalog catalog, Turns turns, Predicate<Uuid> inTrash) {
+    this.inTrash = inTrash;
     this.host = host;
     this.catalog = catalog;
     this.turns = turns;
   }
 
   public void look() {
+    new LinkedHashMap<>(kept)
+        .forEach((partition, leaderEpoch) -> {
+          if (catalog.image().topics().getTopic(partition.topicId()) != null) {
+            kept.remove(partition);
+          } else if (!inTrash.test(partition.topicId())) {
+            kept.remove(partition);
+            forget(partition, leaderEpoch);
+          }
+        });
+    foreign.retainAll(kept.keySet());
     catalog
         .takeLeftovers(LEFTOVER_PAUSES * host.settings().longestBackoffMs())
         .forEach(this::deleteAgain);
@@ -75,10 +98,10 @@ public final class Sweeper {
   }
 
   private void deleteAbandoned(RemoteSegment segment, Completion<Done> then) {
-    Invariant.check(segment.isDiscarded(), "I3: the %s is not discarded", segment);
+
     if (catalog.segmentsOf(segment.partition()) instanceof PartitionSegments known
         && !known.isLive(segment.id())) {
-      host.store().delete(segment.metadata(), then);
+      RemoteRemoval.discarded(host, segment, then);
     } else {
       then.onDone(Done.DONE);
     }
@@ -87,6 +110,9 @@ public final class Sweeper {
   /// Removes the manifest of a deleted partition that had a replica here. The catalog knows nothing
   /// of a partition without segments.
   public void forget(TopicIdPartition partition, int leaderEpoch) {
+    if (keep(partition, leaderEpoch)) {
+      return;
+    }
     inTurn(
         partition,
         ifOwner(partition, leaderEpoch, then -> deletePartition(partition, then), SKIP),
@@ -96,7 +122,7 @@ public final class Sweeper {
   /// Unless a restore has brought the topic back.
   private void deletePartition(TopicIdPartition partition, Completion<Done> then) {
     if (catalog.image().topics().getTopic(partition.topicId()) == null) {
-      host.store().deletePartition(partition, then);
+      RemoteRemoval.topicDeleted(host, catalog, partition, then);
     } else {
       then.onDone(Done.DONE);
     }
@@ -148,7 +174,39 @@ public final class Sweeper {
   }
 
   private boolean isLeftOver(PartitionSegments segments) {
-    return !segments.all().isEmpty() && segments.isDeletedIn(catalog.image());
+    return !segments.all().isEmpty()
+        && segments.isDeletedIn(catalog.image())
+        && !keep(segments.partition(), segments.lastKnownEpoch());
+  }
+
+  /// Leaves a partition in the store while its topic is in the trash, and marks it as deleted
+  /// there.
+  ///
+  /// @return whether it is kept
+  private boolean keep(TopicIdPartition partition, int leaderEpoch) {
+    boolean keeps = inTrash.test(partition.topicId());
+    if (keeps && kept.put(partition, leaderEpoch) == null) {
+      Duty.Task mark =
+          then -> {
+            if (kept.containsKey(partition)) {
+              host.store().metadata().markDeleted(partition, leaderEpoch, then);
+            } else {
+              then.onDone(Done.DONE);
+            }
+          };
+      inTurn(
+          partition,
+          ifOwner(
+              partition,
+              leaderEpoch,
+              mark,
+              then -> {
+                foreign.add(partition);
+                then.onDone(Done.DONE);
+              }),
+          () -> false);
+    }
+    return keeps && !foreign.contains(partition);
   }
 
   /// The manifest goes before the segments, so that no restore finds half a topic.
@@ -180,8 +238,8 @@ public final class Sweeper {
     } else if (discards.isEmpty()) {
       Deletion deletion =
           new Deletion(host, write, segments.all().stream().limit(Deletion.AT_ONCE).toList(), then);
-      host.store()
-          .deletePartition(partition, host.control().then(_ -> deletion.begin(), then::onFailed));
+      RemoteRemoval.topicDeleted(
+          host, catalog, partition, host.control().then(_ -> deletion.begin(), then::onFailed));
     } else {
       write.accept(discards, then);
     }

@@ -1,7 +1,6 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.log.tier.SealedSegment;
-import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.catalog.Compacted;
 import io.millrace.tiering.catalog.PartitionSegments;
@@ -179,15 +178,11 @@ record Upload(
 
   /// For a segment that can never be live. The next leader may have deleted it before it arrived.
   private void withdraw(RemoteLogSegmentMetadata segment, IOException why) {
-    PartitionSegments known = reign.catalog().segmentsOf(segment.topicIdPartition());
-    Invariant.check(
-        known == null || !known.isLive(segment.remoteLogSegmentId().id()),
-        "I2: a live segment is never withdrawn");
-    reign
-        .host()
-        .store()
-        .delete(
-            segment, reign.host().control().then(_ -> then.onFailed(why), _ -> then.onFailed(why)));
+    RemoteRemoval.withdrawn(
+        reign.host(),
+        reign.catalog(),
+        segment,
+        reign.host().control().then(_ -> then.onFailed(why), _ -> then.onFailed(why)));
   }
 
   static IOException overtaken() {

@@ -49,6 +49,11 @@ public interface StoreMetadata {
     then.onDone(Done.DONE);
   }
 
+  /// Hides a partition from restores of the store, until a later leader epoch writes a manifest.
+  default void markDeleted(TopicIdPartition partition, int leaderEpoch, Completion<Done> then) {
+    then.onDone(Done.DONE);
+  }
+
   /// Reads the latest manifest that is not damaged.
   default void readManifest(
       TopicIdPartition partition, Completion<Optional<PartitionManifest>> then) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -105,6 +106,13 @@ public final class ApiTable {
     /// Serves `api` in all its stable versions, decoded by hand.
     public Builder serveWire(ApiKeys api, WireHandler handler) {
       return put(new Row(api, api.oldestVersion(), api.latestVersion(false), null, handler));
+    }
+
+    /// Puts another handler around that of an API which is served already.
+    public Builder wrap(ApiKeys api, UnaryOperator<ApiHandler<ApiMessage>> outer) {
+      return serve(
+          api,
+          outer.apply(Objects.requireNonNull(Objects.requireNonNull(byApi.remove(api)).message())));
     }
 
     private Builder put(Row row) {

@@ -5,6 +5,7 @@ import io.millrace.server.feature.InternalTopic;
 import io.millrace.server.feature.linking.LinkingFeature;
 import io.millrace.server.feature.sharing.SharingFeature;
 import io.millrace.server.feature.tiering.TieringFeature;
+import io.millrace.server.feature.trash.TrashFeature;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
@@ -14,7 +15,7 @@ public final class Features {
 
   /// Features start and receive images in this order, and stop in reverse order.
   public static final List<Feature> ALL =
-      List.of(new TieringFeature(), new LinkingFeature(), new SharingFeature());
+      List.of(new TrashFeature(), new TieringFeature(), new LinkingFeature(), new SharingFeature());
 
   private Features() {}
 

@@ -52,8 +52,10 @@ final class TierAssembly {
             TierHost.of(broker.nodeId(), world, store, scratch, () -> settings),
             broker.brokers(),
             partitions::table,
-            new InternalTopicCreator(new RemoteLogMetadataTopic(), broker)::request);
+            new InternalTopicCreator(new RemoteLogMetadataTopic(), broker)::request,
+            topicId -> partitions.directories().trash().rules().keepsDeleted(topicId));
     partitions.tierTo(tiering::remoteLog);
+    partitions.directories().trash().tierTo(tiering);
     return tiering;
   }
 

@@ -43,6 +43,21 @@ public final class Inventory {
     return partitionsIn(ObjectNames.MANIFESTS, ObjectNames::isManifest);
   }
 
+  /// The partitions of topics that are deleted, and kept for the trash.
+  public Call<List<TopicIdPartition>> deletedPartitions() {
+    return objects
+        .keysIn(lane, ObjectNames.MANIFESTS)
+        .map(keys -> {
+          Map<Optional<TopicIdPartition>, String> latest = new LinkedHashMap<>();
+          keys.stream()
+              .filter(key -> ObjectNames.isManifest(key) || key.endsWith(ObjectNames.DELETED))
+              .sorted()
+              .forEach(key -> latest.put(ObjectNames.partitionOf(key), key));
+          return partitionsOf(
+              latest.values().stream().filter(key -> key.endsWith(ObjectNames.DELETED)));
+        });
+  }
+
   /// The partitions that have an owner record.
   public Call<List<TopicIdPartition>> ownedPartitions() {
     return partitionsIn(ObjectNames.OWNERS, _ -> true);

@@ -21,6 +21,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 /// segments/TOPIC/TOPIC-ID/PARTITION/OFFSET-SEGMENT-ID.index      and the other indexes
 /// manifests/TOPIC/TOPIC-ID/PARTITION/EPOCH-TIME.manifest         the last in order counts
 /// manifests/TOPIC/TOPIC-ID/PARTITION/SEGMENT-ID.pending          a copy that no manifest lists yet
+/// manifests/TOPIC/TOPIC-ID/PARTITION/EPOCH-topic.trashed         the topic is in the trash
 /// owners/TOPIC/TOPIC-ID/PARTITION/EPOCH-CLUSTER-ID.owner         the last in order counts
 /// ```
 final class ObjectNames {
@@ -29,6 +30,7 @@ final class ObjectNames {
   static final String MANIFEST = ".manifest";
 
   static final String PENDING = ".pending";
+  static final String DELETED = "-topic.trashed";
   static final String SEGMENTS = "segments/";
   static final String OWNERS = "owners/";
 
@@ -77,6 +79,10 @@ final class ObjectNames {
     return manifests(partition)
         + String.format(Locale.ROOT, "%010d-%015d", leaderEpoch, timeMs)
         + MANIFEST;
+  }
+
+  static String deletionMarker(TopicIdPartition partition, int leaderEpoch) {
+    return manifests(partition) + String.format(Locale.ROOT, "%010d", leaderEpoch) + DELETED;
   }
 
   static int parts(RemoteLogSegmentMetadata segment) {

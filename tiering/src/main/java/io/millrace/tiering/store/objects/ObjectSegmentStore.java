@@ -164,7 +164,8 @@ public final class ObjectSegmentStore implements SegmentStore {
     return Stream.concat(
         found.stream()
             .filter(other ->
-                ObjectNames.isManifest(other.replaceFirst("\\.tmp$", ""))
+                (ObjectNames.isManifest(other.replaceFirst("\\.tmp$", ""))
+                        || other.endsWith(ObjectNames.DELETED))
                     && other.compareTo(key) < 0),
         manifest.segments().stream()
             .map(ObjectNames::pending)

@@ -62,6 +62,13 @@ record ObjectStoreMetadata(SealedObjects objects, Lane lane) implements StoreMet
   }
 
   @Override
+  public void markDeleted(TopicIdPartition partition, int leaderEpoch, Completion<Done> then) {
+    objects
+        .write(lane, ObjectNames.deletionMarker(partition, leaderEpoch), new byte[0])
+        .start(then);
+  }
+
+  @Override
   public void readManifest(
       TopicIdPartition partition, Completion<Optional<PartitionManifest>> then) {
     new Inventory(objects, lane).intactManifest(partition).start(then);

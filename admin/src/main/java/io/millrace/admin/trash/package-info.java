@@ -1,0 +1,5 @@
+/// The management operations of the trash.
+@NullMarked
+package io.millrace.admin.trash;
+
+import org.jspecify.annotations.NullMarked;

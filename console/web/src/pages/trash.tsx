@@ -1,0 +1,105 @@
+/** Removed records and group offsets that can be restored. */
+import { useState } from 'preact/hooks';
+import { TextField } from '../parts/fields';
+import { Say } from '../parts/marks';
+import { ChangeDialog } from '../parts/plan';
+import { Answer, Empty } from '../parts/states';
+import { usePolled } from '../server/poll';
+import { digits, many } from '../words/numbers';
+import { plain } from '../words/plain';
+import { moment } from '../words/time';
+
+interface Entry {
+  id: string;
+  type: 'topic' | 'group';
+  name: string;
+  cause: string;
+  removedMs: number;
+  expiresMs?: number;
+  offsets: number;
+  partitions: number;
+}
+
+export function Trash() {
+  const [restoring, restore] = useState<Entry | null>(null);
+  const [purging, purge] = useState<Entry | null>(null);
+  return (
+    <>
+      <Answer of={usePolled<{ rows: Entry[]; total: number; warnings: string[] }>('trash')}>
+        {({ rows, total, warnings }) => (
+          <>
+            <h1>{total || warnings.length ? `${many(total, 'entry', 'entries')} can be restored.` : 'The trash is empty.'}</h1>
+            {warnings.map((text) => (
+              <p key={text}>
+                <Say level="warn">{plain(text)}</Say>
+              </p>
+            ))}
+            {rows.length ? (
+              <Entries rows={rows} restore={restore} purge={purge} />
+            ) : (
+              <Empty>Deleted topics, removed records and overwritten group offsets appear here.</Empty>
+            )}
+            {total > rows.length && <p class="soft">millrace trash list shows the older ones.</p>}
+          </>
+        )}
+      </Answer>
+      {restoring && <Restore entry={restoring} close={() => restore(null)} />}
+      {purging && (
+        <ChangeDialog
+          title={`Purge ${plain(purging.name)}`}
+          verb="Purge"
+          ask={{ kind: 'purge-trash', id: purging.id }}
+          close={() => purge(null)}
+        />
+      )}
+    </>
+  );
+}
+
+function Entries({ rows, restore, purge }: { rows: Entry[]; restore: (entry: Entry) => void; purge: (entry: Entry) => void }) {
+  return (
+    <div class="scroll" tabIndex={0}>
+      <table>
+        <thead>
+          <tr>
+            <th class="grow">Name</th>
+            <th>Cause</th>
+            <th class="n">Partitions</th>
+            <th class="n">Offsets</th>
+            <th>Removed</th>
+            <th>Expires</th>
+            <th>Actions</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((entry) => (
+            <tr key={entry.id}>
+              <td>
+                {plain(entry.name)} <span class="soft">{entry.type}</span>
+              </td>
+              <td class="nowrap">{entry.cause.replace('_', ' ')}</td>
+              <td class="n">{digits(entry.partitions)}</td>
+              <td class="n">{entry.type === 'topic' ? digits(entry.offsets) : '–'}</td>
+              <td class="nowrap">{moment(entry.removedMs)}</td>
+              <td class="nowrap">{entry.expiresMs ? moment(entry.expiresMs) : 'when purged'}</td>
+              <td class="nowrap">
+                <button onClick={() => restore(entry)}>Restore</button> <button onClick={() => purge(entry)}>Purge</button>
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+function Restore({ entry, close }: { entry: Entry; close: () => void }) {
+  const topic = entry.type === 'topic';
+  const [name, setName] = useState(entry.cause.endsWith('deletion') ? entry.name : `${entry.name}-restored`);
+  const ask = name ? { kind: 'restore-trash', id: entry.id, as: topic ? name : undefined } : null;
+  return (
+    <ChangeDialog title={`Restore ${plain(entry.name)}`} verb="Restore" ask={ask} close={close}>
+      {topic && <TextField label="Topic name" value={name} set={setName} />}
+    </ChangeDialog>
+  );
+}

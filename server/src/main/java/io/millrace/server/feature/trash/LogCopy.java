@@ -1,0 +1,37 @@
+package io.millrace.server.feature.trash;
+
+import io.millrace.log.trash.LogExtent;
+import io.millrace.log.trash.TopicPolicy;
+import io.millrace.log.trash.TrashCause;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// One broker's copy of a partition's removed records.
+///
+/// @param item the name of its folder; null for a live log that has lost nothing
+/// @param extent includes the live log if that continues the item
+record LogCopy(
+    int broker,
+    @Nullable String item,
+    TopicPartition partition,
+    String topicId,
+    TrashCause cause,
+    long createdMs,
+    long removedMs,
+    long bytes,
+    TopicPolicy.Definition topic,
+    LogExtent extent,
+    boolean inSync) {
+
+  int lastEpoch() {
+    return extent.epochs().isEmpty() ? -1 : extent.epochs().lastKey();
+  }
+
+  /// Whether one of the two logs is a prefix of the other.
+  boolean agreesWith(LogCopy other) {
+    long last = Math.min(extent.end(), other.extent.end()) - 1;
+    return last < other.extent.start()
+        || extent.leaderEpochs().epochForOffset(last)
+            == other.extent.leaderEpochs().epochForOffset(last);
+  }
+}

@@ -1,0 +1,219 @@
+package io.millrace.server.feature.trash;
+
+import io.millrace.log.trash.TopicPolicy;
+import io.millrace.log.trash.TrashRules;
+import io.millrace.metadata.config.AddedTopicSettings;
+import io.millrace.server.feature.BrokerContext;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
+
+/// Follows the settings and deletions of all topics. It is stored, so that it also detects a change
+/// that happened while this broker was down, or in its properties file. A monitor that never
+/// blocks.
+final class TopicHistory implements TrashRules {
+  /// Tiered storage repeats a deletion within this time, and must still find it permitted.
+  private static final long REMEMBERED_MS = 7_200_000;
+
+  private final BrokerContext broker;
+  private final long retentionMs;
+  private final Map<Uuid, TopicState> topics = new TreeMap<>();
+  final StateFile file;
+  private volatile MetadataImage image = MetadataImage.EMPTY;
+
+  /// Blocks.
+  TopicHistory(BrokerContext broker, long retentionMs) {
+    this.broker = broker;
+    this.retentionMs = retentionMs;
+    this.file =
+        new StateFile(
+            broker,
+            ".millrace_trash_topics",
+            () -> states().stream().<Map<String, ?>>map(TopicState::fields).toList());
+    if (retentionMs > 0) {
+      file.read().stream()
+          .map(TopicState::parse)
+          .forEach(state -> topics.put(Uuid.fromString(state.id()), state));
+    }
+  }
+
+  MetadataImage image() {
+    return image;
+  }
+
+  synchronized List<TopicState> states() {
+    return List.copyOf(topics.values());
+  }
+
+  synchronized void onImage(MetadataDelta delta, MetadataImage next) {
+    MetadataImage before = image;
+    image = next;
+    if (retentionMs == 0) {
+      return;
+    }
+    Set<Uuid> changed = changedTopics(delta, before.isEmpty());
+    Map<String, String> defaults =
+        changed.isEmpty() ? Map.of() : broker.settings().get().topicDefaults();
+    for (Uuid id : changed) {
+      if (next.topics().getTopic(id) instanceof TopicImage topic) {
+        update(topic, defaults);
+      } else if (topics.get(id) instanceof TopicState state && !state.isDeleted()) {
+        TopicImage last = before.topics().getTopic(id);
+        put(
+            state.toDeleted(
+                nowMs(),
+                last == null
+                    ? 0
+                    : last.partitions().values().stream()
+                        .mapToInt(it -> it.leaderEpoch)
+                        .max()
+                        .orElse(0)));
+      }
+    }
+  }
+
+  private Set<Uuid> changedTopics(MetadataDelta delta, boolean first) {
+    Set<Uuid> changed = new TreeSet<>();
+    Set<ConfigResource> configured =
+        delta.configsDelta() == null ? Set.of() : delta.configsDelta().changes().keySet();
+    if (first || configured.stream().anyMatch(it -> it.type() == ConfigResource.Type.BROKER)) {
+      changed.addAll(topics.keySet());
+      changed.addAll(image.topics().topicsById().keySet());
+    }
+    for (ConfigResource resource : configured) {
+      if (image.topics().getTopic(resource.name()) instanceof TopicImage topic) {
+        changed.add(topic.id());
+      }
+    }
+    if (delta.topicsDelta() != null) {
+      changed.addAll(delta.topicsDelta().deletedTopicIds());
+      // A failover changes many topics, but not their shape.
+      delta.topicsDelta().changedTopics().keySet().stream()
+          .filter(id -> !hasSameShape(id))
+          .forEach(changed::add);
+    }
+    return changed;
+  }
+
+  private boolean hasSameShape(Uuid id) {
+    return topics.get(id) instanceof TopicState state
+        && !state.isDeleted()
+        && image.topics().getTopic(id) instanceof TopicImage topic
+        && state.definition().partitions() == topic.partitions().size()
+        && state.definition().replicas() == replicas(topic);
+  }
+
+  private static int replicas(TopicImage topic) {
+    return topic.partitions().get(0) instanceof PartitionRegistration first
+        ? first.replicas.length - first.removingReplicas.length
+        : 0;
+  }
+
+  private void update(TopicImage topic, Map<String, String> defaults) {
+    Map<String, String> own =
+        image
+            .configs()
+            .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
+    Map<String, String> cleanup = new TreeMap<>();
+    for (String key : TopicState.CLEANUP_KEYS) {
+      if (own.getOrDefault(key, defaults.get(key)) instanceof String value) {
+        cleanup.put(key, value.trim());
+      }
+    }
+    put(
+        topics
+            .getOrDefault(topic.id(), TopicState.unknown(topic.id()))
+            .toCurrent(
+                topic.name(),
+                new TopicPolicy.Definition(topic.partitions().size(), replicas(topic), own),
+                cleanup,
+                !setting(own, AddedTopicSettings.TRASH_ENABLE).equalsIgnoreCase("false"),
+                nowMs()));
+  }
+
+  /// The effective value of one of the [AddedTopicSettings]; empty if it is not set.
+  String setting(Map<String, String> own, String key) {
+    var cluster =
+        image.configs().configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, ""));
+    return own.getOrDefault(
+            key, cluster.getOrDefault(key, broker.properties().getOrDefault(key, "")))
+        .trim();
+  }
+
+  private void put(TopicState state) {
+    if (!state.equals(topics.put(Uuid.fromString(state.id()), state))) {
+      file.onChange();
+    }
+  }
+
+  private long nowMs() {
+    return broker.world().clock().wallMs();
+  }
+
+  /// Ends the protection of changes and deletions before this time.
+  synchronized void expireBefore(long timeMs) {
+    if (image.isEmpty()) {
+      return;
+    }
+    topics.values().stream()
+        .filter(state ->
+            state.isDeleted()
+                ? state.enabled() && state.deletedMs() < timeMs
+                : !state.former().isEmpty() && state.changedMs() < timeMs)
+        .toList()
+        .forEach(state -> put(state.toFinal()));
+    if (topics
+        .values()
+        .removeIf(state -> state.isDeleted() && state.deletedMs() < timeMs - REMEMBERED_MS)) {
+      file.onChange();
+    }
+  }
+
+  /// @param deletion whether the topic's deletion is purged, or else its changed settings
+  synchronized void purge(Uuid topicId, boolean deletion) {
+    if (topics.get(topicId) instanceof TopicState state && state.isDeleted() == deletion) {
+      put(state.toFinal());
+    }
+  }
+
+  /// Remote segments must not expire during a restore.
+  synchronized void renew(Uuid topicId) {
+    if (topics.get(topicId) instanceof TopicState state && state.isDeleted()) {
+      put(state.toDeleted(nowMs(), state.leaderEpoch()));
+    }
+  }
+
+  @Override
+  public long retentionMs() {
+    return retentionMs;
+  }
+
+  @Override
+  public synchronized @Nullable TopicPolicy policy(Uuid topicId) {
+    return topics.get(topicId) instanceof TopicState state ? state.policy() : null;
+  }
+
+  /// A topic that this broker has never seen counts as deleted just now.
+  @Override
+  public synchronized boolean keepsDeleted(Uuid topicId) {
+    if (retentionMs > 0 && !topics.containsKey(topicId)) {
+      put(TopicState.unknown(topicId).toDeleted(nowMs(), 0));
+    }
+    return topics.get(topicId) instanceof TopicState state && state.enabled();
+  }
+
+  @Override
+  public int uncleanEpoch(TopicIdPartition partition) {
+    return UncleanElections.lastEpoch(broker.quorum().image(), partition);
+  }
+}

@@ -1,0 +1,56 @@
+package io.millrace.server;
+
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Lists every class that may call a method which removes records. Any other class needs a reason
+/// in `RecordRemoval` or `RemoteRemoval`.
+class RemovalArchitectureTest {
+  private static final JavaClasses CLASSES =
+      new ClassFileImporter()
+          .withImportOption(new ImportOption.DoNotIncludeTests())
+          .importPackages("io.millrace");
+
+  /// `MetadataLog` belongs to Raft. `DirectoryMove` and `Staging` change copies that are not
+  /// replicas yet.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          PartitionLog;   incrementLogStartOffset;        RecordRemoval MetadataLog
+          PartitionLog;   truncateTo;                     RecordRemoval MetadataLog Staging
+          PartitionLog;   truncateFullyAndStartAt;        RecordRemoval MetadataLog DirectoryMove
+          Tierable;       beginBehind;                    RecordRemoval DirectoryMove
+          LogTruncation;  to|fullyTo|behind;              PartitionLog Tierable
+          Segment;        markDeleted;                    Retention Compactable LogState
+          Segment;        truncateToPosition;             LogTruncation
+          LogState;       deleteNow;                      LogTruncation LogRecovery
+          Compactable;    exchange;                       SegmentWriter SegmentRefill
+          LogDirectories; delete;                         ReplicaLogs
+          FolderRemoval;  removeFolder|removeAtOnce;      LogDirectories FutureLogs TrashDuty
+          SegmentStore;   delete|deletePartition;         RemoteRemoval
+          """)
+  void onlyTheseClassesRemoveRecords(String owner, String methods, String callers) {
+    Stream<String> found =
+        CLASSES.stream()
+            .flatMap(type -> type.getAccessesFromSelf().stream())
+            .filter(access ->
+                access.getName().matches(methods)
+                    && !access.getOriginOwner().equals(access.getTargetOwner())
+                    && access
+                        .getTargetOwner()
+                        .isAssignableTo(
+                            describe(owner, type -> type.getSimpleName().equals(owner))))
+            .map(access -> access.getOriginOwner().getSimpleName());
+
+    assertThat(found.distinct()).containsExactlyInAnyOrder(callers.split(" "));
+  }
+}

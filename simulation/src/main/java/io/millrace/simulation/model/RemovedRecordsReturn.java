@@ -1,0 +1,73 @@
+package io.millrace.simulation.model;
+
+import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Step;
+import io.millrace.simulation.scenario.FaultKind;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/// A record that a command has removed from all clusters returns from the trash, at its offset.
+public final class RemovedRecordsReturn {
+  /// Faults that leave every broker's trash intact.
+  private static final Set<FaultKind> HARMLESS = EnumSet.of(FaultKind.KILL, FaultKind.RESTART);
+
+  private List<Write.Item> expected = List.of();
+
+  /// Selects the records that only the trash can have.
+  void expect(FinalState end) {
+    boolean intact =
+        end.program.steps().stream()
+            .filter(Step::isFault)
+            .map(step -> step.toFault(0).kind())
+            .allMatch(kind -> kind.onlyDelays() || HARMLESS.contains(kind));
+    expected = end.removed.stream().filter(item -> intact && !isExcused(end, item)).toList();
+  }
+
+  private static boolean isExcused(FinalState end, Write.Item item) {
+    Write write = item.write();
+    return end.operator.any(it -> it.is("trash/purge") && it.has("topic", write.topic()))
+        || end.mayBeCleanedUp(item)
+        // Side topics have other offsets, and their own retention.
+        || !end.operator.failoversAffecting(write).isEmpty()
+        // A commit is acknowledged before its markers are written, and a restore aborts open
+        // transactions.
+        || (write.producer.kind().isTransactional()
+            && end.operator.any(it ->
+                it.has("topic", write.topic())
+                    && (it.is("delete-topics", "trash/restore") || it.has("type", "unclean"))
+                    && isLastBefore(end, item, it)));
+  }
+
+  /// The producer's next commit proves that the markers were written.
+  private static boolean isLastBefore(FinalState end, Write.Item item, Attempt attempt) {
+    Write write = item.write();
+    return end.clients.items.values().stream()
+        .map(Write.Item::write)
+        .noneMatch(next ->
+            next.producer.equals(write.producer)
+                && next.cluster.equals(write.cluster)
+                && next.beganNanos >= write.acknowledgedNanos
+                && next.acknowledgedNanos < attempt.sentNanos);
+  }
+
+  public boolean isEmpty() {
+    return expected.isEmpty();
+  }
+
+  /// @param restored the partitions of all restored topics
+  public void check(List<ClusterView.Contents> restored) {
+    for (Write.Item item : expected) {
+      boolean exact = item.write().offset >= 0 && item.write().producer.kind() != ClientKind.PLAIN;
+      if (restored.stream()
+          .noneMatch(log ->
+              log.offsets().get(item.value()) instanceof Long offset
+                  && (!exact || offset == item.write().offset))) {
+        throw new InvariantBroken(
+                RemovedRecordsReturn.class, item + " does not return from the trash")
+            .at(item.partition());
+      }
+    }
+  }
+}

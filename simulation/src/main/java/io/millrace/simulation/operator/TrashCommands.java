@@ -1,0 +1,67 @@
+package io.millrace.simulation.operator;
+
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.plan.Risk;
+import io.millrace.admin.trash.TrashEntry;
+import io.millrace.admin.trash.TrashOperations;
+import io.millrace.simulation.link.Site;
+import io.millrace.simulation.program.Options;
+import io.millrace.simulation.program.Program;
+import java.util.Collection;
+import java.util.List;
+
+/// The changes of the trash. Topics are restored beside the originals, and keep all their records.
+final class TrashCommands {
+  static final String RESTORED = ".restored-";
+
+  private TrashCommands() {}
+
+  static List<Command> all() {
+    Options topic = Options.parse("topic=TOPIC");
+    return List.of(
+        new Command(
+            TrashOperations.RESTORE.name(),
+            4,
+            topic,
+            call ->
+                call.apply(
+                    TrashOperations.RESTORE,
+                    restore(call.topic(), call.topic() + RESTORED + call.step.id(), List.of()))),
+        new Command(
+            TrashOperations.PURGE.name(),
+            1,
+            topic,
+            call ->
+                call.apply(
+                    TrashOperations.PURGE,
+                    new TrashOperations.Purge(call.topic(), TrashEntry.TOPIC, List.of()))));
+  }
+
+  private static TrashOperations.Restore restore(String entry, String target, List<String> accept) {
+    return new TrashOperations.Restore(
+        entry,
+        TrashEntry.TOPIC,
+        target,
+        List.of(
+            "retention.ms=-1",
+            "retention.bytes=-1",
+            "cleanup.policy=delete",
+            "min.insync.replicas=1"),
+        accept);
+  }
+
+  /// Restores every entry of the shared topics that has not been restored yet.
+  static void restoreAll(Program program, Site site, Collection<String> existing) {
+    for (TrashEntry entry :
+        site.read(TrashOperations.LIST, new NoParameters()).entries().reversed()) {
+      String target = entry.name() + RESTORED + entry.id();
+      if (!entry.isGroup()
+          && !existing.contains(target)
+          && program.topicNames().stream().anyMatch(entry.name()::contains)) {
+        site.apply(
+            TrashOperations.RESTORE,
+            restore(entry.id(), target, List.of(Risk.Kind.LOSES_RECORDS.toString())));
+      }
+    }
+  }
+}

@@ -1,0 +1,249 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.TrashCluster.COPY;
+import static io.millrace.simulation.scene.TrashCluster.ORDERS;
+import static io.millrace.simulation.scene.TrashCluster.QUICK;
+import static io.millrace.simulation.scene.TrashCluster.list;
+import static io.millrace.simulation.scene.TrashCluster.read;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.trash.TrashEntry;
+import io.millrace.admin.trash.TrashOperations;
+import io.millrace.simulation.client.admin.AdminRequests;
+import io.millrace.simulation.link.Site;
+import io.millrace.simulation.tier.TieredWork;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// Each way to remove records, and the way back.
+public final class TrashScenes {
+  private TrashScenes() {}
+
+  public static void aReplicatedTopicReturnsAfterPowerFailures() {
+    var c = new TrashCluster(3, QUICK, Map.of("max.message.bytes", "12345"));
+    c.write(12);
+    c.admin.commit("billing", ORDERS, 7);
+    var records = read(c.site, ORDERS);
+    var settings = c.admin.settings("orders");
+    var id = c.site.topicId("orders");
+    c.delete("orders");
+    c.powerCycle();
+    assertThat(c.causes()).containsExactly("topic_deletion");
+
+    c.restore("orders", null);
+    assertThat(c.site.topicId("orders")).isNotEqualTo(id);
+    assertThat(c.site.cluster.image().topics().getTopic("orders").partitions().get(0).isr)
+        .hasSize(3);
+    c.powerCycle();
+
+    c.expect(ORDERS, records);
+    assertThat(c.admin.settings("orders")).isEqualTo(settings);
+    c.clusters.await("the group's offset", () -> c.admin.committed("billing") == 7);
+    assertThat(c.causes()).isEmpty();
+    c.write(1);
+    assertThat(read(c.site, ORDERS)).endsWith("12=v12");
+  }
+
+  public static void anOutdatedCopyNeedsConsentAndIsNotPreferred() {
+    var pair = new ReplicaPair(1);
+    pair.write(10);
+    pair.end(pair.first, "kill");
+    pair.write(10);
+    pair.admin.deleteTopic("orders");
+    pair.run(2);
+    pair.end(pair.second, "stop");
+    pair.start(pair.first);
+    pair.run(1);
+    var request = new TrashOperations.Restore("orders", null, null, List.of(), List.of());
+    assertThatThrownBy(() -> pair.site.apply(TrashOperations.RESTORE, request))
+        .hasMessageContaining("--accept loses-records");
+
+    pair.start(pair.second);
+    pair.run(1);
+    pair.site.apply(TrashOperations.RESTORE, request);
+    pair.run(5);
+
+    pair.expect(pair.written);
+    assertThat(pair.site.cluster.image().topics().getTopic("orders").partitions().get(0).isr)
+        .hasSize(2);
+  }
+
+  public static void trimmedTransactionsKeepTheirOutcome() {
+    var c = new TrashCluster(1, QUICK, Map.of());
+    Runnable commit = c.admin.beginTransaction("a", ORDERS, "committed");
+    c.admin.beginTransaction("b", ORDERS, "aborted");
+    c.write(20);
+    commit.run();
+    c.admin.initProducer("b");
+    c.run(1);
+    var records = read(c.site, ORDERS);
+    c.admin.beginTransaction("c", ORDERS, "open");
+    c.admin.deleteRecords(ORDERS, 11).maybeThrow();
+    c.run(3);
+    assertThat(c.files("orders-0/00000000000000000000.log")).isEmpty();
+    assertThatThrownBy(() -> c.restore("orders", null)).hasMessageContaining("--as NAME");
+
+    c.restore("orders", "copy");
+
+    c.expect(COPY, records);
+    c.site.produce(COPY, "new").maybeThrow();
+    assertThat(c.site.values(COPY)).startsWith("committed", "v0").endsWith("v19", "new");
+    assertThat(c.site.values(ORDERS)).startsWith("v9").endsWith("v19");
+  }
+
+  public static void aMistypedRetentionIsUndoneAtTheSourceAndTheMirror() {
+    var c = new TrashCluster(1, QUICK, Map.of(), "west");
+    Site west = c.clusters.site("west");
+    west.apply(
+        LinkOperations.CREATE,
+        RequestParser.parse(LinkSpec.class, "name=dr&remote=east&topics_include=orders"));
+    c.write(12);
+    var records = read(c.site, ORDERS);
+    c.admin.set("orders", "retention.ms", "7").maybeThrow();
+    c.clusters.await("the mirror is empty", () -> read(west, ORDERS).isEmpty());
+    c.run(3);
+
+    for (Site site : List.of(c.site, west)) {
+      site.apply(
+          TrashOperations.RESTORE,
+          new TrashOperations.Restore("orders", null, "copy", List.of(), List.of()));
+      c.run(3);
+      assertThat(read(site, COPY)).isEqualTo(records);
+    }
+  }
+
+  public static void aChangedDefaultIsRememberedOverARestartWithDefaultTimers() {
+    var c = new TrashCluster(1, Map.of(), Map.of());
+    c.write(12);
+    var records = read(c.site, ORDERS);
+    c.admin.set(ConfigResource.Type.BROKER, "", "log.retention.ms", "7").maybeThrow();
+    c.site.cluster.nodes().getFirst().kill();
+    c.clusters.start();
+    c.run(100);
+    c.expect(ORDERS, List.of());
+    assertThat(c.causes()).containsExactly("retention");
+    TrashEntry entry = list(c.site).entries().getFirst();
+    assertThat(entry.expiresMs() - entry.removedMs()).isEqualTo(86_400_000);
+
+    c.restore("orders", "copy");
+    c.run(300);
+
+    c.expect(COPY, records);
+  }
+
+  public static void compactionAfterAPolicyChangeIsUndone() {
+    var c = new TrashCluster(3, QUICK, Map.of());
+    c.write(20);
+    c.admin.set("orders", "cleanup.policy", "compact").maybeThrow();
+    c.write(20);
+    c.run(3);
+    assertThat(read(c.site, ORDERS)).hasSizeLessThan(20);
+    assertThat(c.causes()).containsExactly("compaction");
+
+    c.restore("orders", "copy");
+    c.run(3);
+
+    c.expect(COPY, IntStream.range(0, 40).mapToObj(it -> it + "=v" + it).toList());
+
+    var compacted = read(c.site, ORDERS);
+    c.delete("orders");
+    c.restore("orders", null);
+    c.powerCycle();
+    assertThat(read(c.site, ORDERS))
+        .containsAll(compacted.subList(compacted.size() - 3, compacted.size()));
+  }
+
+  public static void aKilledLeaderKeepsWhatAnUncleanElectionRemoves() {
+    var pair = new ReplicaPair(1);
+    pair.write(10);
+    pair.end(pair.second, "kill");
+    pair.write(20);
+    pair.end(pair.first, "kill");
+    pair.start(pair.second);
+    pair.site.send(AdminRequests.elect(ElectionType.UNCLEAN, "orders", 0));
+    pair.run(2);
+    pair.site.produce(ORDERS, "new").maybeThrow();
+    pair.start(pair.first);
+    pair.run(5);
+    assertThat(list(pair.site).entries())
+        .extracting(TrashEntry::cause)
+        .containsExactly("unclean_election");
+
+    pair.site.apply(
+        TrashOperations.RESTORE,
+        new TrashOperations.Restore("orders", null, "copy", List.of(), List.of()));
+    pair.run(3);
+
+    assertThat(pair.site.values(COPY)).isEqualTo(pair.written.subList(10, 30));
+    assertThat(pair.site.values(ORDERS)).hasSize(11);
+  }
+
+  public static void aTieredTopicReturnsUnderAnyName() {
+    var c =
+        new TrashCluster(
+            3,
+            TieredWork.SETTINGS,
+            Map.of(
+                "remote.storage.enable",
+                "true",
+                "local.retention.bytes",
+                "1",
+                "file.delete.delay.ms",
+                "100"));
+    c.write(30);
+    c.run(5);
+    assertThat(c.files("orders-0/00000000000000000000.log")).isEmpty();
+    var records = IntStream.range(0, 30).mapToObj(it -> it + "=v" + it).toList();
+    c.delete("orders");
+    c.powerCycle();
+    c.run(5);
+    c.restore("orders", null);
+    c.expect(ORDERS, records);
+
+    c.admin.deleteRecords(ORDERS, 17).maybeThrow();
+    c.run(5);
+    c.restore("orders", "copy");
+    c.delete("orders");
+    c.purge("orders");
+    c.run(5);
+    assertThat(c.objects()).noneMatch(key -> key.contains("/orders/"));
+    c.expect(COPY, records);
+
+    c.admin.set("copy", "retention.ms", "7").maybeThrow();
+    c.run(5);
+    c.expect(COPY, List.of());
+    c.restore("copy", "orders");
+    c.run(5);
+    c.expect(ORDERS, records);
+  }
+
+  public static void resetsAndDeletionsOfGroupsAreUndone() {
+    var c = new TrashCluster(1, QUICK, Map.of());
+    c.write(10);
+    c.admin.commit("billing", ORDERS, 7);
+    c.run(601);
+    c.admin.commit("billing", ORDERS, 0);
+    c.restore("billing", null);
+    assertThat(c.admin.committed("billing")).isEqualTo(7);
+    c.admin.deleteGroup("billing");
+    c.run(1);
+    c.powerCycle();
+    c.restore("billing", null);
+    assertThat(c.admin.committed("billing")).isEqualTo(7);
+
+    c.admin.setShareStart("queue", ORDERS, 4);
+    c.admin.setShareStart("queue", ORDERS, 9);
+    c.restore("queue", null);
+    assertThat(c.admin.shareStart("queue")).isEqualTo(4);
+    c.admin.deleteGroup("queue");
+    c.restore("queue", null);
+    assertThat(c.admin.shareStart("queue")).isEqualTo(4);
+  }
+}
