@@ -9,11 +9,15 @@ const dialog = user.page.locator('dialog');
 const capture = (name) => screenshots && user.page.screenshot({ path: `${screenshots}/${name}.png` });
 
 /** Opens a dialog, fills its fields, checks the displayed command, and applies the change. */
-async function apply(button, fields, command) {
+async function apply(button, fields, command, risk) {
   await user.click(button);
   for (const [label, value] of Object.entries(fields)) await dialog.getByLabel(label).first().fill(value);
   await user.sees(`millrace ${command}`);
   await capture(command.split(' ', 2).join('-'));
+  if (risk) {
+    assert.ok(await dialog.locator('button.go').isDisabled());
+    await dialog.getByLabel(`I accept: ${risk}`).check();
+  }
   await dialog.locator('button.go').click();
   await dialog.getByRole('button', { name: 'Close' }).click();
 }
@@ -32,14 +36,14 @@ const checks = {
 
   'a topic is emptied, and its group reports expired records': async () => {
     await user.opens('/topics/orders/settings');
-    await apply('Empty topic…', { 'To confirm': 'orders' }, 'topic trim orders');
+    await apply('Empty topic…', { 'To confirm': 'orders' }, 'topic trim orders', 'loses-records');
     await user.opens('/groups?g=billing');
     await user.sees('1,134 records of partition 0 of orders were deleted');
     await capture('group');
   },
 
   'a group is deleted': async () => {
-    await apply('Delete group…', { 'To confirm': 'billing' }, 'group delete billing');
+    await apply('Delete group…', { 'To confirm': 'billing' }, 'group delete billing', 'loses-offsets');
     assert.equal(user.page.url(), `${base}/groups`);
     await user.opens('/groups?g=billing');
     await user.sees('This group does not exist');

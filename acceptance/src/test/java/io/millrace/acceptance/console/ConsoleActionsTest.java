@@ -43,7 +43,13 @@ class ConsoleActionsTest {
             .alterUserScramCredentials(
                 List.of(new UserScramCredentialUpsertion("root", credential, "secret")))
             .all());
-    Clients.get(admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all());
+    Clients.get(
+        admin
+            .createTopics(
+                List.of(
+                    new NewTopic("orders", 1, (short) 1)
+                        .configs(Map.of("change.consent.required", "true"))))
+            .all());
     try (Producer<String, String> producer = broker.clients().producer()) {
       for (int i = 0; i < 1_234; i++) {
         producer.send(new ProducerRecord<>("orders", "order " + i));

@@ -42,7 +42,7 @@ public record Usage(
   }
 
   /// Whether all offsets of this group are known, or that it does not exist.
-  boolean knows(String id) {
+  public boolean knows(String id) {
     return groups.get(id) instanceof LagReport.Group group
         ? group.lag() != null || !group.partitions().isEmpty()
         : complete;

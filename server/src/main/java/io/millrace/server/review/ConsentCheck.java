@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
@@ -134,6 +135,12 @@ public record ConsentCheck(
       review.requireAccepted(accept);
       return Optional.empty();
     } catch (PolicyViolationException e) {
+      if (changes.stream()
+          .anyMatch(it -> it instanceof Change.OfGroup group && !usage.knows(group.group()))) {
+        // Clients retry this. The change may have no risk once the coordinator has loaded.
+        throw new CoordinatorNotAvailableException(
+            "The group's offsets cannot be reviewed yet.", e);
+      }
       return Optional.of(
           e.getMessage()
               + ", or with the Kafka client property client.id="

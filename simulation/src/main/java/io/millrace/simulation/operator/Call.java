@@ -5,6 +5,7 @@ import static io.millrace.simulation.program.Step.MS;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.change.ClientConsent;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
@@ -41,6 +42,9 @@ public final class Call {
   private static final int TIMEOUT_MS = 10_000;
   private static final int LOOKUP_ATTEMPTS = 20;
 
+  /// A remedy, which has a negative id, may lower the settings of a protected topic.
+  private static final List<String> REMEDY_CONSENT = List.of("weakens-guarantee");
+
   /// Retriable errors that nevertheless prove that nothing was changed.
   private static final Set<Errors> DEFINITE =
       EnumSet.of(
@@ -72,7 +76,12 @@ public final class Call {
         Operator.needsPrincipal(step)
             ? ClusterClient.signedIn(machine, loop, SignIn.CONTRACTOR, cluster.signInListeners())
             : new ClusterClient(
-                machine, loop, "step-" + step.id(), cluster.bootstrap(), TIMEOUT_MS);
+                machine,
+                loop,
+                ClientConsent.accepting(
+                    "step-" + step.id(), step.id() < 0 ? REMEDY_CONSENT : List.of()),
+                cluster.bootstrap(),
+                TIMEOUT_MS);
   }
 
   void start() {
@@ -181,7 +190,7 @@ public final class Call {
           }
           broker.send(
               ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-              KafkaTransport.change(operation, client.name(), ApiJson.write(request)),
+              KafkaTransport.change(operation, "step-" + step.id(), ApiJson.write(request)),
               track(linkPlan));
         });
   }

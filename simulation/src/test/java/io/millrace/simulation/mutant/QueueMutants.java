@@ -25,6 +25,10 @@ final class QueueMutants {
             "aDeadLetterOutlastsFailedWritesAndARestart",
             in("sharing.letter.DeadLetterSender", "write").doesNotCall("maybeThrow")),
         scene(
+            "discards a pending letter without consent",
+            "aPendingDeadLetterIsNotDiscardedWithoutConsent",
+            in("admin.change.QueueRules", "disables").returns(false)),
+        scene(
             "loads ARCHIVING as ARCHIVED",
             "aDeadLetterOutlastsFailedWritesAndARestart",
             in(STATE, "onRead").takes("forId", "ARCHIVED")),
