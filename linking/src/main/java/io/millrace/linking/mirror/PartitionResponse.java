@@ -87,7 +87,7 @@ record PartitionResponse(
 
   private void append() {
     long offset = fetched.readOffset >= 0 ? fetched.readOffset : partition.sentOffset;
-    long overdueMs =
+    partition.checkContact(shard.nanos()); long overdueMs =
         partition.uninterrupted
             ? 0
             : MissedTombstones.overdueMs(partition, offset, fetched, records, shard);
