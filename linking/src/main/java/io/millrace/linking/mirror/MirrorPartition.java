@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// The fetch state of one mirror partition that this broker leads. Confined to the loop of its
 /// [MirrorShard]; any thread may read the status.
 final class MirrorPartition {
-  private static final long NEVER = Long.MIN_VALUE; private static final long MIN_STALL_MS = 1_000;
+  private static final long NEVER = Long.MIN_VALUE;
+  private static final long MIN_STALL_MS = 1_000;
 
   /// Without a response for so long, the source's end offset is unknown.
   private static final long MAX_SILENCE_NANOS = 3_000_000_000L;
@@ -113,15 +114,19 @@ final class MirrorPartition {
     confirmedBy = null;
   }
 
-/// A stalled connection or process interrupts mirroring without any error. A first copy is
-/// exempt, or a short `delete.retention.ms` would restart it forever.
-void checkContact(long nowNanos) {
-long latestNanos = Math.max(contactNanos, completeNanos());
-long silentMs = completeNanos == NEVER ? 0 : (nowNanos - latestNanos) / 1_000_000;
-if (silentMs > MIN_STALL_MS && silentMs > partition.hosted().log().config().compaction().tombstoneMs()) { contactNanos = latestNanos; uninterrupted = false; }
-}
+  /// A stalled connection or process interrupts mirroring without any error. A first copy is
+  /// exempt, or a short `delete.retention.ms` would restart it forever.
+  void checkContact(long nowNanos) {
+    long latestNanos = Math.max(contactNanos, completeNanos());
+    long silentMs = completeNanos == NEVER ? 0 : (nowNanos - latestNanos) / 1_000_000;
+    if (silentMs > MIN_STALL_MS
+        && silentMs > partition.hosted().log().config().compaction().tombstoneMs()) {
+      contactNanos = latestNanos;
+      uninterrupted = false;
+    }
+  }
 
-void onInterrupted() {
+  void onInterrupted() {
     updatedBy = null;
     uninterrupted = false;
     compared = false;

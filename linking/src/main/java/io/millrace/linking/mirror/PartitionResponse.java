@@ -87,7 +87,8 @@ record PartitionResponse(
 
   private void append() {
     long offset = fetched.readOffset >= 0 ? fetched.readOffset : partition.sentOffset;
-    partition.checkContact(shard.nanos()); long overdueMs =
+    partition.checkContact(shard.nanos());
+    long overdueMs =
         partition.uninterrupted
             ? 0
             : MissedTombstones.overdueMs(partition, offset, fetched, records, shard);

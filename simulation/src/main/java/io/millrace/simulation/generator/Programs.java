@@ -25,7 +25,7 @@ public final class Programs {
   /// From 4 ms on, a mirror sends 16 fetches per round trip. At 30 ms they are most of a run's
   /// events.
   private static final List<Integer> ROUND_TRIPS_MS =
-      List.of(2, 2, 2, 2, 2, 30, 80, 120, 120, 200, 200, 200);
+      List.of(2, 2, 2, 2, 2, 2, 2, 30, 80, 120, 200, 200);
 
   private final long seed;
   private final Scenario scenario;

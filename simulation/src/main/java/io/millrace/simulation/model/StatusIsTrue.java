@@ -6,12 +6,13 @@ import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.scenario.Topology;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.record.internal.Record;
@@ -137,10 +138,11 @@ final class StatusIsTrue {
                 .forEach(
                     record -> expected.put(compacted ? record.key() : record.offset(), record));
             ClusterView.Contents copy = other.log(partition);
-            Set<Record> actual = new HashSet<>(copy.records());
+            Set<List<Object>> actual =
+                copy.records().stream().map(StatusIsTrue::content).collect(Collectors.toSet());
             for (Record record : expected.values()) {
               if (record.offset() >= copy.startOffset()
-                  && !actual.contains(record)
+                  && !actual.contains(content(record))
                   && !(compacted && end.isExpiredTombstone(end.clients.item(record), other))) {
                 throw broken(
                         "no warning, although "
@@ -156,6 +158,12 @@ final class StatusIsTrue {
             }
           }
         });
+  }
+
+  /// Compaction encodes a tombstone again, which may change its size.
+  private static List<Object> content(Record record) {
+    return List.of(
+        record.offset(), record.timestamp(), record.key(), ClientHistory.valueOf(record));
   }
 
   private static InvariantBroken broken(String message) {
