@@ -4,7 +4,9 @@ import io.millrace.benchmark.busy.BesideRow;
 import io.millrace.benchmark.busy.BulkReaders;
 import io.millrace.benchmark.busy.BulkWriters;
 import io.millrace.benchmark.busy.BusyThreads;
+import io.millrace.benchmark.busy.CompactionRow;
 import io.millrace.benchmark.busy.FullNodeRow;
+import io.millrace.benchmark.busy.HostingRow;
 import io.millrace.benchmark.busy.LastingRow;
 import io.millrace.benchmark.failover.Blow;
 import io.millrace.benchmark.failover.ClusterStartRow;
@@ -187,6 +189,9 @@ public final class Rows {
         new FullNodeRow(),
         new FirstStartRow(),
         new PartitionsRow(),
+        new HostingRow(1_000),
+        new HostingRow(10_000),
+        new CompactionRow(),
         new StartRow(),
         new IdleRow(),
         new RestartRow(),

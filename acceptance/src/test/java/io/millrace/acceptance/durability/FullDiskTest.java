@@ -36,7 +36,7 @@ class FullDiskTest {
   @Test
   void writersWaitAndReadersReadWhileItLasts() throws IOException {
     try (SmallDisk disk = SmallDisk.ofMebibytes(48);
-        NodeInPlace node = new NodeInPlace(1).on(disk).with("log.segment.delete.delay.ms", "500")) {
+        NodeInPlace node = new NodeInPlace(1).on(disk)) {
       node.start(Software.MILLRACE);
       Clients clients = node.clients();
       String topic = clients.topic("kept", PARTITIONS);
@@ -63,7 +63,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aKilledNodeThatFindsNoByteFreeSaysSoAndServesOnceThereIsRoom() {
+  void aKilledNodeStartsFromItsReserveWhenNoByteIsFree() {
     try (SmallDisk disk = SmallDisk.ofMebibytes(48);
         NodeInPlace node = new NodeInPlace(1).on(disk)) {
       String ballast = disk.directory().resolve("ballast").toString();
@@ -79,9 +79,10 @@ class FullDiskTest {
 
       node.begin(Software.MILLRACE);
       Await.untilTrue("the node names the full disk", () -> node.output().contains("is full"));
-      run(disk, "rm", ballast);
       node.awaitAnswer(Software.MILLRACE);
       assertThat(node.clients().readAll(topic)).hasSize(1);
+      get(node.clients().admin().deleteTopics(List.of(topic)).all());
+      run(disk, "rm", ballast);
 
       node.kill();
       run(disk, "rm", "-f", reserve);
