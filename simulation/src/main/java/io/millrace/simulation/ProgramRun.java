@@ -12,7 +12,6 @@ import io.millrace.simulation.generator.Features;
 import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.model.ClientHistory;
-import io.millrace.simulation.model.KnownFailure;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
@@ -74,28 +73,12 @@ final class ProgramRun {
       run.run();
       return run.report(null);
     } catch (AssertionError | RuntimeException e) {
-      if (run.reportKnownOutage(FailureStory.reason(e))) {
-        return run.report(null);
-      }
+
       List<SimulatedNode> nodes =
           run.clusters.values().stream().flatMap(it -> it.cluster.nodes().stream()).toList();
       FailureStory.tell(e, run.first().ledger.acts(), nodes, run.timeline);
       return run.report(e);
     }
-  }
-
-  private boolean reportKnownOutage(String reason) {
-    List<KnownFailure> known =
-        clusters.values().stream()
-            .filter(it ->
-                it.cluster.nodes().stream()
-                    .anyMatch(
-                        node -> reason.startsWith("MajorityProgresses: " + node.name() + " ")))
-            .flatMap(it -> it.injector.done().keySet().stream())
-            .flatMap(kind -> KnownFailure.ofOutage(kind).stream())
-            .toList();
-    known.forEach(failure -> model.report(failure, reason));
-    return !known.isEmpty();
   }
 
   private void run() {

@@ -44,10 +44,17 @@ class BalanceTest {
             1,
             NODES,
             Map.of(
-                "balancer.mode", "automatic",
-                "balancer.moves", Integer.toString(MOVES),
-                "balancer.calm.ms", Integer.toString(CALM_MS),
-                "balancer.interval.ms", Integer.toString(INTERVAL_MS)));
+                // On a volume of a few megabytes, the floor would act before the balancer.
+                "log.dir.min.free.bytes",
+                "0",
+                "balancer.mode",
+                "automatic",
+                "balancer.moves",
+                Integer.toString(MOVES),
+                "balancer.calm.ms",
+                Integer.toString(CALM_MS),
+                "balancer.interval.ms",
+                Integer.toString(INTERVAL_MS)));
     cluster = stage.cluster;
 
     List<SimulatedNode> first = cluster.nodes().subList(0, NODES - 1);

@@ -4,6 +4,7 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 
 import io.millrace.simulation.coordinator.ClockScenes;
 import io.millrace.simulation.coordinator.CompletionScenes;
+import io.millrace.simulation.coordinator.FullDiskScenes;
 import io.millrace.simulation.coordinator.UnreadableScenes;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -18,7 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CoordinatorScenesTest {
   static Stream<Method> scenes() {
     Pattern selected = Pattern.compile(System.getProperty("simulation.scene", ""));
-    return Stream.of(ClockScenes.class, CompletionScenes.class, UnreadableScenes.class)
+    return Stream.of(
+            ClockScenes.class, CompletionScenes.class, FullDiskScenes.class, UnreadableScenes.class)
         .flatMap(scenes -> Arrays.stream(scenes.getDeclaredMethods()))
         .filter(method ->
             Modifier.isPublic(method.getModifiers()) && selected.matcher(method.toString()).find())

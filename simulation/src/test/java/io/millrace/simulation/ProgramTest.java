@@ -45,7 +45,7 @@ class ProgramTest {
   }
 
   /// Once it is fixed, remove the constant, and move its program to `regression`.
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @EnumSource
   void aKnownFailureIsStillFound(KnownFailure failure) throws IOException {
     String name = Words.of(failure);

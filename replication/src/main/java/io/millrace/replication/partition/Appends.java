@@ -55,8 +55,12 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
         return;
       }
       if (requiredAcks == -1 && mustWaitForReplicas(bytes, position, length)) {
-        replica.traffic.onProduce(origin, Errors.NOT_ENOUGH_REPLICAS);
-        answer.refuse(Errors.NOT_ENOUGH_REPLICAS, notEnoughReplicas());
+        // A batch that waits behind one that a full disk has refused gets the same error.
+        boolean diskFull = replica.log.shortage() != null && !replica.underMinInSync();
+        answer.refuse(
+            diskFull ? Errors.KAFKA_STORAGE_ERROR : Errors.NOT_ENOUGH_REPLICAS,
+            notEnoughReplicas());
+        replica.traffic.onProduce(origin, answer.error);
         return;
       }
       answer.leaderEpoch = replica.state.leaderEpoch();

@@ -181,7 +181,7 @@ public final class ClockScenes {
     cluster.pass(10);
     cluster.produce(null, MemoryRecords.withRecords(Compression.NONE, cluster.record()));
     cluster.pass(1);
-    follower.machine().disk().faults().capacity(1);
+    follower.machine().disk().faults().fill(replica(follower, DATA).hosted().log().dir());
     cluster.produce(null, MemoryRecords.withRecords(Compression.NONE, cluster.record()));
     cluster.pass(12);
     assertThat(replica(follower, DATA).logEndOffset()).isEqualTo(3);
