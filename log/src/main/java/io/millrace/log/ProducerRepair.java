@@ -63,6 +63,21 @@ final class ProducerRepair {
 
   void build() throws IOException {
     restore();
+    replayAll();
+  }
+
+  /// Builds the table only if the state at this offset is known.
+  ///
+  /// @return whether it was, and no batch was skipped
+  boolean buildExactlyFrom(long offset) throws IOException {
+    if (!restore() && offset > 0) {
+      return false;
+    }
+    replayAll();
+    return from == offset && suspected.isEmpty();
+  }
+
+  private void replayAll() throws IOException {
     from = table.endOffset();
     for (SegmentView segment : segments) {
       segment.walk(from, this::replay);
@@ -84,14 +99,16 @@ final class ProducerRepair {
     return aborted;
   }
 
-  private void restore() throws IOException {
+  /// @return whether a snapshot was usable
+  private boolean restore() throws IOException {
     for (long offset : snapshots.reversed()) {
       byte[] content = SnapshotFiles.read(log.disk, dir, offset);
       if (table.restore(content, offset, nowMs, log.environment.producerExpirationMs())) {
-        return;
+        return true;
       }
     }
     table.reset(firstOffset);
+    return false;
   }
 
   /// What a header tells that was not to be expected is believed only with the checksum.

@@ -60,6 +60,12 @@ public final class RangeRepair {
     return segment == null ? null : segment.storedIndexes();
   }
 
+  /// For a sealed segment; null if its transaction index cannot be checked.
+  public @Nullable AbortIndexCheck checkAborts(ScrubView view) throws IOException {
+    Segment segment = unchanged(view);
+    return segment == null ? null : AbortIndexCheck.begin(log, segment, view.limitOffset());
+  }
+
   /// Begins to make the indexes of a segment anew that takes no appends; null where the log has
   /// changed since the view was taken.
   public @Nullable IndexRepair beginIndexRepair(ScrubView view) throws IOException {

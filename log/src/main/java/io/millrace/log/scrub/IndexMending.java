@@ -1,5 +1,6 @@
 package io.millrace.log.scrub;
 
+import io.millrace.log.AbortIndexCheck;
 import io.millrace.log.IndexRepair;
 import io.millrace.log.ScrubView;
 import io.millrace.log.hosted.OwnedLog;
@@ -45,7 +46,24 @@ final class IndexMending {
   private static boolean replace(OwnedLog target, ScrubView view) throws IOException {
     @Nullable IndexRepair[] begun = new IndexRepair[1];
     target.guarded(log -> begun[0] = log.repairs().beginIndexRepair(view));
-    IndexRepair repair = begun[0];
+    return complete(target, view, begun[0]);
+  }
+
+  /// Replaces a wrong transaction index of a sealed segment that was just scrubbed. Blocks.
+  ///
+  /// @return whether it was replaced
+  static boolean checkAborts(OwnedLog target, ScrubView view) throws IOException {
+    @Nullable AbortIndexCheck[] taken = new AbortIndexCheck[1];
+    target.guarded(log -> taken[0] = log.repairs().checkAborts(view));
+    @Nullable IndexRepair[] begun = new IndexRepair[1];
+    if (taken[0] instanceof AbortIndexCheck check && check.isWrong()) {
+      target.guarded(_ -> begun[0] = check.beginRepair());
+    }
+    return complete(target, view, begun[0]);
+  }
+
+  private static boolean complete(OwnedLog target, ScrubView view, @Nullable IndexRepair repair)
+      throws IOException {
     if (repair == null) {
       return false;
     }

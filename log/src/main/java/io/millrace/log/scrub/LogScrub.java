@@ -160,6 +160,9 @@ final class LogScrub {
     for (CorruptRange range : found) {
       report(view, range);
     }
+    if (!suspected && scrub.atEnd() && view.sealed() && IndexMending.checkAborts(target, view)) {
+      figures.onIndexMended();
+    }
     position = scrub.position();
     next = scrub.next();
     epoch = scrub.epoch();
