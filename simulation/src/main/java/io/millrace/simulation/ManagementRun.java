@@ -41,6 +41,8 @@ public final class ManagementRun {
   /// For the operations that have required parameters.
   private static final Map<String, String> PARAMETERS =
       Map.of(
+          "change",
+          "action=delete-topic&name=orders",
           "acl-check",
           "principal=User:alice&operation=read&type=topic&name=orders",
           "topic-traffic",

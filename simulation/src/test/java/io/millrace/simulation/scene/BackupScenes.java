@@ -59,6 +59,11 @@ public final class BackupScenes {
 
   public static void groupsSkipNoRecordOfARecreatedTopic() {
     var scene = withGroups();
+    scene.source.set(ConfigResource.Type.BROKER, "", "min.insync.replicas", "2").maybeThrow();
+    scene
+        .source
+        .set(ConfigResource.Type.BROKER, "", "change.consent.required", "true")
+        .maybeThrow();
     Backup backup = scene.backUp();
 
     restore(scene.west, backup, item -> !(item instanceof BackupItem.Offset));

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.controller.RestoredUsers;
 import org.apache.kafka.image.ClientQuotaImage;
@@ -48,10 +49,13 @@ final class RestorePlanner {
   }
 
   RestorePlan plan(RestoreRequest request, boolean hasAuthorizer) {
+    boolean inUse =
+        ClusterIncarnation.of(image).toString().equals(request.incarnationId())
+            || Backups.hasUserTopics(image);
     List<BackupItem> absent = new ArrayList<>();
     List<String> different = new ArrayList<>();
     for (BackupItem item : request.contents().items()) {
-      switch (stateOf(item)) {
+      switch (!inUse && raisesMinIsr(item) ? State.MISSING : stateOf(item)) {
         case MISSING ->
             absent.add(
                 item instanceof BackupItem.Topic topic
@@ -65,9 +69,19 @@ final class RestorePlanner {
     }
     var missing = BackupContents.of(absent);
     return new RestorePlan(
-        missing,
-        different,
-        new Review(refusals(missing, hasAuthorizer), risks(missing, request.incarnationId())));
+        missing, different, new Review(refusals(missing, hasAuthorizer), risks(missing, inUse)));
+  }
+
+  /// The controller gives every new cluster a value, so this default is never absent.
+  private boolean raisesMinIsr(BackupItem item) {
+    String key = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
+    return item instanceof BackupItem.Setting setting
+        && setting.isBrokerDefault()
+        && setting.key().equals(key)
+        && setting.value().matches("\\d{1,9}")
+        && image.configs().configMapForResource(new ConfigResource(setting.type(), "")).get(key)
+            instanceof String current
+        && Integer.parseInt(current.strip()) < Integer.parseInt(setting.value());
   }
 
   private State stateOf(BackupItem item) {
@@ -149,11 +163,9 @@ final class RestorePlanner {
     return refusals;
   }
 
-  private List<Risk> risks(BackupContents missing, String incarnationId) {
+  private List<Risk> risks(BackupContents missing, boolean inUse) {
     List<Risk> risks = new ArrayList<>();
-    boolean inUse =
-        ClusterIncarnation.of(image).toString().equals(incarnationId)
-            || Backups.hasUserTopics(image);
+
     if (inUse && !(missing.acls().isEmpty() && missing.users().isEmpty())) {
       risks.add(
           Risk.of(
