@@ -18,7 +18,7 @@ class AbortIndexCheckTest {
   @ValueSource(ints = {9, 17, 25, 33})
   void aFlippedBitIsRepairedFromTheMarkers(int position, @TempDir Path temp) throws IOException {
     try (var on = new LogFixture(temp)) {
-      on.append(batch().by(7, 0, 0).transactional().of(3), AppendOrigin.COORDINATOR);
+      on.follow(batch().by(7, 0, 0).transactional().of(3));
       on.log().roll();
       on.append(Batches.marker(7, 0, false, 3), AppendOrigin.COORDINATOR);
       on.log().roll();
