@@ -19,12 +19,14 @@ import org.apache.kafka.common.utils.Utils;
 /// The stored form is the line `millrace-backup 1 SHA-256`, followed by the JSON that it covers.
 ///
 /// @param lacks the parts of that cluster that a restore does not bring back
+/// @param offsetsMissing whether a group coordinator was unavailable
 public record Backup(
     String clusterId,
     String incarnationId,
     long createdMs,
     BackupContents contents,
-    List<String> lacks) {
+    List<String> lacks,
+    boolean offsetsMissing) {
   private static final String MAGIC = "millrace-backup ";
   private static final String HEADER = MAGIC + "1 ";
   private static final DateTimeFormatter TIME =

@@ -28,7 +28,8 @@ class BackupTest {
             "a-b",
             0,
             BackupContents.of(List.of(TOPIC, QUOTA, offset(0))),
-            List.of("records"));
+            List.of("records"),
+            false);
     String text = backup.encode();
     assertThat(Backup.decode(text)).isEqualTo(backup);
     assertThat(Backup.incarnationOf(backup.id())).isEqualTo("a-b");

@@ -51,11 +51,13 @@ final class BackupCreate extends AdminCommand {
   @Override
   protected int run(Admin admin) {
     ManagementClient management = RestoreTarget.management(admin);
+    RestoreTarget.allowSlowCall(client);
     Backup backup =
         Failures.await(
             "the backup", management.read(RecoveryOperations.BACKUP, new NoParameters()));
     String id = backup.id();
     if (file == null) {
+      RestoreTarget.allowSlowCall(client);
       id = store(management);
     } else {
       write(backup, file);
@@ -68,7 +70,7 @@ final class BackupCreate extends AdminCommand {
       BackupOutput.print(console, backup);
       console.line("written to " + (file == null ? "the tier store as " + id : file));
     }
-    return ExitCode.OK;
+    return file != null && backup.offsetsMissing() ? ExitCode.FAILED : ExitCode.OK;
   }
 
   /// @return the id of the stored backup

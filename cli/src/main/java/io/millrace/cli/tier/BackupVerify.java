@@ -62,6 +62,9 @@ final class BackupVerify implements Callable<Integer> {
     input.check(source);
     try (OpenStore store = source.namesStore() ? new OpenStore(source.settings()) : null) {
       Backup backup = input.read(store, List::getLast);
+      if (backup.offsetsMissing()) {
+        problems.add("the group offsets are missing");
+      }
       checkCredentials(backup.contents());
       checkTopics(
           store, backup.contents().topics().stream().filter(BackupItem.Topic::isTiered).toList());

@@ -5,6 +5,7 @@ import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.TierRestoreRequest;
+import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Deadline;
@@ -82,6 +83,14 @@ record RestoreTarget(Admin admin, String clusterId) {
 
   static ManagementClient management(Admin admin) {
     return new ManagementClient(admin, TIMEOUT_MS);
+  }
+
+  /// Lets the next call wait for leaders and coordinators, unless the user has set a time-out.
+  static void allowSlowCall(ClientOptions client) {
+    Deadline.current().renew();
+    if (!client.hasTimeout()) {
+      Deadline.current().extend(Duration.ofMillis(TIMEOUT_MS));
+    }
   }
 
   /// Asks a broker for the risks. A marker lets it distinguish the command's store from a copy.

@@ -33,7 +33,11 @@ public record BackupHost(
     BrokerFanOut brokers,
     BackupSecrets secrets,
     boolean hasAuthorizer) {
-  public static final int TIMEOUT_MS = 15_000;
+  public static final int TIMEOUT_MS = 8_000;
+
+  /// With one more request, it stays below the time-out of an operation.
+  private static final int RETRY_PERIOD_MS = 15_000;
+
   private static final long RETRY_NANOS = 200_000_000L;
 
   <R> CompletableFuture<R> send(ApiMessage request, Class<R> response) {
@@ -53,7 +57,7 @@ public record BackupHost(
 
   /// Repeats idempotent work while leaders move or coordinators load.
   <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> work) {
-    return retry(work, world.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS));
+    return retry(work, world.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(RETRY_PERIOD_MS));
   }
 
   private <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> work, long deadlineNanos) {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.recovery.Backup;
+import io.millrace.admin.recovery.BackupItem;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.BackupStatus;
 import io.millrace.admin.recovery.RecoveryOperations.StorePlan;
@@ -14,9 +15,9 @@ import io.millrace.network.management.ChangeHandler;
 import io.millrace.network.management.OperationContext;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.runtime.Invariant;
-import io.millrace.runtime.World;
 import io.millrace.tiering.host.TierLane;
 import io.millrace.tiering.store.objects.BackupObjects;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -46,7 +47,7 @@ public final class Backups {
   }
 
   public void register(OperationRegistry registry) {
-    registry.read(RecoveryOperations.BACKUP, (_, _) -> create());
+    registry.read(RecoveryOperations.BACKUP, (_, _) -> createOnDemand());
     registry.change(RecoveryOperations.STORE, new StoreHandler());
     registry.change(RecoveryOperations.RESTORE, new RestoreHandler(this::host));
     registry.perBroker(
@@ -86,20 +87,24 @@ public final class Backups {
     return image.topics().topicsByName().keySet().stream().anyMatch(name -> !name.startsWith("__"));
   }
 
-  private CompletableFuture<Backup> create() {
-    BackupHost broker = host();
-    World world = broker.world();
-    return new OffsetReader(broker)
+  /// The definitions are still worth saving while a cluster is partly down.
+  private CompletableFuture<Backup> createOnDemand() {
+    return new OffsetReader(host())
         .readAll()
-        .thenApplyAsync(
-            offsets ->
-                new ImageBackup(broker.image().get(), broker.secrets(), world.entropy())
-                    .create(broker.clusterId(), world.clock().wallMs(), offsets),
-            broker.loop());
+        .handleAsync((offsets, _) -> create(offsets), host().loop());
   }
 
+  private Backup create(@Nullable List<BackupItem.Offset> offsets) {
+    BackupHost broker = host();
+    return new ImageBackup(broker.image().get(), broker.secrets(), broker.world().entropy())
+        .create(broker.clusterId(), broker.world().clock().wallMs(), offsets);
+  }
+
+  /// Fails without offsets: the backup would displace a complete one.
   private CompletableFuture<Void> store() {
-    return create()
+    return new OffsetReader(host())
+        .readAll()
+        .thenApplyAsync(this::create, host().loop())
         .thenCompose(backup ->
             Invariant.present(store, "a store")
                 .write(backup)

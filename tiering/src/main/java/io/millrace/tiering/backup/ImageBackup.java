@@ -19,13 +19,15 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
 
 /// Builds a backup from one metadata image.
 record ImageBackup(MetadataImage image, BackupSecrets secrets, Entropy entropy) {
   private static final int NAMED = 10;
 
-  Backup create(String clusterId, long nowMs, List<BackupItem.Offset> offsets) {
-    List<BackupItem> items = new ArrayList<>(offsets);
+  /// @param offsets null if they are unavailable
+  Backup create(String clusterId, long nowMs, @Nullable List<BackupItem.Offset> offsets) {
+    List<BackupItem> items = new ArrayList<>(offsets == null ? List.of() : offsets);
     List<String> omitted = new ArrayList<>();
     items.addAll(topics(image));
     items.addAll(acls(image));
@@ -34,12 +36,17 @@ record ImageBackup(MetadataImage image, BackupSecrets secrets, Entropy entropy) 
     addSettings(items, omitted);
     items.sort(Comparator.comparing(BackupItem::describe));
     var contents = BackupContents.of(items);
+    List<String> lacks = lacks(contents, omitted);
+    if (offsets == null) {
+      lacks.addFirst("all group offsets, because a group coordinator was unavailable");
+    }
     return new Backup(
         clusterId,
         ClusterIncarnation.of(image).toString(),
         nowMs,
         contents,
-        lacks(contents, omitted));
+        lacks,
+        offsets == null);
   }
 
   /// Without those that brokers create for their own state.
