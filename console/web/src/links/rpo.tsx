@@ -18,7 +18,7 @@ export function RpoChart({ samples }: { samples: RpoSample[] }) {
   if (!samples.length) return null;
   const now = Math.max(Date.now(), samples[samples.length - 1]!.toMs);
   const highest = Math.max(...samples.map((sample) => sample.rpoMs));
-  const top = Math.max(1000, highest);
+  const top = Math.max(10_000, highest);
   const from = Math.min(samples[0]!.fromMs, now - MIN_SPAN_MS);
   const percent = (ms: number) => (100 * ms) / (now - from);
   return (
@@ -28,7 +28,7 @@ export function RpoChart({ samples }: { samples: RpoSample[] }) {
           <i class="swatch in" />
           RPO, highest <b>{rpo(highest)}</b>
         </span>
-        <span>Empty intervals are unknown.</span>
+        <span>Rounded up to seconds. Empty intervals are unknown.</span>
       </figcaption>
       <small>{rpo(top)}</small>
       <svg viewBox="0 0 100 100" preserveAspectRatio="none">

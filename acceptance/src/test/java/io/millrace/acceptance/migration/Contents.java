@@ -17,12 +17,14 @@ import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.assertj.core.api.SoftAssertions;
 
 /// All that a node serves, in words, so that two nodes can be compared and a difference be read:
@@ -46,8 +48,8 @@ public final class Contents {
     all.put("cluster config", configOf(admin, new ConfigResource(ConfigResource.Type.BROKER, "")));
     all.put("broker config", configOf(admin, new ConfigResource(ConfigResource.Type.BROKER, "1")));
     List<String> names =
-        get(admin.listTopics().names()).stream()
-            .filter(name -> !name.equals("__remote_log_metadata"))
+        get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names()).stream()
+            .filter(name -> !Topic.isInternal(name) && !name.equals("__remote_log_metadata"))
             .sorted()
             .toList();
     all.put("topics", names);
