@@ -11,8 +11,10 @@ import io.millrace.benchmark.busy.LastingRow;
 import io.millrace.benchmark.failover.Blow;
 import io.millrace.benchmark.failover.ClusterStartRow;
 import io.millrace.benchmark.failover.ControllerRow;
+import io.millrace.benchmark.failover.DiskFailoverRow;
 import io.millrace.benchmark.failover.FailoverRow;
 import io.millrace.benchmark.failover.QueueFailoverRow;
+import io.millrace.benchmark.failover.SlowDiskRow;
 import io.millrace.benchmark.failover.TakeoverRow;
 import io.millrace.benchmark.hostile.GreedyProducer;
 import io.millrace.benchmark.hostile.HostileNeighbours;
@@ -237,6 +239,9 @@ public final class Rows {
         new FailoverRow(Blow.FROZEN),
         new FailoverRow(Blow.FROZEN_CONTROLLER),
         new LoadedFailoverRow(),
+        new DiskFailoverRow(false),
+        new DiskFailoverRow(true),
+        new SlowDiskRow(),
         new QueueRow(QueueRow.Mode.WORK),
         new QueueRow(QueueRow.Mode.SINGLE),
         new QueueRow(QueueRow.Mode.WAITING),

@@ -14,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ public final class BrokerUnderTest implements AutoCloseable {
   private final String version;
   private final Launch launch;
   private final ClusterRecipe recipe;
+  private final Map<String, String> addedEnvironment = new HashMap<>();
   private final Thread killer = new Thread(this::kill, "end the broker");
   private volatile @Nullable Process process;
 
@@ -107,6 +110,7 @@ public final class BrokerUnderTest implements AutoCloseable {
             .redirectInput(new File("/dev/null"))
             .redirectOutput(ProcessBuilder.Redirect.appendTo(launch.output().toFile()));
     builder.environment().putAll(launch.environment());
+    builder.environment().putAll(addedEnvironment);
     Process started = builder.start();
     process = started;
     return started;
@@ -138,6 +142,10 @@ public final class BrokerUnderTest implements AutoCloseable {
             recipe);
     tool.begin();
     return tool;
+  }
+
+  void addEnvironment(Map<String, String> variables) {
+    addedEnvironment.putAll(variables);
   }
 
   /// Freezes it with SIGSTOP.

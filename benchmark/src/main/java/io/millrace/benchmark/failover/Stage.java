@@ -2,6 +2,7 @@ package io.millrace.benchmark.failover;
 
 import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
+import io.millrace.benchmark.broker.FaultyDisk;
 import io.millrace.benchmark.load.LoadException;
 import java.io.IOException;
 import java.time.Duration;
@@ -97,6 +98,31 @@ final class Stage implements AutoCloseable {
       return gaps();
     } finally {
       cluster.node(id).thaw();
+      awaitWhole();
+    }
+  }
+
+  /// Injects a fault into the disk of a broker that is not the active controller.
+  ///
+  /// @return the longest gap, which ends at `limit` if no other broker takes over
+  long diskGapMs(FaultyDisk disk, String fault, Duration limit) throws IOException {
+    int id = (topology.activeController() + blows++ % (NODES - 1)) % NODES + 1;
+    BrokerUnderTest node = cluster.node(id);
+    books.forEach(AckBook::forgetGaps);
+    disk.inject(fault, Duration.ZERO, node.logDirectory());
+    long deadline = System.nanoTime() + limit.toNanos();
+    try {
+      Topology.pause(CALM);
+      long since = System.nanoTime();
+      Topology.awaitTrue(
+          "writes to resume",
+          () ->
+              System.nanoTime() - deadline > 0
+                  || books.stream().allMatch(book -> book.hasAcknowledgedSince(since)));
+      return gaps().stream().mapToLong(AckBook.Gap::ms).max().orElseThrow();
+    } finally {
+      disk.repair();
+      node.ensureRunning(); // Kafka exits when its only disk is full.
       awaitWhole();
     }
   }

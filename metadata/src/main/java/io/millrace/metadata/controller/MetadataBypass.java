@@ -36,7 +36,7 @@ import org.apache.kafka.server.common.OffsetAndEpoch;
 public final class MetadataBypass {
   private static final int WAIT_MS = 200;
   private static final int TIMEOUT_MS = 1_000;
-  private static final long RETRY_NANOS = 50_000_000L;
+  private static final long RETRY_NANOS = 20_000_000L;
 
   private final EventLoop loop;
   private final int nodeId;

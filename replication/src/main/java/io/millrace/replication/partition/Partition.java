@@ -1,6 +1,7 @@
 package io.millrace.replication.partition;
 
 import io.millrace.log.append.AppendOrigin;
+import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogOwner;
@@ -20,6 +21,8 @@ import io.millrace.replication.waiting.AckWaiter;
 import io.millrace.replication.waiting.Watcher;
 import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.DiskStalledException;
+import io.millrace.runtime.WorkerShare;
+import io.millrace.runtime.Workers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -71,6 +74,9 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   private final PartitionTier tier;
   private final LogComparison comparison;
   private final HeadComparison head;
+
+  /// Created on demand, under the guard.
+  private @Nullable Workers slowAppends;
 
   public Partition(
       TopicIdPartition id, int brokerId, HostedLog hosted, long highWatermark, ReplicaHost host) {
@@ -323,6 +329,18 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   public boolean awaitSteps() {
     synchronized (replica) {
       return replica.suspendedSteps == 0 || SuspendedStep.awaitNone(replica, disk().mayWait());
+    }
+  }
+
+  /// Runs one append at a time on the directory's workers, so that postponed metadata and other
+  /// steps get their turn in between.
+  public Workers slowAppends(LogDirectories directories) {
+    synchronized (replica) {
+      if (slowAppends == null) {
+        slowAppends =
+            new WorkerShare(job -> directories.workers(hosted.directory()).execute(job), 1);
+      }
+      return slowAppends;
     }
   }
 

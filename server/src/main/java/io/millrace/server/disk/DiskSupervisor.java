@@ -128,18 +128,27 @@ public final class DiskSupervisor implements FeatureInstance {
     if (!watches.containsValue(metadataWatch)) {
       metadataWatch.onTick();
     }
-    boolean lagging = metadataWatch.isStalled() || metadataWatch.recentNanos() >= 2 * TICK_NANOS;
-    if (lagging != bypassing) {
+    report(false);
+    updateBypass();
+  }
+
+  private void updateBypass() {
+    boolean lagging =
+        metadataWatch.isStalled()
+            || metadataWatch.recentNanos() >= 2 * TICK_NANOS
+            || watches.keySet().stream()
+                .anyMatch(it -> it.isImpaired() && it.path().equals(metadataDirectory));
+    if (lagging != bypassing && !stopped) {
       bypassing = lagging;
       broker.quorum().bypass().setEnabled(lagging);
     }
-    report(false);
   }
 
   private void onChange(LogDirectory directory) {
     List<Impairment> impairments =
         Arrays.stream(Impairment.values()).filter(directory::has).toList();
     report(true);
+    updateBypass();
     broker.partitions().onImpairmentChange(directory);
     if (impairments.isEmpty()) {
       LOG.info("Log directory {} has recovered", directory.path());

@@ -55,6 +55,7 @@ final class RecordAcquirer {
     this.prefetcher = new Prefetcher(loop, () -> retryAfterMs.accept(0));
     request.currentLeaderEpoch = leaderEpoch;
     request.minOneBatch = true;
+    request.cachedOnly = true;
     request.countsTraffic = false;
   }
 

@@ -57,7 +57,7 @@ final class ReplicationMutants {
         Mutant.of(
                 "acknowledges what waits when it is deposed",
                 ANY + "kill,cut,pause",
-                in("replication.partition.RoleTransitions", "apply")
+                in("replication.partition.RoleTransitions", "takeOver")
                     .says("NONE", "NOT_LEADER_OR_FOLLOWER"))
             .caught(2, Mutant.LOST),
         Mutant.of(

@@ -43,9 +43,8 @@ final class SlowAppend {
     answer.hold();
     progress().awaitOpening(answer);
     connection.pauses().hold(Pause.SLOW_DISK);
-    topics
-        .directories()
-        .workers(partition.hosted().directory())
+    partition
+        .slowAppends(topics.directories())
         .execute(() -> {
           if (partition.awaitSteps() && !finished) {
             AppendAnswer result = AppendAnswer.onWorker();

@@ -1,0 +1,108 @@
+package io.millrace.simulation;
+
+import static io.millrace.simulation.SteadyCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.runtime.virtual.DiskFaults;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// With default timers, leadership leaves an impaired broker and returns, without further changes.
+@Tag("slow")
+@ExtendWith(InRunLoader.class)
+class ImpairmentTest {
+  private SteadyCluster stage;
+  private SimulatedCluster cluster;
+  private SimulatedNode target;
+
+  private void start(int seed) {
+    stage = new SteadyCluster(seed, 3, Map.of()).start();
+    cluster = stage.cluster;
+    stage.serve(3, 5_000);
+    run(2);
+    target = cluster.nodes().get(seed % 3);
+  }
+
+  @Test
+  void aSlowDiskLosesLeadership() {
+    start(1);
+    slowDown(target);
+    expectHandoverAfter(10);
+    faults(target).calm();
+    assertThat(leaderChangesUntilReturn()).isEqualTo(2);
+  }
+
+  @Test
+  void aStarvedProcessLosesLeadership() {
+    start(2);
+    target.machine().starve(SECOND / 50, 2 * SECOND / 5);
+    expectHandoverAfter(15);
+    target.machine().starve(0, 0);
+    assertThat(leaderChangesUntilReturn()).isEqualTo(2);
+  }
+
+  @Test
+  void aBrokerFollowsTheMetadataWhileItsOnlyDiskHangs() {
+    start(3);
+    hang(12);
+    expectHandoverAfter(10);
+    assertThat(target.assembly().hosted().partitions()).noneMatch(it -> it.isLeader());
+    assertThat(leaderChangesUntilReturn()).isEqualTo(2);
+  }
+
+  @Test
+  void fourHangsCauseAtMostTwoHandovers() {
+    start(2);
+    for (int i = 0; i < 4; i++) {
+      hang(3);
+      run(12);
+    }
+    assertThat(leaderChangesUntilReturn()).isBetween(2, 4);
+  }
+
+  @Test
+  void nothingMovesIfAllDisksAreSlow() {
+    start(1);
+    cluster.nodes().forEach(ImpairmentTest::slowDown);
+    run(20);
+    cluster.nodes().forEach(node -> faults(node).calm());
+    run(10);
+    assertThat(leaderChangesUntilReturn()).isZero();
+  }
+
+  private int leaderChangesUntilReturn() {
+    stage.await("leadership returns", () -> cluster.isWhole() && cluster.leads(target) > 0);
+    return cluster.image().topics().getTopic(SteadyCluster.TOPIC).partitions().values().stream()
+        .mapToInt(it -> it.leaderEpoch)
+        .sum();
+  }
+
+  private void expectHandoverAfter(int seconds) {
+    run(seconds);
+    assertThat(cluster.leads(target)).isZero();
+    assertThat(cluster.fewestInSync()).isEqualTo(2);
+    assertThat(cluster.fenced()).isEmpty();
+  }
+
+  private void run(int seconds) {
+    stage.world.runFor(seconds * SECOND);
+  }
+
+  private void hang(int seconds) {
+    faults(target).hang(Path.of("/"), stage.world.nanos() + seconds * SECOND);
+  }
+
+  /// Each call takes about 20 to 50 ms.
+  private static void slowDown(SimulatedNode node) {
+    faults(node).syncNanos(2_000).slow(10_000);
+  }
+
+  private static DiskFaults faults(SimulatedNode node) {
+    return node.machine().disk().faults();
+  }
+}
