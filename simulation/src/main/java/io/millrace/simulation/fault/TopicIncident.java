@@ -35,7 +35,7 @@ abstract class TopicIncident extends Incident {
 
   final void createOn(Procedure steps, List<Integer> replicas) {
     steps.create(topic, 1);
-    steps.configure(topic, Map.of("min.insync.replicas", "1"));
+    steps.configure(topic, Map.of("min.insync.replicas", "1", "min.insync.racks", "1"));
     steps.reassign(topic, 0, replicas);
     steps.pause(1, 3);
   }
