@@ -150,7 +150,7 @@ final class ProgramRun {
       faults.keySet().forEach(kind -> effects.add(Words.of(kind)));
     }
     List<String> story = new ArrayList<>(timeline.lines());
-    model.knownFailures().forEach(known -> story.add("known failure " + known));
+
     story.addAll(FailureStory.stack(failure));
     String reason = failure == null ? "" : FailureStory.reason(failure);
     return new RunResult(
@@ -167,8 +167,7 @@ final class ProgramRun {
         figures,
         CoverageMarks.reached().stream().map(CoverageMark::toString).toList(),
         story,
-        effects,
-        model.knownFailures());
+        effects);
   }
 
   private long requests() {

@@ -17,7 +17,6 @@ import java.util.Map;
 /// @param coverageMarks rare situations that it came by
 ///   ([io.millrace.simulation.rewrite.CoverageMark])
 /// @param effects the features, commands and faults that took effect on shared topics
-/// @param knownFailures each as `name: evidence`
 public record RunResult(
     long seed,
     String scenario,
@@ -32,8 +31,7 @@ public record RunResult(
     Map<String, Long> figures,
     List<String> coverageMarks,
     List<String> story,
-    List<String> effects,
-    List<String> knownFailures) {
+    List<String> effects) {
 
   /// A run without shared topics.
   public RunResult(
@@ -64,33 +62,7 @@ public record RunResult(
         figures,
         coverageMarks,
         story,
-        List.of(),
         List.of());
-  }
-
-  /// The same run, failed if it has this known failure.
-  public RunResult failingOn(String name) {
-    return knownFailures.stream()
-        .filter(known -> !failed() && known.startsWith(name + ":"))
-        .findFirst()
-        .map(known ->
-            new RunResult(
-                seed,
-                scenario,
-                known,
-                summary.replace(": passed", ": FAILED: " + known),
-                trace,
-                events,
-                virtualNanos,
-                requests,
-                faults,
-                scheduledFaults,
-                figures,
-                coverageMarks,
-                story,
-                effects,
-                knownFailures))
-        .orElse(this);
   }
 
   public Program program() {

@@ -1,6 +1,5 @@
 package io.millrace.cli.sim;
 
-import io.millrace.simulation.model.KnownFailure;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
@@ -18,13 +17,6 @@ final class Choices {
     @Override
     public Iterator<String> iterator() {
       return Words.all(Durability.class).iterator();
-    }
-  }
-
-  static final class KnownFailures implements Iterable<String> {
-    @Override
-    public Iterator<String> iterator() {
-      return Words.all(KnownFailure.class).iterator();
     }
   }
 

@@ -14,10 +14,8 @@ import io.millrace.simulation.explore.ScenarioMatrix;
 import io.millrace.simulation.explore.SeedRunner;
 import io.millrace.simulation.explore.Shrinker;
 import io.millrace.simulation.generator.Programs;
-import io.millrace.simulation.model.KnownFailure;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Scenario;
-import io.millrace.simulation.scenario.Words;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -175,24 +173,11 @@ final class SimCommand implements Callable<Integer> {
   @Option(names = "--no-shrink", description = "Do not shrink failing runs.")
   boolean noShrink;
 
-  @Option(
-      names = "--fail-on",
-      paramLabel = "NAME",
-      completionCandidates = Choices.KnownFailures.class,
-      description = "Treat this known failure as a failure: ${COMPLETION-CANDIDATES}.")
-  @Nullable String failOn;
-
   @Mixin JsonOption json = new JsonOption();
 
   SimCommand(Console console, Supplier<SeedRunner> runners) {
     this.console = console;
-    this.runners =
-        () -> {
-          SeedRunner runner = runners.get();
-          return failOn instanceof String known
-              ? (one, source) -> runner.run(one, source).failingOn(known)
-              : runner;
-        };
+    this.runners = runners;
   }
 
   @Override
@@ -208,10 +193,7 @@ final class SimCommand implements Callable<Integer> {
           "give at most " + MOST_JOBS);
     }
     boolean explores = seeds != null || minutes != null || virtualDays != null;
-    if (failOn != null && !Words.all(KnownFailure.class).contains(failOn)) {
-      throw CommandFailure.usage(
-          "--fail-on " + failOn + " is not a known failure", "see millrace sim --help");
-    }
+
     if (programFile instanceof Path file) {
       if (explores || !scenarioWords().isEmpty()) {
         throw CommandFailure.usage(
@@ -329,7 +311,7 @@ final class SimCommand implements Callable<Integer> {
     map.put("seed", result.seed());
     map.put("scenario", result.scenario());
     map.put("failure", result.failure());
-    map.put("knownFailures", result.knownFailures());
+
     map.put("virtualSeconds", result.virtualNanos() / 1e9);
     map.put("events", result.events());
     map.put("requests", result.requests());

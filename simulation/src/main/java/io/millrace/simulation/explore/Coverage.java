@@ -57,9 +57,7 @@ final class Coverage {
         .forEach(workload -> add("4 clients: " + Words.of(workload), result, faults));
     result.faults().forEach((kind, count) -> add("5 fault: " + Words.of(kind), result, count));
     result.coverageMarks().forEach(mark -> add(REACHED + mark, result, faults));
-    result
-        .knownFailures()
-        .forEach(known -> add("7 known failure: " + known.split(":", 2)[0], result, faults));
+
     pairs.add(result.effects());
   }
 

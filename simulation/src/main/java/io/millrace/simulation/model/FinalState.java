@@ -6,7 +6,6 @@ import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +22,6 @@ final class FinalState {
   /// The acknowledged records that commands have removed from all clusters.
   final List<Write.Item> removed = new ArrayList<>();
 
-  final Map<KnownFailure, String> known = new EnumMap<>(KnownFailure.class);
   private final Map<String, ClusterView> views;
   private final long latestClockNanos;
   final long nowNanos;
@@ -51,10 +49,6 @@ final class FinalState {
 
   Stream<Write.Item> items(ClusterView view, TopicPartition partition) {
     return view.log(partition).offsets().keySet().stream().map(clients::item);
-  }
-
-  void report(KnownFailure failure, String evidence) {
-    known.putIfAbsent(failure, evidence);
   }
 
   boolean isMissing(Write.Item item, ClusterView view) {

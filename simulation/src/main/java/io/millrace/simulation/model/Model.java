@@ -3,8 +3,6 @@ package io.millrace.simulation.model;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.program.Program;
-import io.millrace.simulation.scenario.Words;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +19,6 @@ public final class Model {
 
   private final Set<String> hadAcls = new TreeSet<>();
   private final StatusIsTrue status = new StatusIsTrue(this);
-  private final Map<KnownFailure, String> known = new EnumMap<>(KnownFailure.class);
 
   public Model(Program program, LongSupplier nanos) {
     this.program = program;
@@ -61,17 +58,5 @@ public final class Model {
     GroupsSkipNothing.check(end);
     AccessStaysRevoked.check(end);
     ReadsNeedAnAcl.check(end);
-    end.known.forEach(this::report);
-  }
-
-  public void report(KnownFailure failure, String evidence) {
-    known.putIfAbsent(failure, evidence);
-  }
-
-  /// Each as `name: evidence`.
-  public List<String> knownFailures() {
-    return known.entrySet().stream()
-        .map(entry -> Words.of(entry.getKey()) + ": " + entry.getValue())
-        .toList();
   }
 }
