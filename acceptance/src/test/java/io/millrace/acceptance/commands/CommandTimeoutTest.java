@@ -58,6 +58,7 @@ class CommandTimeoutTest {
           link reverse l --execute; link drop-lease l --execute; link delete l --execute
           consume d --share-group s -n 1
           txn list; txn describe t; txn abort --hanging; tier status
+          trash list; trash restore d --execute; trash purge d --execute; scrub status; scrub start
           """
               .strip()
               .split("; |\n", -1));
