@@ -7,12 +7,12 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.queue.JobQueue;
 import java.time.Duration;
 import java.util.List;
-// records.
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 
 /// Three nodes in three regions, with region settings and a share group that has unfinished
+/// records.
 final class RegionalQueue {
   static final String NAME = "regional-queue";
 

@@ -14,7 +14,6 @@ import io.millrace.coordination.group.GroupActivity;
 /// ```
 ///
 /// @param assignmentEpoch of a share group when the link took it over. Only members raise it.
-
 public record Ownership(Owner owner, int assignmentEpoch) {
   /// Of a group without a row.
   public static final Ownership INITIAL = new Ownership(Owner.LINK, 1);

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The part of the local metadata log that is known to be committed. Kafka's client forgets its
 /// high watermark at a restart; this starts from the directories' markers. Owned by the loop
-// `raft`.
-
+/// `raft`.
 final class CommittedHistory {
   private static final int CACHED_POINTS = 16;
 

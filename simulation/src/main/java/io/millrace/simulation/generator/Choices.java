@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /// A random stream for one concern, so that a new draw in one does not change the others.
-
 final class Choices {
   private final SplittableRandom random;
 

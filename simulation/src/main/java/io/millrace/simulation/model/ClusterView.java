@@ -17,7 +17,6 @@ import org.apache.kafka.common.record.internal.Record;
 /// @param logs of the shared topics and their side topics
 /// @param acls the topics that [#PRINCIPAL] has an ACL for
 /// @param listedTopics the topics that a subscription pattern can match
-
 public record ClusterView(
     String name,
     HealthReport health,

@@ -11,7 +11,6 @@ import org.apache.kafka.common.record.internal.Record;
 /// The cluster that acknowledged a record has it once, unless it was superseded, expired or
 /// deleted. A failover may move it to a side topic instead, if the RPO did not cover it. A complete
 /// report then names that side topic.
-
 final class KeptOrReported {
   private KeptOrReported() {}
 

@@ -4,7 +4,6 @@ import io.millrace.simulation.audit.InvariantBroken;
 import java.util.List;
 
 /// Unless a plan warned of two writers, a former primary acknowledges nothing once the new one has.
-
 final class OneClusterWrites {
   private OneClusterWrites() {}
 

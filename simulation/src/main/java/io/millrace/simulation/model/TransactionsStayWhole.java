@@ -11,7 +11,6 @@ import java.util.TreeMap;
 /// No aborted record is visible. Unless a failover's plan said otherwise, no transaction is partly
 /// visible or outlives an earlier one of its producer, and nothing is undone that was read from the
 /// mirror.
-
 final class TransactionsStayWhole {
   private TransactionsStayWhole() {}
 

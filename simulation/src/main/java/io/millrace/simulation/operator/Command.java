@@ -9,8 +9,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-// `GROUP`, `SHARE_GROUP` and `LINK` with names from the program
-
 /// A changing operation, with the arguments to draw for it.
 ///
 /// @param parameters each with its choices, separated by `|`. The generator replaces `TOPIC`,

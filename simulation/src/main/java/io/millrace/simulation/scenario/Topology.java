@@ -3,7 +3,6 @@ package io.millrace.simulation.scenario;
 import java.util.List;
 
 /// The clusters of a run and the links between them. Topics are created in `east`.
-
 public enum Topology {
   SINGLE(1),
   /// `west` mirrors `east`.
