@@ -63,6 +63,13 @@ final class SoakLoad implements AutoCloseable {
     var remote = closeLater(source.clients().producer());
     var transactional = closeLater(shop.producer("transactional.id", "shop-orders"));
     transactional.initTransactions();
+    cluster.run("topic create " + WIDE + " -p 3000").expectSuccess();
+    Await.until(
+        "all replicas are created",
+        Duration.ofMinutes(10),
+        Duration.ofSeconds(5),
+        () -> cluster.run("topic describe " + WIDE).exitCode() + cluster.run("health").exitCode(),
+        status -> status == 0);
     every(
         writers,
         500,
@@ -97,8 +104,7 @@ final class SoakLoad implements AutoCloseable {
             "acl allow shop all transactional-id shop- --prefix",
             "quota set user shop producer_byte_rate=10000000",
             "config set group shop-workers share.auto.offset.reset=earliest share.retry.backoff.ms=1000 errors.deadletterqueue.topic.name=dlq.jobs",
-            "link create soak --remote source --topics " + MIRRORED + " --execute",
-            "topic create " + WIDE + " -p 3000")
+            "link create soak --remote source --topics " + MIRRORED + " --execute")
         .forEach(command -> cluster.run(command).expectSuccess());
   }
 

@@ -1,0 +1,74 @@
+package io.millrace.concurrency;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.classfile.AccessFlags;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassHierarchyResolver;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.MethodTransform;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.MonitorInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
+import java.util.Set;
+
+/// Loads Millrace's classes anew, and rewrites those under test. Fray switches threads only at
+/// synchronization, so each field access becomes a further switch point.
+final class RaceLoader extends ClassLoader {
+  private final Set<String> targets;
+  private final boolean planted;
+
+  /// @param planted whether to plant races, by removing the targets' monitors
+  RaceLoader(Set<String> targets, boolean planted) {
+    this.targets = targets;
+    this.planted = planted;
+  }
+
+  @Override
+  protected synchronized Class<?> loadClass(String name, boolean resolve)
+      throws ClassNotFoundException {
+    if (!name.startsWith("io.millrace.") || findLoadedClass(name) != null) {
+      return super.loadClass(name, resolve);
+    }
+    try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
+      byte[] original = in.readAllBytes();
+      byte[] bytes = targets.contains(name.split("\\$")[0]) ? rewrite(original) : original;
+      return defineClass(name, bytes, 0, bytes.length);
+    } catch (IOException e) {
+      throw new ClassNotFoundException(name, e);
+    }
+  }
+
+  private byte[] rewrite(byte[] original) {
+    ClassFile files =
+        ClassFile.of(
+            ClassFile.ClassHierarchyResolverOption.of(
+                ClassHierarchyResolver.ofResourceParsing(getParent())));
+    MethodTransform flags =
+        (method, element) -> {
+          if (planted && element instanceof AccessFlags access) {
+            method.withFlags(access.flagsMask() & ~ClassFile.ACC_SYNCHRONIZED);
+          } else {
+            method.with(element);
+          }
+        };
+    return files.transformClass(
+        files.parse(original),
+        ClassTransform.transformingMethods(
+            flags.andThen(MethodTransform.transformingCode(this::rewrite))));
+  }
+
+  private void rewrite(CodeBuilder code, CodeElement element) {
+    if (element instanceof FieldInstruction) {
+      code.invokestatic(ClassDesc.of(Threads.class.getName()), "maySwitch", ConstantDescs.MTD_void);
+    }
+    if (planted && element instanceof MonitorInstruction) {
+      code.pop();
+    } else {
+      code.with(element);
+    }
+  }
+}

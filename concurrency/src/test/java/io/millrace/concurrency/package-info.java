@@ -1,0 +1,5 @@
+/// Explores thread schedules, which the single-threaded simulator cannot.
+@NullMarked
+package io.millrace.concurrency;
+
+import org.jspecify.annotations.NullMarked;
