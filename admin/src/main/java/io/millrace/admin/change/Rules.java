@@ -14,6 +14,7 @@ import io.millrace.admin.plan.Risk.Kind;
 import io.millrace.metadata.config.AddedTopicSettings;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 
 /// The refusals and risks that one part of the broker sees in a change.
 ///
@@ -27,7 +28,11 @@ public interface Rules {
   static Rules with(List<? extends Rules> features) {
     return (change, facts, usage) -> {
       ConfigResource resource = change.resource();
+      // The controller may have created an internal topic that this node has not replayed yet.
+      boolean expandsInternalTopic =
+          change instanceof AddPartitions && Topic.isInternal(resource.name());
       if (resource.type() == ConfigResource.Type.TOPIC
+          && !expandsInternalTopic
           && facts.partitions(resource.name()).isEmpty()) {
         return Review.SAFE;
       }

@@ -27,6 +27,7 @@ final class FakeFacts implements Facts {
   final Map<ConfigResource, Map<String, String>> settings = new HashMap<>();
   final SortedMap<String, String> deadLetterTopics = new TreeMap<>();
   boolean hasLeader = true;
+  boolean topicsExist = true;
   short featureLevel = 2;
   long trashRetentionMs = 86_400_000;
 
@@ -37,7 +38,7 @@ final class FakeFacts implements Facts {
 
   @Override
   public Map<Integer, Placement> partitions(String topic) {
-    return Map.of(0, new Placement(List.of(1, 2, 3), hasLeader));
+    return topicsExist ? Map.of(0, new Placement(List.of(1, 2, 3), hasLeader)) : Map.of();
   }
 
   @Override

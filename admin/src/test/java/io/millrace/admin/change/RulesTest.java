@@ -145,6 +145,15 @@ class RulesTest {
     assertThat(review("delete-topic t").risks().getFirst().detail()).endsWith("cannot be undone.");
   }
 
+  @Test
+  void anInternalTopicKeepsItsPartitionsBeforeItsCreationIsReplayed() {
+    facts.topicsExist = false;
+
+    assertThat(review("add-partitions __share_group_state 99").refusals()).isNotEmpty();
+    assertThat(review("add-partitions __consumer_offsets 99").requiredConsent()).isNotEmpty();
+    assertThat(review("add-partitions t 99")).isEqualTo(Review.SAFE);
+  }
+
   private Review review(String words) {
     return RULES.review(parse(words), facts, IDLE);
   }
