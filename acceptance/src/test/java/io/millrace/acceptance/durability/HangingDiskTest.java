@@ -132,7 +132,9 @@ class HangingDiskTest {
       get(
           producer.send(
               new ProducerRecord<>(single, 1 - partitionIn(directory, single), null, "healthy")));
-      assertThat(Millrace.command("health", "-b", clients.bootstrap()).run().out())
+      Program.Ended health =
+          Millrace.command("health", "--timeout", "60", "-b", clients.bootstrap()).run();
+      assertThat(health.out() + health.err())
           .contains("the disk of " + directory + " on broker " + broker)
           .doesNotContain("advertised.listeners");
       assertThat(state(single, partitionIn(directory, single)).leader().id()).isEqualTo(broker);

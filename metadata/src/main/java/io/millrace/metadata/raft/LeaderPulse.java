@@ -138,7 +138,11 @@ final class LeaderPulse {
     private void look() {
       long now = clock.nanos();
       Sync under = sync;
-      if (under != null && follows(under.epoch()) && now - under.sinceNanos() < longestNanos) {
+      // In the virtual world, a sync after a hanging write begins in the future.
+      if (under != null
+          && follows(under.epoch())
+          && now >= under.sinceNanos()
+          && now - under.sinceNanos() < longestNanos) {
         answer(nothingNew(under.epoch()));
       } else if (now - sinceNanos < longestNanos) {
         timer = timers.schedule(AGAIN_NANOS, this::look);
