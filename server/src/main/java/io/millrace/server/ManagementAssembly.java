@@ -10,6 +10,7 @@ import io.millrace.admin.report.ClockStatus;
 import io.millrace.admin.report.ConnectReport;
 import io.millrace.admin.report.ImpairedDisk;
 import io.millrace.admin.report.MetadataStatus;
+import io.millrace.admin.report.SettingWarning;
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.report.ShareRetention;
@@ -50,6 +51,7 @@ import io.millrace.server.management.PartitionReports;
 import io.millrace.server.management.QuorumProbe;
 import io.millrace.server.management.ReplicationFactorChange;
 import io.millrace.server.management.ScrubOperations;
+import io.millrace.server.management.SettingReports;
 import io.millrace.server.management.TrafficReports;
 import io.millrace.server.management.VoterRackProbe;
 import io.millrace.server.review.ChangeOperation;
@@ -153,6 +155,7 @@ final class ManagementAssembly {
     registry.remote(SharePartitionStatus.OPERATION);
     registry.remote(ShareLimitUsage.OPERATION);
     registry.forwarded(ShareRetention.OPERATION);
+    registry.remote(SettingWarning.OPERATION);
     registry.remote(ClockStatus.OPERATION);
     registry.remote(ImpairedDisk.OPERATION);
     registry.remote(UnreadableShard.OPERATION);
@@ -168,7 +171,7 @@ final class ManagementAssembly {
     new HotKeyOperations(hot, fanOut(HOT_TOPICS_TIMEOUT_MS), image).register(registry);
   }
 
-  void registerBuiltIn(BrokerAssembly broker, FetchSessions sessions) {
+  void registerBuiltIn(BrokerAssembly broker, FetchSessions sessions, NodeAudit audit) {
     OperationRegistry registry = dispatcher.registry();
     Partitions partitions = broker.partitions();
     var traffic = new TrafficReports(partitions, world.clock(), loop);
@@ -177,6 +180,7 @@ final class ManagementAssembly {
     new CapacityReports(partitions).register(registry);
     new ScrubOperations(partitions.directories(), fanOut(REPORT_TIMEOUT_MS), image)
         .register(registry);
+    new SettingReports(configs, image, audit::lostEvents).register(registry);
     health.register(registry);
     access.register(registry);
     new PartitionReports(partitions, sessions, image).register(registry);

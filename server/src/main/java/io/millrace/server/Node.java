@@ -13,12 +13,14 @@ import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.runtime.real.LocalFiles;
 import io.millrace.runtime.real.RealWorld;
+import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.MetricsAddress;
 import io.millrace.server.config.MetricsSecurity;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.feature.FeatureInstance;
 import io.millrace.server.http.NodeRoutes;
 import io.millrace.server.http.NodeState;
+import io.millrace.server.management.Exposures;
 import io.millrace.server.metrics.NodeMetrics;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -79,6 +81,11 @@ public final class Node implements AutoCloseable {
       throws NodeStartException {
     for (String warning : config.warnings()) {
       LOG.warn(warning);
+    }
+    if (!config.roles().broker()) {
+      // Only brokers report their settings to the health check.
+      Exposures.of(new ConfigView(config), List.of())
+          .forEach(it -> LOG.warn("{}; {}", it.text(), it.remedy()));
     }
     Node node = new Node(config, format, extensions);
     try {

@@ -251,7 +251,8 @@ public final class NodeAssembly {
     if (brokerSide == null) {
       assembled.registerForConsole();
     } else {
-      assembled.registerBuiltIn(brokerSide, Invariant.present(apis, "APIs").fetchSessions());
+      assembled.registerBuiltIn(
+          brokerSide, Invariant.present(apis, "APIs").fetchSessions(), observed);
       brokerApis = assembled.around(table(ListenerRole.BROKER));
     }
   }

@@ -66,6 +66,10 @@ record NodeAudit(@Nullable AuditLog log) {
     };
   }
 
+  long lostEvents() {
+    return log == null ? 0 : log.lost();
+  }
+
   void close() {
     if (log != null) {
       log.close();

@@ -89,6 +89,11 @@ public final class ManagementRun {
           health.strictlyHealthy() && health.skipped().isEmpty(),
           "all checks run and pass",
           health);
+      expect(
+          health.problems().stream()
+              .anyMatch(it -> it.kind().equals("exposure") && it.brokers().size() == NODES),
+          "the listeners without authentication are reported",
+          health);
     }
     int survivor = cluster.nodes().get((first + 1) % NODES).id();
     freeze(cluster.nodes().get(first), survivor);

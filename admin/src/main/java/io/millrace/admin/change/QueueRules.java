@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.server.common.ShareVersion;
 
@@ -74,6 +75,15 @@ public final class QueueRules implements Rules {
     }
     if (change instanceof Configure configure) {
       var settings = new SettingChange(configure, facts);
+      if (settings.lowers(TopicConfig.MAX_MESSAGE_BYTES_CONFIG)) {
+        groupsWritingTo(topic, facts)
+            .map(group ->
+                Risk.of(
+                    Kind.WEAKENS_GUARANTEE,
+                    group,
+                    "Dead letters above the new size lack the job's key and value."))
+            .forEach(risks::add);
+      }
       if (SettingChange.is(settings.before(ACCEPTS_LETTERS), true)
           && !SettingChange.is(settings.after(ACCEPTS_LETTERS), true)) {
         groupsWritingTo(topic, facts)
@@ -122,11 +132,25 @@ public final class QueueRules implements Rules {
         && settings.facts().featureLevel(ShareVersion.FEATURE_NAME) < DEAD_LETTER_LEVEL) {
       return Review.of(withoutLetters(group));
     }
+    if (enables(settings, DeadLetterSettings.TOPIC)
+        && !SettingChange.is(settings.after(DeadLetterSettings.COPY_RECORD), true)) {
+      return Review.of(
+          settings.risk(
+              Kind.WEAKENS_GUARANTEE,
+              "Dead letters cannot be sent back once the job's record has expired. Set "
+                  + DeadLetterSettings.COPY_RECORD
+                  + "=true to keep its key and value."));
+    }
     return disables(settings, DeadLetterSettings.COPY_RECORD)
         ? Review.of(
             settings.risk(
                 Kind.WEAKENS_GUARANTEE, "Dead letters no longer contain the job's key and value."))
         : Review.SAFE;
+  }
+
+  private static boolean enables(SettingChange settings, String key) {
+    return !DeadLetterSettings.enablesCopy(key, settings.before(key))
+        && DeadLetterSettings.enablesCopy(key, settings.after(key));
   }
 
   private static boolean disables(SettingChange settings, String key) {

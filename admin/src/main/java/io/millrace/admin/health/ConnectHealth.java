@@ -8,6 +8,7 @@ import io.millrace.admin.text.ShellWords;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -16,17 +17,25 @@ import org.apache.kafka.common.errors.BrokerNotAvailableException;
 /// Reports failed Kafka Connect connectors and tasks, which Connect never restarts by itself, and
 /// connectors without workers.
 final class ConnectHealth {
+  static final String NAME = "connect";
+
   private ConnectHealth() {}
 
-  static FeatureCheck<?, ?> check() {
+  static FeatureCheck<?, ?> check(UnaryOperator<String> mask) {
     return new FeatureCheck<>(
-        "connect", ConnectReport.OPERATION, new Operation.NoParameters(), ConnectHealth::problems);
+        NAME,
+        ConnectReport.OPERATION,
+        new Operation.NoParameters(),
+        report -> problems(report, mask));
   }
 
-  static List<Problem> problems(ClusterReport<ConnectReport> report) {
+  static List<Problem> problems(ClusterReport<ConnectReport> report, UnaryOperator<String> mask) {
     Collection<ConnectReport> reports = report.brokers().values();
     List<Problem> failures =
-        reports.stream().flatMap(it -> it.failures().stream()).map(ConnectHealth::problem).toList();
+        reports.stream()
+            .flatMap(it -> it.failures().stream())
+            .map(it -> problem(it, mask.apply(it.cause())))
+            .toList();
     for (var missing : report.unavailable().entrySet()) {
       // A fenced broker leads no partition. Any other might know of failures, or of workers.
       if (!missing.getValue().contains("fenced")) {
@@ -60,7 +69,7 @@ final class ConnectHealth {
                 .on(partitions));
   }
 
-  private static Problem problem(ConnectFailure failure) {
+  private static Problem problem(ConnectFailure failure, String cause) {
     return Problem.of(
             ProblemKind.CONNECT_FAILED,
             "%sconnector %s failed on %s (%s), recorded in its status topic"
@@ -68,7 +77,7 @@ final class ConnectHealth {
                     failure.task() == null ? "" : "task " + failure.task() + " of ",
                     failure.connector(),
                     failure.worker(),
-                    failure.cause()),
+                    cause),
             "fix the cause, then: millrace connect restart "
                 + ShellWords.word(failure.connector())
                 + " --failed")

@@ -27,10 +27,11 @@ public record FeatureCheck<Q, R>(
           QueueHealth.check(),
           QueueHealth.limitCheck(),
           QueueHealth.retentionCheck(),
-          ConnectHealth.check(),
+          ConnectHealth.check(UnaryOperator.identity()),
           ClockHealth.check(),
           ImpairedDiskHealth.check(),
-          CoordinatorHealth.check());
+          CoordinatorHealth.check(),
+          SettingHealth.check());
 
   /// Calls a management operation.
   public interface Reader {
@@ -44,6 +45,13 @@ public record FeatureCheck<Q, R>(
           problems.stream().filter(visible).map(it -> it.redacted(redact)).toList(),
           unchecked.stream().map(redact).toList());
     }
+  }
+
+  /// The same check, without text that can quote a record.
+  public FeatureCheck<?, ?> masked() {
+    return name.equals(ConnectHealth.NAME)
+        ? ConnectHealth.check(_ -> "cause hidden by console.masks")
+        : this;
   }
 
   public CompletableFuture<Result> run(Reader reader) {

@@ -54,6 +54,8 @@ public enum ProblemKind {
   SHARE_RECORDS_EXPIRING(Impact.ADVISORY, Visibility.CLUSTER),
   SHARE_LIMIT_REACHED(Impact.ADVISORY, Visibility.CLUSTER),
   SHARE_WINDOW_FULL(Impact.ADVISORY, Visibility.CLUSTER),
+  EXPOSURE(Impact.ADVISORY, Visibility.CLUSTER),
+  SETTING_INEFFECTIVE(Impact.ADVISORY, Visibility.CLUSTER),
   HOT_PARTITION(Impact.ADVISORY, Visibility.PUBLIC);
 
   private enum Impact {

@@ -1,5 +1,7 @@
 package io.millrace.admin.text;
 
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /// Which properties hold secrets, by their names: also those of plug-ins, of single listeners, and
@@ -15,6 +17,15 @@ public final class Secrets {
       Pattern.compile(".*(location|file|class|url|iterations)", Pattern.CASE_INSENSITIVE);
 
   private Secrets() {}
+
+  /// The sorted keys of secrets whose values are not references to a config provider.
+  public static List<String> literalIn(Map<String, String> properties) {
+    return properties.entrySet().stream()
+        .filter(it -> has(it.getKey()) && !it.getValue().isBlank() && !it.getValue().contains("${"))
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
 
   /// Whether nobody may be shown the value of `key`.
   public static boolean has(String key) {

@@ -136,6 +136,19 @@ class RulesTest {
   }
 
   @Test
+  void deadLettersWithoutPayloadAreARisk() {
+    String enable = "configure-group g " + DeadLetterSettings.TOPIC + "=t";
+
+    assertThat(review(enable).toString()).contains("cannot be sent back");
+    assertThat(review(enable).requiredConsent()).isEmpty();
+    assertThat(review(enable + " " + DeadLetterSettings.COPY_RECORD + "=true").risks()).isEmpty();
+    facts.deadLetterTopics.put("g", "t");
+    facts.settings.put(TOPIC, Map.of("max.message.bytes", "2000"));
+    assertThat(review("configure-topic t max.message.bytes=1000").toString())
+        .contains("lack the job's key");
+  }
+
+  @Test
   void anUndoIsOfferedOnlyIfTheTrashKeepsTheRecords() {
     assertThat(review("delete-topic t").risks().getFirst().undo())
         .isEqualTo("millrace trash restore t --execute");

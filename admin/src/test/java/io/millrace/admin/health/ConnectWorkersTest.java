@@ -21,13 +21,15 @@ class ConnectWorkersTest {
   @Test
   void reportsOnlyTheClusterWithoutWorkers() {
     report.brokers().put(2, new ConnectReport(List.of(), List.of(), List.of(A.topic()), false));
-    assertThat(ConnectHealth.problems(report)).flatMap(Problem::partitions).containsExactly(B);
+    assertThat(ConnectHealth.problems(report, cause -> cause))
+        .flatMap(Problem::partitions)
+        .containsExactly(B);
   }
 
   @Test
   void workersWithAnUnknownTopicMayServeAnyCluster() {
     report.brokers().put(2, new ConnectReport(List.of(), List.of(), List.of(), true));
-    assertThat(ConnectHealth.problems(report)).isEmpty();
+    assertThat(ConnectHealth.problems(report, cause -> cause)).isEmpty();
   }
 
   @Test
@@ -50,7 +52,7 @@ class ConnectWorkersTest {
                 true,
                 List.of(),
                 List.of(heartbeat("idle", 60_000), heartbeat("paused", 90_000), silent)));
-    assertThat(ConnectHealth.problems(report))
+    assertThat(ConnectHealth.problems(report, cause -> cause))
         .flatMap(Problem::partitions)
         .containsExactly(silent.partition());
   }
@@ -63,6 +65,7 @@ class ConnectWorkersTest {
   @Test
   void isSkippedWithoutTheCoordinator() {
     report.unavailable().put(2, "timed out");
-    assertThatThrownBy(() -> ConnectHealth.problems(report)).hasMessage("broker 2: timed out");
+    assertThatThrownBy(() -> ConnectHealth.problems(report, cause -> cause))
+        .hasMessage("broker 2: timed out");
   }
 }

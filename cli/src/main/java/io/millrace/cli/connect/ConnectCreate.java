@@ -1,9 +1,11 @@
 package io.millrace.cli.connect;
 
+import io.millrace.admin.plan.Review;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
+import io.millrace.cli.command.PlanOutput;
 import io.millrace.cli.connect.rest.ConnectClient;
 import io.millrace.cli.connect.rest.ConnectorStatus;
 import io.millrace.cli.input.NodeProperties;
@@ -57,6 +59,7 @@ final class ConnectCreate extends RestCommand.WithTimeout {
           "a connector needs a name and connector.class", "see millrace connect create --help");
     }
     config.put("name", connector);
+    PlanOutput.print(console, Review.of(ConnectRisks.ofConnector(config)));
     ConnectClient connect = connect();
     if (replace) {
       connect.send("PUT", ConnectClient.path(connector) + "/config", config);

@@ -1,5 +1,6 @@
 package io.millrace.cli.connect;
 
+import io.millrace.admin.plan.Review;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.client.DeadlineAdmin;
 import io.millrace.cli.client.Failures;
@@ -7,6 +8,7 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Deadline;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.PlanOutput;
 import io.millrace.cli.command.Poll;
 import io.millrace.cli.command.Version;
 import io.millrace.cli.connect.worker.ConnectRuntime;
@@ -75,6 +77,7 @@ final class ConnectStart extends WorkerCommand {
   @Override
   protected int run() throws IOException, InterruptedException {
     Map<String, String> overrides = overrides();
+    PlanOutput.print(console, Review.of(ConnectRisks.ofWorker(overrides)));
     Map<String, Object> config = clientConfig(overrides);
     int brokers = registeredBrokers(config);
     Deadline.current().lift();

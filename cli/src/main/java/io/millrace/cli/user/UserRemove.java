@@ -61,6 +61,8 @@ final class UserRemove extends AdminCommand {
           Json.object("user", name, "mechanisms", Users.mechanisms(credentials), "result", result));
     } else {
       console.line("user " + name + " " + result);
+      console.note(
+          "Any ACLs of this user remain, and apply to a new user with the name: see millrace acl remove.");
       if (!execute) {
         console.note("Nothing was changed: --execute does it.");
       }

@@ -23,6 +23,23 @@ class ConnectHealthTest {
       """;
 
   @Test
+  void aConsoleWithMasksHidesTheCause(@TempDir Path dir) throws Exception {
+    try (var node = new ManagedNode(dir, Map.of("console.masks", "t:value=hide"));
+        var producer =
+            new KafkaProducer<>(
+                node.connection(), new StringSerializer(), new StringSerializer())) {
+      var topic = new NewTopic(TOPIC, 1, (short) 1).configs(Map.of("cleanup.policy", "compact"));
+      node.admin.createTopics(List.of(topic)).all().get();
+      producer.send(new ProducerRecord<>(TOPIC, "status-connector-broken", FAILED)).get();
+
+      assertThat(node.get("overview").toString()).contains("cause hidden").doesNotContain("Root");
+      assertThat(node.json("millrace health").toString())
+          .contains("Root")
+          .doesNotContain("exposure");
+    }
+  }
+
+  @Test
   void reportsOnlyCurrentFailuresWithTheirRootCauses(@TempDir Path dir) throws Exception {
     try (var node = new ManagedNode(dir);
         var producer =

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataDelta;
@@ -49,6 +50,7 @@ public final class ConfigView implements ImageListener {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private volatile EffectiveConfig current;
   private volatile MetadataImage image = MetadataImage.EMPTY;
+  private volatile List<String> unapplied = List.of();
 
   public ConfigView(NodeConfig node) {
     this.node = node;
@@ -94,6 +96,12 @@ public final class ConfigView implements ImageListener {
       apply(
           DynamicSettings.usable(newImage.configs().configProperties(cluster), false),
           DynamicSettings.usable(newImage.configs().configProperties(broker), true));
+      unapplied =
+          Stream.concat(
+                  unapplied(cluster, current.clusterProperties()),
+                  unapplied(broker, current.brokerProperties()))
+              .distinct()
+              .toList();
     }
   }
 
@@ -139,6 +147,17 @@ public final class ConfigView implements ImageListener {
     }
     Features.ALL.forEach(feature -> feature.validateChange(result.values()));
     checks.forEach(check -> check.check(result));
+  }
+
+  /// The keys of this broker's stored settings that it could not apply.
+  public List<String> unapplied() {
+    return unapplied;
+  }
+
+  private Stream<String> unapplied(ConfigResource resource, Map<String, String> applied) {
+    return asMap(stored(resource)).entrySet().stream()
+        .filter(it -> !it.getValue().equals(applied.get(it.getKey())))
+        .map(Map.Entry::getKey);
   }
 
   /// What is stored for a broker resource and may be in force.

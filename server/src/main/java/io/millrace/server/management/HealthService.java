@@ -22,6 +22,7 @@ import io.millrace.network.management.OperationDispatcher;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.security.Caller;
 import io.millrace.server.config.ConfigView;
+import io.millrace.server.config.ConsoleSettings;
 import io.millrace.server.hot.advice.HotHealth;
 import io.millrace.server.hot.advice.HotReport;
 import java.util.LinkedHashMap;
@@ -92,7 +93,7 @@ public record HealthService(
     var directories = disks.directories(caller);
     var stored = stored(caller.node());
     var hot = hotPartitions(caller.node());
-    var features = features(caller.node());
+    var features = features(caller.node(), false);
     return CompletableFuture.allOf(status, directories, stored, hot, features)
         .thenApply(_ ->
             new Inputs(
@@ -119,8 +120,15 @@ public record HealthService(
                 HotHealth.problemsWithoutKeys(hot.topics().stream().map(HotReport::new).toList())));
   }
 
-  /// Runs every [FeatureCheck].
+  /// Runs every [FeatureCheck] for the console's pages, to which masks apply.
   public CompletableFuture<Map<String, Observation<FeatureCheck.Result>>> features(Caller caller) {
+    return features(
+        caller,
+        !ConsoleSettings.text(configs.node().properties(), ConsoleSettings.MASKS).isEmpty());
+  }
+
+  private CompletableFuture<Map<String, Observation<FeatureCheck.Result>>> features(
+      Caller caller, boolean masks) {
     var reader =
         new FeatureCheck.Reader() {
           @Override
@@ -128,7 +136,8 @@ public record HealthService(
             return dispatcher.read(caller, operation, request);
           }
         };
-    var pending = FeatureCheck.collect(check -> observe(check.run(reader)));
+    var pending =
+        FeatureCheck.collect(check -> observe((masks ? check.masked() : check).run(reader)));
     return CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
         .thenApply(_ ->
             FeatureCheck.collect(

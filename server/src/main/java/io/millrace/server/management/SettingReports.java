@@ -1,0 +1,42 @@
+package io.millrace.server.management;
+
+import io.millrace.admin.report.SettingWarning;
+import io.millrace.network.management.OperationRegistry;
+import io.millrace.server.config.ConfigView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.image.MetadataImage;
+
+/// Serves `setting-warnings`.
+public record SettingReports(
+    ConfigView configs, Supplier<MetadataImage> image, LongSupplier lostAuditEvents) {
+
+  public void register(OperationRegistry registry) {
+    registry.perBroker(
+        SettingWarning.OPERATION,
+        _ -> CompletableFuture.completedFuture(warnings()),
+        (_, warnings) -> warnings);
+  }
+
+  List<SettingWarning> warnings() {
+    var warnings = new ArrayList<>(Exposures.of(configs, image.get().acls().acls().values()));
+    for (String key : configs.unapplied()) {
+      warnings.add(
+          new SettingWarning(
+              false,
+              "the stored setting " + key + " is not applied",
+              "correct or unset it; the broker's log has details"));
+    }
+    if (lostAuditEvents.getAsLong() > 0) {
+      warnings.add(
+          new SettingWarning(
+              false,
+              "the audit log has lost events since the start",
+              "check the audit file's disk and the audit topic; millrace_audit_lost_total has the count"));
+    }
+    return warnings;
+  }
+}

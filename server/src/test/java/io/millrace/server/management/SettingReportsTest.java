@@ -1,0 +1,96 @@
+package io.millrace.server.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.report.SettingWarning;
+import io.millrace.server.config.ConfigView;
+import io.millrace.server.config.NodeConfig;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.metadata.ConfigRecord;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.MetadataProvenance;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SettingReportsTest {
+  private static final String SCRAM = "sasl.enabled.mechanisms=SCRAM-SHA-512";
+  private static final String OPENID =
+      "console.listener=localhost:1 console.openid.issuer=https://id.example";
+  private static final String ACLS =
+      " authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer super.users=User:ANONYMOUS";
+
+  @ParameterizedTest
+  @CsvSource({
+    "PLAINTEXT, node.id=1, without authentication",
+    "SSL, node.id=1,",
+    "SSL, listener.name.out.ssl.client.auth=requested, without authentication",
+    "SASL_PLAINTEXT, listener.name.out.sasl.enabled.mechanisms=PLAIN, credentials without TLS",
+    "SASL_SSL, sasl.enabled.mechanisms=PLAIN,",
+    "SASL_SSL, " + SCRAM + ", stay connected",
+    "SASL_SSL, " + SCRAM + " listener.name.out.scram-sha-512.connections.max.reauth.ms=9,",
+    "SASL_SSL, sasl.enabled.mechanisms=OAUTHBEARER sasl.oauthbearer.jwks.endpoint.url=http://id.example, signing keys",
+    "SSL, metrics.listener=HOST:1, metrics show",
+    "SSL, metrics.listener=HOST:1 metrics.bearer.auth.token=t, without TLS",
+    "SSL, metrics.listener=HOST:1 metrics.bearer.auth.token=t metrics.ssl.listener.name=OUT,",
+    "SSL, " + OPENID + ", full access",
+    "SSL, " + OPENID + ACLS + ",",
+    "SSL, " + OPENID + ACLS + " console.openid.user.claim=nickname, edit",
+    "SSL, console.listener=localhost:1 console.masks=t:card, masks",
+    "SSL, audit.log.topic=audit, audit topic",
+    "SSL, audit.log.topic=audit" + ACLS + ",",
+    "SSL, audit.log.topic=audit allow.everyone.if.no.acl.found=true" + ACLS + ", audit topic"
+  })
+  void onlyAReachableNodeIsExposed(String protocol, String settings, String expected)
+      throws Exception {
+    assertThat(warnings(configs("127.0.0.1", protocol, settings), 0)).isEmpty();
+    assertThat(warnings(configs("broker.example", protocol, settings), 0))
+        .hasSize(expected == null ? 0 : 1)
+        .allMatch(text -> text.contains(expected));
+  }
+
+  @Test
+  void reportsStoredSecretsUnappliedSettingsAndLostAuditEvents() throws Exception {
+    ConfigView configs = configs("broker.example", "SSL", "node.id=1");
+    var delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
+    for (String key : List.of("listener.name.out.ssl.key.password", "log.retention.ms")) {
+      delta.replay(
+          new ConfigRecord()
+              .setResourceType(ConfigResource.Type.BROKER.id())
+              .setResourceName("1")
+              .setName(key)
+              .setValue("hunter2"));
+    }
+    configs.onImage(delta, delta.apply(MetadataProvenance.EMPTY), null);
+
+    assertThat(warnings(configs, 1))
+        .containsExactly(
+            "listener.name.out.ssl.key.password is stored in plain text in the metadata log",
+            "the stored setting log.retention.ms is not applied",
+            "the audit log has lost events since the start");
+  }
+
+  private static List<String> warnings(ConfigView configs, long lostAuditEvents) {
+    var reports = new SettingReports(configs, () -> MetadataImage.EMPTY, () -> lostAuditEvents);
+    return reports.warnings().stream().map(SettingWarning::text).toList();
+  }
+
+  private static ConfigView configs(String host, String protocol, String settings)
+      throws Exception {
+    Map<String, String> properties = new HashMap<>();
+    properties.put("listeners", NodeConfig.DEFAULTS.get("listeners") + ",OUT://" + host + ":9094");
+    properties.put(
+        "listener.security.protocol.map",
+        "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,OUT:" + protocol);
+    properties.put("ssl.client.auth", "required");
+    for (String setting : settings.replace("HOST", host).split(" ", -1)) {
+      String[] parts = setting.split("=", 2);
+      properties.put(parts[0], parts[1]);
+    }
+    return new ConfigView(NodeConfig.parse(properties));
+  }
+}
