@@ -56,6 +56,7 @@ public final class LinkRules implements Rules {
             Kind.LOSES_RECORDS,
             "A mirror by link "
                 + role.link()
+                + ", if that link still exists,"
                 + (change instanceof DeleteTopic
                     ? " stops, and keeps only the records that it has copied."
                     : " loses the same records.")));

@@ -1,6 +1,8 @@
 package io.millrace.admin.link;
 
+import io.millrace.admin.text.Glob;
 import java.util.List;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /// The definition of a link. Filters are names in which `*` matches any text. An empty include list
@@ -33,6 +35,26 @@ public record LinkSpec(
     return new LinkSpec(
         name, remote, topics, List.of(), List.of(), List.of(), List.of(), null, null, null, null,
         null, null);
+  }
+
+  public boolean selectsTopic(String sourceName) {
+    boolean internal =
+        Topic.isInternal(sourceName)
+            || ((sourceName.startsWith("__") || sourceName.endsWith(LinkReport.SIDE_TOPIC_SUFFIX))
+                && !topicsInclude.contains(sourceName));
+    return !internal && selects(topicsInclude, topicsExclude, sourceName);
+  }
+
+  public boolean selectsGroup(String group) {
+    return selects(groupsInclude, groupsExclude, group);
+  }
+
+  private static boolean selects(List<String> include, List<String> exclude, String name) {
+    return (include.isEmpty() || matches(include, name)) && !matches(exclude, name);
+  }
+
+  public static boolean matches(List<String> patterns, String name) {
+    return patterns.stream().anyMatch(pattern -> new Glob(pattern).matches(name));
   }
 
   public LinkSpec withRemote(String other) {

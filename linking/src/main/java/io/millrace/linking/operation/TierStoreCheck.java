@@ -2,6 +2,7 @@ package io.millrace.linking.operation;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.LinkSpec;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.host.LinkSettings;
 import io.millrace.linking.remote.RemoteMetadata;
@@ -26,7 +27,7 @@ record TierStoreCheck(LinkHost host, Link link) {
     String own = host.settings().tierStore();
     if (link.remoteSupportsLinks()
         || own.isEmpty()
-        || Link.matches(
+        || LinkSpec.matches(
             link.spec().settingsExclude(), TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
       return completedFuture(List.of());
     }

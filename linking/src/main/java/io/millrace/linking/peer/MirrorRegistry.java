@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// which keeps the last in memory.
 public final class MirrorRegistry {
   /// [Registration] by `LINK CLUSTER`, for mirrors that may demote this cluster.
-  private static final String TABLE = "mirrors";
+  private static final String TABLE = LinkStore.MIRRORS_TABLE;
 
   private static final int MAX_MIRRORS = 200;
   private static final long EXPIRY_MS = 600_000;

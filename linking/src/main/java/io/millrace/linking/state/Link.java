@@ -3,10 +3,8 @@ package io.millrace.linking.state;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LedgerEntry;
-import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
-import io.millrace.admin.text.Glob;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
@@ -17,7 +15,6 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -137,23 +134,11 @@ public record Link(
   }
 
   public boolean selectsTopic(String sourceName) {
-    boolean internal =
-        Topic.isInternal(sourceName)
-            || ((sourceName.startsWith("__") || sourceName.endsWith(LinkReport.SIDE_TOPIC_SUFFIX))
-                && !spec.topicsInclude().contains(sourceName));
-    return !internal && selects(spec.topicsInclude(), spec.topicsExclude(), sourceName);
+    return spec.selectsTopic(sourceName);
   }
 
   public boolean selectsGroup(String group) {
-    return selects(spec.groupsInclude(), spec.groupsExclude(), group);
-  }
-
-  private static boolean selects(List<String> include, List<String> exclude, String name) {
-    return (include.isEmpty() || matches(include, name)) && !matches(exclude, name);
-  }
-
-  public static boolean matches(List<String> patterns, String name) {
-    return patterns.stream().anyMatch(pattern -> new Glob(pattern).matches(name));
+    return spec.selectsGroup(group);
   }
 
   /// Replaces this link. With `this`, it only makes an update conditional.

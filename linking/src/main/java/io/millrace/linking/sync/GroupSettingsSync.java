@@ -3,6 +3,7 @@ package io.millrace.linking.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.plan.Risk;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.owner.GroupOwners;
@@ -160,7 +161,7 @@ public final class GroupSettingsSync {
   }
 
   private boolean follows(String key) {
-    return Link.matches(KEYS, key) && !Link.matches(link.spec().settingsExclude(), key);
+    return LinkSpec.matches(KEYS, key) && !LinkSpec.matches(link.spec().settingsExclude(), key);
   }
 
   private @Nullable String localValue(Setting setting) {

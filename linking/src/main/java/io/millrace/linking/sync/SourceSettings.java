@@ -1,6 +1,6 @@
 package io.millrace.linking.sync;
 
-import io.millrace.linking.state.Link;
+import io.millrace.admin.link.LinkSpec;
 import io.millrace.metadata.controller.OutdatedSettings;
 import java.util.Arrays;
 import java.util.List;
@@ -41,7 +41,8 @@ record SourceSettings(String topic, List<DescribeConfigsResourceResult> describe
     Map<String, String> overrides = new TreeMap<>();
     effective()
         .forEach((name, value) -> {
-          boolean differs = Link.matches(DATA_SETTINGS, name) && !value.equals(defaults.get(name));
+          boolean differs =
+              LinkSpec.matches(DATA_SETTINGS, name) && !value.equals(defaults.get(name));
           if ((differs || explicit.contains(name))
               && selected.test(name)
               && OutdatedSettings.isKnown(name)) {

@@ -3,6 +3,7 @@ package io.millrace.linking.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.CopiedSettings;
+import io.millrace.admin.link.LinkSpec;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
@@ -111,7 +112,7 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
                 settings,
                 key ->
                     follows(key)
-                        || (tiers && Link.matches(TIER_SETTINGS, key) && !isExcluded(key))));
+                        || (tiers && LinkSpec.matches(TIER_SETTINGS, key) && !isExcluded(key))));
     return LinkUpdate.of(
         new TopicChange(
             remote.topicId().toString(), remote.partitions().size(), epoch, false, definition),
@@ -128,7 +129,7 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
   }
 
   private boolean isExcluded(String key) {
-    return Link.matches(link.spec().settingsExclude(), key);
+    return LinkSpec.matches(link.spec().settingsExclude(), key);
   }
 
   private Map<String, String> copied(

@@ -18,6 +18,9 @@ public final class LinkStore {
   /// The ranges of records that were moved to side topics, as JSON.
   public static final String TAILS_TABLE = "tails";
 
+  /// The links of other clusters that have this cluster as their source, as JSON.
+  public static final String MIRRORS_TABLE = "mirrors";
+
   private static final String PREFIX = "/link/";
 
   private LinkStore() {}

@@ -42,6 +42,7 @@ public final class MetadataFacts implements Facts {
   private @Nullable List<String> protectedTopics;
   private @Nullable SortedMap<String, String> deadLetterTopics;
   private @Nullable Map<String, Long> divergedRecords;
+  private @Nullable List<LinkSpec> mirrors;
 
   public MetadataFacts(MetadataImage image, NodeConfig node) {
     this.image = image;
@@ -149,7 +150,7 @@ public final class MetadataFacts implements Facts {
   @Override
   public @Nullable LinkRole linkRole(String topic) {
     if (!(LinkedTopic.of(image, topic) instanceof LinkedTopic linked)) {
-      return null;
+      return sourceRole(topic);
     }
     if (LinkStore.get(image, LinkStore.LINKS_TABLE, linked.link()) instanceof String json) {
       return new LinkRole(
@@ -158,6 +159,21 @@ public final class MetadataFacts implements Facts {
           ApiJson.read(StoredLink.class, json).spec().settingsExclude());
     }
     return linked.isMirror() ? new LinkRole(linked.link(), true, List.of()) : null;
+  }
+
+  /// Before its first switch, a source has only the registrations of its mirrors.
+  private @Nullable LinkRole sourceRole(String topic) {
+    if (mirrors == null) {
+      mirrors =
+          LinkStore.table(image, LinkStore.MIRRORS_TABLE).values().stream()
+              .map(json -> ApiJson.read(StoredLink.class, json).spec())
+              .toList();
+    }
+    return mirrors.stream()
+        .filter(spec -> spec.selectsTopic(topic))
+        .findFirst()
+        .map(spec -> new LinkRole(spec.name(), false, spec.settingsExclude()))
+        .orElse(null);
   }
 
   @Override

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -78,8 +79,11 @@ public final class LinkSecurityScenes {
     pair.runSeconds(3);
     pair.write(pair.east, "b");
     pair.await(pair.west, LinkState.STOPPED);
+    pair.runSeconds(3);
+    assertThat(pair.status(pair.west).problems()).isEmpty();
     pair.write(pair.east, "late");
 
+    pair.awaitProblem(pair.west, "has 1 offset(s) that were not mirrored");
     assertThat(pair.west.values(ORDERS)).containsExactly("a", "b");
     assertThat(pair.west.read(LinkOperations.REPORT, LINK).pending())
         .satisfiesExactly(
@@ -339,7 +343,14 @@ public final class LinkSecurityScenes {
   }
 
   static LinkPair secured(int sessionMs) {
-    Map<String, String> remote =
+    var pair = new LinkPair(securedClusters(sessionMs, Map.of()));
+    pair.east.createTopic("orders", 1, Map.of());
+    return pair;
+  }
+
+  static LinkedClusters securedClusters(int sessionMs, Map<String, String> more) {
+    Map<String, String> settings = new TreeMap<>(more);
+    settings.putAll(
         Map.of(
             "connections.max.reauth.ms",
             String.valueOf(sessionMs),
@@ -351,16 +362,12 @@ public final class LinkSecurityScenes {
             "PLAIN",
             "link.remote.east.sasl.jaas.config",
             "%s required username=%2$s password=%2$s;"
-                .formatted(PlainLoginModule.class.getName(), USER));
-    var pair =
-        new LinkPair(
-            new LinkedClusters(
-                2,
-                Scenario.parse("faults=none nodes=1").withWorkloads(Set.of(Workload.STRANGER)),
-                _ -> remote,
-                List.of("east", "west")));
-    pair.east.createTopic("orders", 1, Map.of());
-    return pair;
+                .formatted(PlainLoginModule.class.getName(), USER)));
+    return new LinkedClusters(
+        2,
+        Scenario.parse("faults=none nodes=1").withWorkloads(Set.of(Workload.STRANGER)),
+        _ -> settings,
+        List.of("east", "west"));
   }
 
   static void create(LinkPair pair, String options) {

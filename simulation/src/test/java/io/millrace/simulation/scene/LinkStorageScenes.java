@@ -24,10 +24,12 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Utils;
 
 /// Links of compacted and tiered topics.
@@ -60,6 +62,50 @@ public final class LinkStorageScenes {
 
     pair.await(() -> pair.west.values(ORDERS).contains("filler"));
     assertThat(pair.west.values(ORDERS)).doesNotContain("a");
+  }
+
+  public static void aFailoverDuringANewCopyNeedsConsent() {
+    var pair = new LinkPair(1).mirroring(COMPACTED);
+    pair.west.apply(LinkOperations.PAUSE, LINK);
+    pair.runSeconds(1);
+    overwrite(pair, null);
+    writeUntil(pair, () -> pair.east.records(ORDERS).stream().allMatch(Record::hasValue));
+    pair.clusters.roundTrip(pair.east, pair.west, 400);
+    pair.west.apply(LinkOperations.RESUME, LINK);
+    pair.await(() -> pair.west.leaderReplica(ORDERS).logEndOffset() == 0);
+    pair.clusters.isolate(pair.east);
+    pair.restartLeader(pair.west);
+
+    assertThatThrownBy(pair::failOver).hasMessageContaining("--accept loses-records");
+
+    pair.heal();
+    pair.await(() -> pair.west.values(ORDERS).contains("filler"));
+    assertThat(pair.west.read(LinkOperations.FAILOVER, LINK).review().requiredConsent()).isEmpty();
+  }
+
+  public static void aRunningCopyThatFallsBehindItsTombstonesIsReported() {
+    var pair =
+        new LinkPair(1)
+            .mirroring(
+                Map.of(
+                    "cleanup.policy",
+                    "compact",
+                    "delete.retention.ms",
+                    "30000",
+                    "segment.ms",
+                    "100",
+                    "min.compaction.lag.ms",
+                    "3600000"));
+    // A response has the records of one segment, so the mirror falls behind.
+    pair.clusters.roundTrip(pair.east, pair.west, 1_000);
+    for (int index = 0; index < 100; index++) {
+      pair.write(pair.east, "key " + index);
+      pair.clusters.world.runFor(200 * LinkedClusters.MS);
+    }
+    assertThat(pair.status(pair.west).problems()).isEmpty();
+    pair.runSeconds(40);
+
+    pair.awaitProblem(pair.west, "may keep deleted keys");
   }
 
   public static void aReplicaThatWasOfflineAlsoCopiesAgain() {
@@ -292,6 +338,24 @@ public final class LinkStorageScenes {
         .hasMessageContaining("same tier.store");
   }
 
+  public static void anUncheckedStoreIsRefusedForATieredTopic() {
+    Map<String, String> settings = new TreeMap<>(TieredWork.SETTINGS);
+    settings.put("tier.store", "file:/shared");
+    var pair = withBuckets(LinkSecurityScenes.securedClusters(0, settings));
+    LinkSecurityScenes.grant(
+        pair.east, LinkSecurityScenes.USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    pair.east.createTopic("orders", 1, Map.of("remote.storage.enable", "true"));
+
+    assertThatThrownBy(() -> pair.west.apply(LinkOperations.CREATE, SPEC))
+        .hasMessageContaining("same tier.store");
+
+    LinkSecurityScenes.create(pair, "settings_exclude=remote.storage.enable");
+    pair.write(pair.east, "a");
+    pair.awaitEqual(ORDERS);
+    assertThat(new SiteAdmin(pair.clusters, pair.west).settings("orders"))
+        .doesNotContainEntry("remote.storage.enable", "true");
+  }
+
   private static LinkPair tiered(int nodes, UnaryOperator<String> store) {
     var clusters =
         new LinkedClusters(
@@ -303,6 +367,10 @@ public final class LinkStorageScenes {
               return settings;
             },
             List.of("east", "west"));
+    return withBuckets(clusters);
+  }
+
+  private static LinkPair withBuckets(LinkedClusters clusters) {
     var weather = new StoreWeather(clusters.world, new Random(1), clusters.timeline, false);
     Map<Boolean, Bucket> buckets = Map.of(true, new Bucket(_ -> {}), false, new Bucket(_ -> {}));
     clusters.world.objectStores(node ->

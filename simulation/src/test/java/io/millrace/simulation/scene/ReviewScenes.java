@@ -31,6 +31,11 @@ public final class ReviewScenes {
         .contains("mirror of link dr");
     assertThat(review(pair.west, new ResetOffsets("idle", Map.of(ORDERS, 1L))).toString())
         .contains("reset it there");
+    pair.east.createTopic("__unselected", 1, Map.of());
+    pair.runSeconds(3);
+    assertThat(review(pair.east, trim).toString()).contains("loses the same records");
+    assertThat(review(pair.east, new DeleteTopic("__unselected")).toString())
+        .doesNotContain("link dr");
 
     pair.clusters.isolate(pair.east);
     pair.write(pair.east, "x");
