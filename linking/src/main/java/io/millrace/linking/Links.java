@@ -18,6 +18,7 @@ import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PartitionChanges;
+import io.millrace.linking.sync.MirrorCompaction;
 import io.millrace.linking.tail.TailSaver;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
@@ -56,6 +57,7 @@ public final class Links {
   private final LinkCoordinator coordinator;
   private final TailSaver tails;
   private final LeaseRenewer leases;
+  private final MirrorCompaction compaction;
   private final LinkMetrics metrics = new LinkMetrics();
   private final AtomicBoolean updateRequested = new AtomicBoolean();
   private Map<String, LinkMirror> mirrors = new TreeMap<>();
@@ -74,6 +76,7 @@ public final class Links {
     coordinator = new LinkCoordinator(host);
     tails = new TailSaver(host);
     leases = new LeaseRenewer(host);
+    compaction = new MirrorCompaction(host);
   }
 
   public void register(OperationRegistry registry) {
@@ -141,13 +144,17 @@ public final class Links {
     }
     MetadataImage image = host.image();
     List<Link> links = Link.all(image);
-    Map<String, List<Partition>> led = ledByLink(image);
+    Map<String, List<Partition>> hosted = hostedByLink(image);
+    Map<String, List<Partition>> led = new TreeMap<>();
+    hosted.forEach(
+        (link, replicas) -> led.put(link, replicas.stream().filter(this::isLed).toList()));
     Map<String, LinkMirror> next = new TreeMap<>();
     for (Link link : links) {
       LinkMirror mirror =
           Objects.requireNonNullElseGet(
               mirrors.remove(link.name()), () -> new LinkMirror(host, link, tails));
       mirror.update(link, led.getOrDefault(link.name(), List.of()));
+      compaction.maybeCheck(link, hosted.getOrDefault(link.name(), List.of()));
       next.put(link.name(), mirror);
     }
     mirrors.values().forEach(LinkMirror::close);
@@ -174,20 +181,23 @@ public final class Links {
         : new LinkMetrics.Row(mirror, 0, 0, 0, () -> 0);
   }
 
-  private Map<String, List<Partition>> ledByLink(MetadataImage image) {
+  private boolean isLed(Partition partition) {
+    return host.broker().partitions().isElected(partition.topicPartition());
+  }
+
+  private Map<String, List<Partition>> hostedByLink(MetadataImage image) {
     Partitions partitions = host.broker().partitions();
-    Map<String, List<Partition>> led = new TreeMap<>();
+    Map<String, List<Partition>> hosted = new TreeMap<>();
     for (HostedTopic topic : partitions.table().topics()) {
       if (LinkedTopic.of(image, topic.name()) instanceof LinkedTopic linked) {
         for (int index = 0; index < topic.bound(); index++) {
-          if (topic.partition(index) instanceof Partition partition
-              && partitions.isElected(partition.topicPartition())) {
-            led.computeIfAbsent(linked.link(), _ -> new ArrayList<>()).add(partition);
+          if (topic.partition(index) instanceof Partition partition) {
+            hosted.computeIfAbsent(linked.link(), _ -> new ArrayList<>()).add(partition);
           }
         }
       }
     }
-    return led;
+    return hosted;
   }
 
   private void onTick(Map<String, List<Partition>> led) {

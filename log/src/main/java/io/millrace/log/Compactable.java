@@ -62,8 +62,13 @@ public final class Compactable {
   /// What can be compacted now.
   public CompactionRange range(long nowMs, long highWatermark) throws IOException {
     long unstable = log.producers.firstUnstableOffset();
-    return CompactionRange.of(
-        log, nowMs, unstable < 0 ? highWatermark : Math.min(unstable, highWatermark));
+    long limit = Math.min(highWatermark, log.compactionLimit);
+    return CompactionRange.of(log, nowMs, unstable < 0 ? limit : Math.min(unstable, limit));
+  }
+
+  /// Excludes the records from this offset on. The limit is not stored.
+  public void limitTo(long offset) {
+    log.compactionLimit = offset;
   }
 
   /// What lies below was compacted before, as `cleaner-offset-checkpoint` tells the next start.

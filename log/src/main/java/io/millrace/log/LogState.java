@@ -93,6 +93,9 @@ final class LogState {
   /// What lies below was compacted before.
   long compactedBelow;
 
+  /// Records from this offset on are not compacted.
+  long compactionLimit = Long.MAX_VALUE;
+
   /// Counts segments that others took the place of: what was seen of them before may lie elsewhere.
   int exchanges;
 

@@ -124,7 +124,7 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
             new LinkedTopic(link.name(), remote.topicId(), Mode.MIRROR, 0, false).text()));
   }
 
-  private boolean follows(String key) {
+  boolean follows(String key) {
     return CopiedSettings.includes(key, link.spec().settingsExclude());
   }
 
@@ -154,7 +154,7 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
   }
 
   /// Runs the action for each topic, even if it fails for others.
-  private CompletableFuture<?> withSettings(
+  CompletableFuture<?> withSettings(
       Map<String, MetadataResponseTopic> topics,
       BiFunction<String, List<DescribeConfigsResourceResult>, CompletableFuture<?>> action) {
     List<CompletableFuture<?>> actions = new ArrayList<>();

@@ -12,6 +12,9 @@ final class LinkLimits {
   private LinkConstraints constraints = LinkConstraints.NONE;
   private long leaseEndNanos = Long.MIN_VALUE;
 
+  /// The source has confirmed a mirror's compaction settings for the records below this offset.
+  private long confirmedBelow;
+
   LinkLimits(Replica replica) {
     this.replica = replica;
   }
@@ -30,6 +33,16 @@ final class LinkLimits {
             replica.isMirror() && cut() instanceof PartitionCut cut
                 ? cut.stableOffset()
                 : Long.MAX_VALUE);
+    limitCompaction(confirmedBelow);
+  }
+
+  long compactionLimit() {
+    return replica.isMirror() ? confirmedBelow : Long.MAX_VALUE;
+  }
+
+  void limitCompaction(long offset) {
+    confirmedBelow = offset;
+    replica.log.compactable().limitTo(compactionLimit());
   }
 
   @Nullable PartitionCut cut() {

@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.config.CompactionConfig;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.metadata.link.LinkedTopic;
@@ -50,6 +51,9 @@ public final class PartitionLink {
       return isEmpty() && sourceStart >= 0 && sourceStart < startOffset;
     }
   }
+
+  /// A mirror's records below `offset`, and the settings by which it would compact them.
+  public record PendingCompaction(int leaderEpoch, long offset, CompactionConfig config) {}
 
   PartitionLink(Partition partition, Replica replica, Following following) {
     this.partition = partition;
@@ -216,6 +220,36 @@ public final class PartitionLink {
               && transactionalEnd() > cut.stableOffset()
           ? cut.stableOffset()
           : Long.MAX_VALUE;
+    }
+  }
+
+  /// Records from this offset on are not compacted.
+  public long compactionLimit() {
+    synchronized (replica) {
+      return replica.linkLimits.compactionLimit();
+    }
+  }
+
+  /// Null unless a sealed segment waits for [#permit]. For leaders and followers.
+  public @Nullable PendingCompaction pendingCompaction() {
+    synchronized (replica) {
+      PartitionLog log = replica.log;
+      return replica.isUsable()
+              && log.config().compact()
+              && compactionLimit()
+                  < Math.min(replica.highWatermark(), log.activeSegmentBaseOffset())
+          ? new PendingCompaction(
+              replica.state.leaderEpoch(), replica.highWatermark(), log.config().compaction())
+          : null;
+    }
+  }
+
+  /// Has no effect in a later leader epoch, in which the offsets may hold other records.
+  public void permit(PendingCompaction pending) {
+    synchronized (replica) {
+      if (replica.isUsable() && replica.state.leaderEpoch() == pending.leaderEpoch) {
+        replica.linkLimits.limitCompaction(Math.min(pending.offset, replica.highWatermark()));
+      }
     }
   }
 

@@ -388,6 +388,7 @@ final class Replica {
   void lowerHighWatermark(long to) {
     Invariant.check(cutting, "1: the high watermark goes back without a cut");
     highWatermark = Math.min(highWatermark, to);
+    linkLimits.limitCompaction(0);
     progress++;
   }
 

@@ -3,6 +3,8 @@ package io.millrace.simulation.scene;
 import static io.millrace.simulation.scene.LinkPair.LINK;
 import static io.millrace.simulation.scene.LinkPair.ORDERS;
 import static io.millrace.simulation.scene.LinkPair.SPEC;
+import static io.millrace.simulation.scene.LinkSecurityScenes.USER;
+import static io.millrace.simulation.scene.LinkSecurityScenes.grant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,6 +64,36 @@ public final class LinkStorageScenes {
 
     pair.await(() -> pair.west.values(ORDERS).contains("filler"));
     assertThat(pair.west.values(ORDERS)).doesNotContain("a");
+  }
+
+  public static void aMirrorDoesNotCompactByAnOutdatedSetting() {
+    var pair = LinkSecurityScenes.secured();
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    new TreeMap<>(COMPACTED).forEach((key, value) -> east.set("orders", key, value));
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.READ);
+    var describe = grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.DESCRIBE_CONFIGS);
+    pair.write(pair.east, "a");
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    pair.awaitEqual(ORDERS);
+    // Records continue to arrive, and settings do not.
+    LinkSecurityScenes.revoke(pair.east, describe);
+    assertThat(east.set("orders", "cleanup.policy", "delete")).isEqualTo(Errors.NONE);
+    writeUntil(pair, () -> pair.east.values(ORDERS).size() > 20);
+    pair.restartLeader(pair.west);
+    pair.runSeconds(20);
+
+    assertThat(pair.west.values(ORDERS)).isEqualTo(pair.east.values(ORDERS));
+  }
+
+  public static void allReplicasOfAMirrorCompactByAConfirmedSetting() {
+    var pair = new LinkPair(3).mirroring(COMPACTED);
+    writeUntil(
+        pair,
+        () ->
+            pair.west.cluster.nodes().stream()
+                .map(node -> node.assembly().hosted().partition(ORDERS).hosted().log())
+                .allMatch(log -> log.compactable().compactedBelow() > 3));
+    assertThat(pair.west.records(ORDERS)).map(Record::offset).contains(0L).doesNotContain(1L);
   }
 
   public static void aFailoverDuringANewCopyNeedsConsent() {
@@ -342,8 +374,7 @@ public final class LinkStorageScenes {
     Map<String, String> settings = new TreeMap<>(TieredWork.SETTINGS);
     settings.put("tier.store", "file:/shared");
     var pair = withBuckets(LinkSecurityScenes.securedClusters(0, settings));
-    LinkSecurityScenes.grant(
-        pair.east, LinkSecurityScenes.USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
     pair.east.createTopic("orders", 1, Map.of("remote.storage.enable", "true"));
 
     assertThatThrownBy(() -> pair.west.apply(LinkOperations.CREATE, SPEC))

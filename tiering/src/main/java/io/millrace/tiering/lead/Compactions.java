@@ -80,7 +80,8 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
   }
 
   private long stableOffset(TierView view) {
-    long local = view.partition().lastStableOffset();
+    long local =
+        Math.min(view.partition().lastStableOffset(), view.partition().link().compactionLimit());
     return remoteStable != null && remoteStable.chainEnd == view.chain().endOffset()
         ? Math.min(local, remoteStable.offset)
         : local;
