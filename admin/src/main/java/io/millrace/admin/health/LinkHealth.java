@@ -52,6 +52,11 @@ public final class LinkHealth {
       problems.add(
           problem(link, ProblemKind.LINK_BROKEN, "no longer protects new records", "status"));
     }
+    if (link.problems().stream().anyMatch(it -> it.contains(LinkStatus.TWO_PRIMARIES))) {
+      problems.add(
+          problem(
+              link, ProblemKind.LINK_BROKEN, "has two primaries, and needs a decision", "status"));
+    }
     long missed = LinkGap.unacknowledgedOffsets(link.gaps());
     if (missed > 0) {
       String name = link.link().name();

@@ -42,7 +42,7 @@ public record LinkReport(
 
   /// One truncation of one partition.
   ///
-  /// @param clusterId the cluster that has the side topic
+  /// @param clusterId the cluster that has the side topic; `ID/INCARNATION` if both have that id
   /// @param fromOffset the offset at which the log was truncated
   /// @param toOffset the log end before that
   /// @param records the number saved, including records below `fromOffset` whose transaction the
@@ -92,7 +92,7 @@ public record LinkReport(
     return new LinkReport(
         name,
         complete && other.complete,
-        concat(pending, other.pending),
+        concat(pending, other.pending).stream().distinct().toList(),
         count(List.of(tails, other.tails)),
         concat(tails, other.tails),
         concat(gaps, other.gaps),

@@ -44,6 +44,9 @@ public record LinkStatus(
   /// Followed by a colon and the reason.
   public static final String PER_PARTITION = "per partition";
 
+  /// Part of each problem that reports a second primary.
+  public static final String TWO_PRIMARIES = "Two clusters are primaries.";
+
   /// @param failure why this topic is no longer mirrored; its data is kept
   /// @param partitions those whose leaders have reported
   public record LinkedTopicStatus(

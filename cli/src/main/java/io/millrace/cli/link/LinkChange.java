@@ -138,7 +138,9 @@ abstract class LinkChange<Q> extends LinkCommand {
                   : status.waitingFor();
           progress =
               TerminalText.oneLine(
-                  status.state() + (condition == null ? "" : ", waiting for " + condition));
+                  status.state()
+                      + (condition == null ? "" : ", waiting for " + condition)
+                      + status.problems().stream().findFirst().map(it -> "; " + it).orElse(""));
           started |=
               plan.from() == target
                   // The broker plans again, and changes nothing if the mirror has responded

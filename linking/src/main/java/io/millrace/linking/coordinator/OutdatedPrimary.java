@@ -3,6 +3,7 @@ package io.millrace.linking.coordinator;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations.PeerInfo;
@@ -45,7 +46,8 @@ public record OutdatedPrimary(LinkHost host, Link link) {
         .thenAccept(outdated -> {
           if (outdated) {
             throw new InvalidRequestException(
-                "The remote cluster is no longer the mirror, and accepts writes too. Run reverse here to save its new records and make it the mirror, or delete the link.");
+                LinkStatus.TWO_PRIMARIES
+                    + " The remote cluster is no longer the mirror, and accepts writes too. Run reverse here to save its new records and make it the mirror, or delete the link.");
           }
           Optional<String> problem = describeForeignTopics(remote);
           if (problem.isPresent()) {

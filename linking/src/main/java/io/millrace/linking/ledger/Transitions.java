@@ -16,6 +16,7 @@ import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LedgerEntry.Cause;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.linking.state.Claim;
@@ -264,7 +265,8 @@ public final class Transitions {
   private Transition keepRole(Claim sender) {
     return refuse(
         sender.state() == FAILED_OVER && !(state == FAILED_OVER && supersedes(own(), sender))
-            ? "Both clusters were made the primary, and the order is unknown, so neither is truncated. In the cluster whose records must stay, run: millrace link failover "
+            ? LinkStatus.TWO_PRIMARIES
+                + " Both have failed over, and the order is unknown, so neither is truncated. In the cluster whose records must stay, run: millrace link failover "
                 + inputs.link
                 + " --accept loses-records --execute"
             : "In the remote cluster the link is "

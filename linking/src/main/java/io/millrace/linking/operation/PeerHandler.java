@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.Lease;
@@ -147,7 +148,8 @@ public record PeerHandler(LinkHost host) {
             && Link.find(image, linked.link()) instanceof Link own) {
           require(
               !MirrorRegistry.isConcurrent(image, notice, own),
-              "The source has failed over with its link '"
+              LinkStatus.TWO_PRIMARIES
+                  + " The source has failed over with its link '"
                   + own.name()
                   + "', and the order is unknown, so neither cluster is truncated. To keep this cluster's records, delete that link there. Otherwise export them, and delete this link and its topics.");
         }

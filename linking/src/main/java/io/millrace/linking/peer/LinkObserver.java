@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.Gaps;
@@ -86,7 +87,8 @@ public final class LinkObserver {
           .distinct()
           .forEach(cluster ->
               problems.add(
-                  "Cluster "
+                  LinkStatus.TWO_PRIMARIES
+                      + " Cluster "
                       + cluster
                       + " is also a primary of these topics. Choose one history: in the other cluster, export the new records, and delete the link and its topics."));
     }

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Link;
 import io.millrace.log.LogRead;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionLink;
@@ -35,7 +36,15 @@ record TailCopy(LinkHost host, Partition partition, PartitionLink.Position log, 
     return read(firstOffset(), tail::scan, () -> false)
         .thenApply(_ ->
             tail.summarize(
-                host.clusterId(), partition.topicPartition(), log.endOffset(), host.nowMs()));
+                clusterName(), partition.topicPartition(), log.endOffset(), host.nowMs()));
+  }
+
+  /// Includes the incarnation if both clusters have the same id.
+  private String clusterName() {
+    return Link.find(host.image(), log.topic().link()) instanceof Link link
+            && link.remoteClusterId().equals(host.clusterId())
+        ? host.identity().qualifiedId()
+        : host.clusterId();
   }
 
   /// The first offsets of the transactions that are open where the tail begins, by producer id.

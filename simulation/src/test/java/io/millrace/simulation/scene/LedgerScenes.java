@@ -41,6 +41,9 @@ public final class LedgerScenes {
     for (Site site : pair.clusters.sites()) {
       pair.awaitProblem(site, "the order is unknown");
       assertThat(site.values(ORDERS)).containsExactly("a", site.name);
+      assertThat(LinkHealth.problems(pair.status(site)))
+          .anyMatch(it -> it.kind() == ProblemKind.LINK_BROKEN);
+      assertThat(site.read(LinkOperations.REPORT, LINK).pending()).doesNotHaveDuplicates();
     }
     applyWithConsent(pair.east, LinkOperations.FAILOVER, LINK, "loses-records");
     assertThat(pair.heal().records()).isOne();
