@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -25,7 +24,8 @@ import org.apache.kafka.common.resource.ResourceType;
 /// omits other topics from its list without an error.
 ///
 /// Brokers authorize a name before they look it up. Each filter is therefore tried with a name that
-/// only a wildcard or prefixed ACL covers, and so is each name that an ACL denies to any user.
+/// only a wildcard or prefixed ACL covers, and so is each name in an ACL: with
+/// `allow.everyone.if.no.acl.found`, an ALLOW for another user also hides a topic.
 public record TopicVisibility(LinkHost host, Link link) {
   private static final String ANY_TEXT = "0millrace-link-probe";
 
@@ -58,7 +58,7 @@ public record TopicVisibility(LinkHost host, Link link) {
   private CompletableFuture<List<Risk>> probe(List<Acl> acls) {
     List<String> patterns = new ArrayList<>(filters());
     for (Acl acl : acls) {
-      if (acl.type() == ResourceType.TOPIC && acl.permission() == AclPermissionType.DENY) {
+      if (acl.type() == ResourceType.TOPIC) {
         if (acl.pattern() == PatternType.PREFIXED) {
           filters().stream()
               .filter(filter -> filter.contains("*"))

@@ -21,6 +21,8 @@ public final class BackgroundKeepsUp {
 
   /// @param nowMs by the slowest wall clock
   public static void check(Model model, ClusterView view, long nowMs) {
+    // A mirror does not compact while it is paused or cut off.
+    boolean isMirror = view.links().stream().anyMatch(link -> !link.state().acceptsWrites());
     for (Program.SharedTopic topic : model.program.topics()) {
       if (!topic.settings().has("segment.ms")
           || model.operator.any(it -> it.has("topic", topic.name()))) {
@@ -30,7 +32,7 @@ public final class BackgroundKeepsUp {
       for (int index = 0; index < topic.partitions(); index++) {
         var partition = new TopicPartition(topic.name(), index);
         List<Record> records = view.log(partition).records();
-        if (topic.isCompacted() && !topic.isTiered()) {
+        if (topic.isCompacted() && !topic.isTiered() && !isMirror) {
           checkCompaction(partition, records, segmentMs, nowMs);
         } else if (!topic.isCompacted()
             && topic.settings().has("retention.ms")

@@ -15,6 +15,7 @@ import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.plan.Risk;
+import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,6 +53,20 @@ public final class LedgerScenes {
     assertThat(pair.status(pair.east).history())
         .filteredOn(it -> it.cause() == Cause.FAILOVER)
         .hasSize(2);
+  }
+
+  public static void theReportDistinguishesClustersWithOneId() {
+    var clusters = new LinkedClusters(2, 1, Map.of(), "east", "west");
+    String id = clusters.site("east").cluster.clusterId();
+    clusters.site("west").cluster.nodes().getFirst().formatWith(id);
+    var pair = new LinkPair(clusters).mirroring(Map.of());
+    clusters.isolate(pair.east);
+    pair.write(pair.east, "tail");
+    pair.failOver();
+
+    assertThat(pair.heal().tails().getFirst().clusterId())
+        .isNotEqualTo(id)
+        .isEqualTo(pair.status(pair.west).history().getLast().remote().qualifiedId());
   }
 
   public static void aSourceThatReturnsEmptyStopsTheLink() {

@@ -19,6 +19,7 @@ import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.plan.Risk;
 import io.millrace.simulation.link.Site;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -59,6 +60,21 @@ public final class LinkPermissionScenes {
       assertThat(principals(site)).containsOnly("User:" + USER, "User:late");
       assertThat(site.cluster.image().clientQuotas()).isEqualTo(quotas);
     }
+  }
+
+  public static void aTopicThatAnotherUsersAclHidesIsReported() {
+    var pair =
+        new LinkPair(
+            LinkSecurityScenes.securedClusters(
+                0, Map.of("allow.everyone.if.no.acl.found", "true")));
+    pair.east.createTopic("orders", 1, Map.of());
+    assertThat(pair.west.read(LinkOperations.CREATE, SPEC).toString())
+        .doesNotContain("whole filter");
+
+    grant(pair.east, "other", ResourceType.TOPIC, "orders", AclOperation.READ);
+
+    assertThat(pair.west.read(LinkOperations.CREATE, SPEC).toString())
+        .contains("DESCRIBE on orders");
   }
 
   public static void topicsThatTheLinkCannotSeeAreReported() {
