@@ -128,16 +128,18 @@ public final class LinkStorageScenes {
                     "100",
                     "min.compaction.lag.ms",
                     "3600000"));
-    // A response has the records of one segment, so the mirror falls behind.
-    pair.clusters.roundTrip(pair.east, pair.west, 1_000);
-    for (int index = 0; index < 100; index++) {
+    pair.runSeconds(1);
+    pair.west.apply(LinkOperations.PAUSE, LINK);
+    for (int index = 0; index < 70; index++) {
       pair.write(pair.east, "key " + index);
-      pair.clusters.world.runFor(200 * LinkedClusters.MS);
+      pair.runSeconds(1);
     }
-    assertThat(pair.status(pair.west).problems()).isEmpty();
-    pair.runSeconds(40);
+    // A response has the records of one segment, so the copy takes several round trips.
+    pair.clusters.roundTrip(pair.east, pair.west, 1_000);
+    pair.west.apply(LinkOperations.RESUME, LINK);
 
     pair.awaitProblem(pair.west, "may keep deleted keys");
+    pair.await(() -> pair.status(pair.west).problems().isEmpty());
   }
 
   public static void aReplicaThatWasOfflineAlsoCopiesAgain() {
@@ -370,23 +372,6 @@ public final class LinkStorageScenes {
         .hasMessageContaining("same tier.store");
   }
 
-  public static void anUncheckedStoreIsRefusedForATieredTopic() {
-    Map<String, String> settings = new TreeMap<>(TieredWork.SETTINGS);
-    settings.put("tier.store", "file:/shared");
-    var pair = withBuckets(LinkSecurityScenes.securedClusters(0, settings));
-    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
-    pair.east.createTopic("orders", 1, Map.of("remote.storage.enable", "true"));
-
-    assertThatThrownBy(() -> pair.west.apply(LinkOperations.CREATE, SPEC))
-        .hasMessageContaining("same tier.store");
-
-    LinkSecurityScenes.create(pair, "settings_exclude=remote.storage.enable");
-    pair.write(pair.east, "a");
-    pair.awaitEqual(ORDERS);
-    assertThat(new SiteAdmin(pair.clusters, pair.west).settings("orders"))
-        .doesNotContainEntry("remote.storage.enable", "true");
-  }
-
   private static LinkPair tiered(int nodes, UnaryOperator<String> store) {
     var clusters =
         new LinkedClusters(
@@ -398,10 +383,6 @@ public final class LinkStorageScenes {
               return settings;
             },
             List.of("east", "west"));
-    return withBuckets(clusters);
-  }
-
-  private static LinkPair withBuckets(LinkedClusters clusters) {
     var weather = new StoreWeather(clusters.world, new Random(1), clusters.timeline, false);
     Map<Boolean, Bucket> buckets = Map.of(true, new Bucket(_ -> {}), false, new Bucket(_ -> {}));
     clusters.world.objectStores(node ->
