@@ -96,6 +96,12 @@ final class TieredReplica implements RemoteLog {
     }
   }
 
+  void recheckOwner() {
+    if (leadership != null) {
+      leadership.recheckOwner();
+    }
+  }
+
   /// Whether nothing of it is on its way to the store.
   boolean isIdle() {
     return leadership == null;

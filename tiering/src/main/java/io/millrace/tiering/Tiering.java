@@ -89,8 +89,14 @@ public final class Tiering implements RemoteTrash {
     host.control().execute(this::onTick);
     if (objectStore() instanceof ObjectSegmentStore store && !store.metadata().isReadOnly()) {
       new OwnerProbe(store.probes(), host.control())
-          .serve(host.settings().clusterId(), this::topicIds);
+          .serve(host.settings().clusterId(), this::topicIds, this::recheckOwners);
     }
+  }
+
+  private void recheckOwners(Set<String> topicIds) {
+    replicas().stream()
+        .filter(it -> topicIds.contains(it.partition().id().topicId().toString()))
+        .forEach(TieredReplica::recheckOwner);
   }
 
   private Set<String> topicIds() {

@@ -2,6 +2,7 @@ package io.millrace.acceptance.tier;
 
 import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -81,11 +83,15 @@ class OwnershipTest {
         .doesNotContain("warning", "segment.ms");
 
     List<Path> segments = store.objects("segments/.*");
-    topic.write();
     Await.until(
         "the former owner is fenced",
         () -> original.cluster().run("health").out(),
         out -> out.contains("this cluster is fenced"));
+    try (var producer =
+        original.clients().producer("enable.idempotence", "false", "retries", "0")) {
+      assertThatThrownBy(() -> producer.send(new ProducerRecord<>(topic.name, null)).get())
+          .hasMessageContaining("This cluster is fenced");
+    }
     deleteAndAwaitSweep(original, topic);
     assertThat(store.objects("segments/.*")).isEqualTo(segments);
 

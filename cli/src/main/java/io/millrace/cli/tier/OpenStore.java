@@ -7,6 +7,7 @@ import io.millrace.cli.command.Deadline;
 import io.millrace.cli.input.TextInput;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.tiering.host.TierLane;
+import io.millrace.tiering.restore.OwnerProbe;
 import io.millrace.tiering.restore.TierRestoreReview;
 import io.millrace.tiering.store.Owner;
 import io.millrace.tiering.store.PartitionManifest;
@@ -92,6 +93,12 @@ final class OpenStore implements AutoCloseable {
           OpenStore.<Done>await(then -> store.writeManifest(empty, then));
           return empty;
         });
+  }
+
+  void announceTakeover(List<String> topicIds) {
+    await(
+        new OwnerProbe(store.probes(), new TierLane(world.loops().getFirst()))
+            .announceTakeover(topicIds));
   }
 
   static <T> T await(Call<T> call) {

@@ -2,6 +2,7 @@ package io.millrace.cli.tier;
 
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.AcceptOption;
@@ -118,18 +119,25 @@ abstract class RestoreCommand extends AdminCommand {
     Map<String, TopicListing> existing =
         Failures.await("topics", admin.listTopics().namesToListings());
     List<TopicIdPartition> restorable = restorable(store, topics);
-    return each(
-        topics,
-        found -> {
-          TopicIdPartition id = found.getFirst();
-          checkName(id, restorable, existing.get(id.topic()));
-          StoredTopic topic = read(store, found);
-          if (existing.containsKey(id.topic())) {
-            resume(target, id.topic(), topic);
-          } else {
-            restore(target, store, id.topic(), topic);
-          }
-        });
+    int status =
+        each(
+            topics,
+            found -> {
+              TopicIdPartition id = found.getFirst();
+              checkName(id, restorable, existing.get(id.topic()));
+              StoredTopic topic = read(store, found);
+              if (existing.containsKey(id.topic())) {
+                resume(target, id.topic(), topic);
+              } else {
+                restore(target, store, id.topic(), topic);
+              }
+            });
+    if (execute && review.risks().stream().anyMatch(it -> it.kind() == Risk.Kind.TWO_WRITERS)) {
+      progress = "notifying the former owner";
+      store.announceTakeover(
+          restorable.stream().map(it -> it.topicId().toString()).distinct().toList());
+    }
+    return status;
   }
 
   /// Shows the review. With `--execute`, fails unless its risks are accepted.

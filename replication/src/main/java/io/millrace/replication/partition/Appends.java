@@ -44,14 +44,18 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
         answer.refuse(error, null);
         return;
       }
-      if (replica.linkLimits.lacksLease()) {
+      boolean takenOver =
+          replica.takenOver && origin.isClient() && replica.log.config().tier().enabled();
+      if (takenOver || replica.linkLimits.lacksLease()) {
         if (origin.isClient() && replica.leader() instanceof LeaderReplica leader) {
           leader.refusedProducers().add(bytes, position, length, replica.host.nanos());
         }
         replica.traffic.onProduce(origin, Errors.NOT_ENOUGH_REPLICAS);
         answer.refuse(
             Errors.NOT_ENOUGH_REPLICAS,
-            "This cluster does not hold the lease of the topic's cluster link");
+            takenOver
+                ? "This cluster is fenced: another cluster has restored the topic from the tier store"
+                : "This cluster does not hold the lease of the topic's cluster link");
         return;
       }
       if (requiredAcks == -1 && mustWaitForReplicas(bytes, position, length)) {

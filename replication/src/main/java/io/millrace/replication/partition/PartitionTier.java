@@ -39,6 +39,12 @@ public final class PartitionTier {
     }
   }
 
+  /// While another cluster has taken the remote log over, producers get a retriable error: that
+  /// cluster assigns the same offsets to other records.
+  public void setTakenOver(boolean takenOver) {
+    replica.takenOver = takenOver;
+  }
+
   /// Whether the replica has left this broker, for good.
   public boolean hasLeft() {
     synchronized (replica) {

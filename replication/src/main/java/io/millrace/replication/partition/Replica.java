@@ -98,6 +98,9 @@ final class Replica {
   /// Null unless the topic is part of a cluster link.
   @Nullable LinkedTopic linked;
 
+  /// See [PartitionTier#setTakenOver].
+  volatile boolean takenOver;
+
   final LinkLimits linkLimits = new LinkLimits(this);
 
   /// The leader epoch in which this replica stopped leading to truncate its mirror.

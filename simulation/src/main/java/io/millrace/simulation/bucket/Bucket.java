@@ -30,7 +30,7 @@ public final class Bucket {
     this.onLoss = onLoss;
   }
 
-  void put(String key, Stored object) {
+  public void put(String key, Stored object) {
     delete(key, object.arrivedNanos);
     objects.put(key, object);
   }
@@ -39,7 +39,7 @@ public final class Bucket {
     return objects.get(key);
   }
 
-  void delete(String key, long nanos) {
+  public void delete(String key, long nanos) {
     changedNanos = nanos;
     Stored object = objects.remove(key);
     if (object != null) {

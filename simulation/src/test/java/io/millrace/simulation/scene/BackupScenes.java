@@ -30,6 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
 /// Backups of `east` are restored into `west`. Both have the same store, unless a scene changes
@@ -165,6 +166,24 @@ public final class BackupScenes {
     scene.bucket = new Bucket(_ -> {});
     scene.restart(scene.west);
     assertThat(scene.consentFor(ids, null)).containsExactly("loses-records");
+  }
+
+  public static void aFormerOwnerRefusesWritesUntilTheTakeoverIsUndone() {
+    var scene = new BackupScenes();
+    scene.fillTiered("orders");
+    var own = scene.bucket.below("owners/orders/").entrySet().iterator().next();
+    String takeover = own.getKey().replaceFirst("[^/]+$", "0000001000-west.owner");
+    scene.bucket.put(takeover, own.getValue());
+
+    scene.consentFor(List.of(scene.east.topicId("orders").toString()), null);
+    assertThat(scene.east.produce(ORDERS, "b")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+    scene.restart(scene.east);
+    scene.clusters.world.runFor(3 * SECOND);
+    assertThat(scene.east.produce(ORDERS, "b")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+
+    scene.bucket.delete(takeover, scene.bucket.changedNanos());
+    scene.clusters.world.runFor(35 * SECOND);
+    assertThat(scene.east.produce(ORDERS, "b")).isEqualTo(Errors.NONE);
   }
 
   public static void aNewTopicUploadsNothingToABareMountPoint() {

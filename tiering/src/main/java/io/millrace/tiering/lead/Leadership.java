@@ -32,6 +32,7 @@ public final class Leadership {
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
   private boolean busy;
   private boolean holdsTurn;
+  private boolean ownerCheckDue;
   private @Nullable IOException lastRefusal;
 
   /// A duty, and how it has fared.
@@ -123,10 +124,16 @@ public final class Leadership {
     if (mayCompact(view)) {
       compactions.maybeBegin(view);
     }
-    if (!busy && slots.stream().anyMatch(slot -> decide(slot, view) != null)) {
+    if (!busy && (ownerCheckDue || slots.stream().anyMatch(slot -> decide(slot, view) != null))) {
       busy = true;
       turns.take(this::checkOwner);
     }
+  }
+
+  /// Reads the owner record even if no task is due.
+  public void recheckOwner() {
+    ownerCheckDue = true;
+    look();
   }
 
   /// The manifest stays within one pass of the catalog. Otherwise a recovery could join a value
@@ -146,6 +153,7 @@ public final class Leadership {
   /// Precedes every task, so a takeover stops this leader after the task that is under way.
   private void checkOwner() {
     holdsTurn = true;
+    ownerCheckDue = false;
     if (store.isReadOnly() || !reign.lasts()) {
       beginNext(null);
     } else if (!(reign.view() instanceof TierView view) || hasRemoteRecords(view)) {
@@ -164,7 +172,22 @@ public final class Leadership {
         reign.host().settings().clusterId(),
         reign.leaderEpoch(),
         hasRemoteRecords,
-        reign.host().control().then(_ -> beginNext(null), this::beginNext));
+        reign.host().control().then(_ -> onClaimed(), this::onClaimFailed));
+  }
+
+  private void onClaimed() {
+    reign.partition().tier().setTakenOver(false);
+    beginNext(null);
+  }
+
+  /// An unavailable store neither stops producers nor admits them again.
+  private void onClaimFailed(IOException failure) {
+    if (failure instanceof NotOwnerException refusal && refusal.isTakenOver()) {
+      reign.partition().tier().setTakenOver(true);
+      // Makes a task due, whose failure is reported and repeats the check.
+      gaps.invalidate();
+    }
+    beginNext(failure);
   }
 
   /// A gap alone counts only if the catalog may have lost its segments; see [Gaps].

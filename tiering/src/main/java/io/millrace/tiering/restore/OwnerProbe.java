@@ -7,9 +7,11 @@ import io.millrace.tiering.store.transfer.Call;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Finds out whether another running cluster has some topics. Clusters may share nothing but the
@@ -37,18 +39,21 @@ public final class OwnerProbe {
   /// Responds to requests until the lane is closed.
   ///
   /// @param topicIds of the tiered replicas on this broker
-  public void serve(String clusterId, Supplier<Set<String>> topicIds) {
+  /// @param onRequest gets the topic ids of each request, on the lane
+  public void serve(
+      String clusterId, Supplier<Set<String>> topicIds, Consumer<Set<String>> onRequest) {
     lane.after(
         POLL_MS,
         () -> {
           Set<String> own = topicIds.get();
-          Call<Done> poll = own.isEmpty() ? Call.of(Done.DONE) : respond(clusterId, own);
+          Call<Done> poll = own.isEmpty() ? Call.of(Done.DONE) : respond(clusterId, own, onRequest);
+          Runnable again = () -> serve(clusterId, topicIds, onRequest);
           // The leaders report a failing store.
-          poll.start(lane.then(_ -> serve(clusterId, topicIds), _ -> serve(clusterId, topicIds)));
+          poll.start(lane.then(_ -> again.run(), _ -> again.run()));
         });
   }
 
-  private Call<Done> respond(String clusterId, Set<String> own) {
+  private Call<Done> respond(String clusterId, Set<String> own, Consumer<Set<String>> onRequest) {
     return objects
         .readRequest()
         .flatMap(found ->
@@ -61,9 +66,19 @@ public final class OwnerProbe {
                         .writeMarker(request.nonce(), clusterId)
                         .map(done -> {
                           answeredNonce = request.nonce();
+                          lane.execute(() -> onRequest.accept(new HashSet<>(request.topicIds())));
                           return done;
                         }))
                 .orElse(Call.of(Done.DONE)));
+  }
+
+  /// Keeps a request in the store until all brokers have polled it. They then read their owner
+  /// records, which an idle leader would do only minutes later.
+  public Call<String> announceTakeover(List<String> topicIds) {
+    var request = new ProbeObjects.Request(objects.newNonce(), topicIds);
+    Call<String> withdrawal =
+        then -> lane.after(DURATION.toMillis(), () -> withdraw(request).start(then));
+    return objects.writeRequest(request).flatMap(_ -> withdrawal);
   }
 
   /// @return the id of a running cluster that has one of the topics

@@ -88,7 +88,7 @@ public record TierRestoreReview(ObjectSegmentStore store, TierLane lane) {
     return risk(
         Risk.Kind.TWO_WRITERS,
         cluster
-            + " is running and has these topics. After a takeover it still accepts writes but uploads none, and this cluster can delete its remote records. Stop it, or use --drill.");
+            + " is running and has these topics. After a takeover it refuses writes to them, records that it has not uploaded stay only there, and this cluster can delete its remote records. Stop it, or use --drill.");
   }
 
   /// For a cluster that clients already use.

@@ -85,7 +85,8 @@ public final class OwnerRecords {
                 "cluster "
                     + owner.clusterId()
                     + " owns the partition since leader epoch "
-                    + owner.leaderEpoch());
+                    + owner.leaderEpoch(),
+                owner.leaderEpoch() > 0);
           }
           var complete = new ObjectStore.Entry(key(partition, owner), Blocks.storedBytes(0));
           Call<Done> finish =
@@ -121,12 +122,13 @@ public final class OwnerRecords {
                 .filter(
                     key -> ObjectNames.numberOf(key) - leaderEpoch > Owner.RESTORE_EPOCH_STEP / 2)
                 .findFirst()
-                .map(key -> fenced("a restored cluster has written " + key))
+                .map(key -> fenced("a restored cluster has written " + key, false))
                 .orElse(Call.of(Done.DONE)));
   }
 
-  private static Call<Done> fenced(String reason) {
-    return then -> then.onFailed(new NotOwnerException("this cluster is fenced: " + reason));
+  private static Call<Done> fenced(String reason, boolean takenOver) {
+    return then ->
+        then.onFailed(new NotOwnerException("this cluster is fenced: " + reason, takenOver));
   }
 
   private Call<Done> write(TopicIdPartition partition, Owner owner) {
