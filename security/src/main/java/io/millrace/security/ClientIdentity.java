@@ -20,6 +20,8 @@ public final class ClientIdentity {
 
   private ClientInformation software = ClientInformation.EMPTY;
 
+  private boolean describedGroups;
+
   public ClientIdentity(
       KafkaPrincipal principal,
       ListenerName listener,
@@ -57,11 +59,23 @@ public final class ClientIdentity {
     software = named;
   }
 
+  /// Whether this connection is known to belong to an admin client. Consumers of these libraries
+  /// have a separate connection to their coordinator, and never describe a group on it. Other
+  /// libraries share connections.
+  public boolean isGroupAdmin() {
+    String name = software.softwareName();
+    return describedGroups
+        && (name.equals("apache-kafka-java")
+            || name.equals("librdkafka")
+            || name.startsWith("confluent-kafka-"));
+  }
+
   /// The caller of a request.
   ///
   /// @param last the caller of an earlier request, which is returned again where nothing has
   ///   changed, so that a request costs no garbage
   public Caller caller(ApiKeys api, @Nullable String clientId, @Nullable Caller last) {
+    describedGroups |= api == ApiKeys.DESCRIBE_GROUPS || api == ApiKeys.CONSUMER_GROUP_DESCRIBE;
     return last != null
             && last.api() == api
             && last.software() == software

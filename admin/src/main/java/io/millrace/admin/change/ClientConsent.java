@@ -28,7 +28,7 @@ public final class ClientConsent {
     return Stream.of(Risk.Kind.values()).map(Risk.Kind::toString).filter(words::contains).toList();
   }
 
-  /// Only the client id distinguishes a reset from the commit of a consumer with manual assignment.
+  /// Whether the id carries consent, or is the default of Kafka's admin client or a front end.
   public static boolean isAdminTool(String clientId) {
     return clientId.contains(MARKER) || ADMIN.matcher(clientId).matches();
   }

@@ -172,6 +172,21 @@ class ReviewAgreementTest {
   }
 
   @Test
+  void aToolWithItsOwnClientIdNeedsConsentForAReset() throws Exception {
+    String name = prepare(PROTECTED);
+    Map<String, Object> settings = node.connection();
+    settings.putAll(Map.of("client.id", "billing", "group.id", name));
+    try (Admin admin = Admin.create(settings);
+        var consumer =
+            new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      admin.describeConsumerGroups(List.of(name)).all().get();
+      assertThatThrownBy(() -> Futures.get(forms("reset", name).kafka.apply(admin)))
+          .isInstanceOf(PolicyViolationException.class);
+      consumer.commitSync(Map.of(new TopicPartition(name, 0), new OffsetAndMetadata(5)));
+    }
+  }
+
+  @Test
   void theControllerListenerChecksConsentToo() throws Exception {
     Forms forms = forms("retention.ms=7", prepare(PROTECTED));
     try (Admin admin =

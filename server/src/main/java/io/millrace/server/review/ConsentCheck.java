@@ -72,7 +72,7 @@ public record ConsentCheck(
   @Override
   public void handle(Request request, ApiMessage body, Responder out) {
     String clientId = Objects.requireNonNullElse(request.clientId(), "");
-    if (isConsumerCommit(body, clientId) || isFromBroker(request, body, clientId)) {
+    if (isConsumerCommit(request, body) || isFromBroker(request, body, clientId)) {
       regular.handle(request, body, out);
       return;
     }
@@ -107,9 +107,16 @@ public record ConsentCheck(
             });
   }
 
-  private static boolean isConsumerCommit(ApiMessage body, String clientId) {
+  /// A reset is the same request as the commit of a consumer with manual assignment. Refusing that
+  /// would stop an application, so this is false in case of doubt.
+  private static boolean isFromAdminTool(Request request) {
+    return request.connection().identity().isGroupAdmin()
+        || ClientConsent.isAdminTool(Objects.requireNonNullElse(request.clientId(), ""));
+  }
+
+  private static boolean isConsumerCommit(Request request, ApiMessage body) {
     return body instanceof OffsetCommitRequestData commit
-        && (commit.generationIdOrMemberEpoch() >= 0 || !ClientConsent.isAdminTool(clientId));
+        && (commit.generationIdOrMemberEpoch() >= 0 || !isFromAdminTool(request));
   }
 
   private boolean isFromBroker(Request request, ApiMessage body, String clientId) {

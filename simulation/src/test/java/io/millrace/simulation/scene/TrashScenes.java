@@ -228,7 +228,6 @@ public final class TrashScenes {
     var c = new TrashCluster(1, QUICK, Map.of());
     c.write(10);
     c.admin.commit("billing", ORDERS, 7);
-    c.run(601);
     c.admin.commit("billing", ORDERS, 0);
     c.restore("billing", null);
     assertThat(c.admin.committed("billing")).isEqualTo(7);

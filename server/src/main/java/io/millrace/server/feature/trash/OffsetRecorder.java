@@ -50,11 +50,16 @@ final class OffsetRecorder {
   private static final long QUIET_NANOS = 600_000_000_000L;
   private static final int MAX_TRACKED_CLIENTS = 10_000;
 
+  /// A script may set a group's offsets and then change them.
+  private static final int RECORDED_COMMITS = 2;
+
+  private record Series(long commits, long lastNanos) {}
+
   private final BrokerContext broker;
   private final OffsetTrash trash;
 
-  /// The time of the last commit without membership, by a hash of group and client id.
-  private final SequencedMap<Integer, Long> lastCommits = new LinkedHashMap<>();
+  /// The commits without membership, by a hash of group and connection.
+  private final SequencedMap<Integer, Series> series = new LinkedHashMap<>();
 
   OffsetRecorder(BrokerContext broker, OffsetTrash trash) {
     this.broker = broker;
@@ -66,8 +71,7 @@ final class OffsetRecorder {
       if (!(body instanceof OffsetCommitRequestData commit)) {
         handleAdminRequest(inner, request, body, out);
       } else if (commit.generationIdOrMemberEpoch() < 0
-          && (request.caller().isNode()
-              || isReset(commit.groupId(), String.valueOf(request.caller().clientId())))) {
+          && (request.caller().isNode() || isReset(commit.groupId(), request))) {
         // The commit does not wait for the read, so a connection's commits keep their order.
         Set<String> groups = Set.of(commit.groupId());
         inner.handle(
@@ -78,9 +82,13 @@ final class OffsetRecorder {
     };
   }
 
-  /// A reset is the same request as the commit of a consumer with assigned partitions. Default
-  /// client ids tell them apart. Other clients count as consumers from their second commit on.
-  private boolean isReset(String group, String clientId) {
+  /// A reset is the same request as the commit of a consumer with assigned partitions. An unknown
+  /// client counts as a consumer once it keeps committing on one connection.
+  private boolean isReset(String group, Request request) {
+    String clientId = String.valueOf(request.clientId());
+    if (request.connection().identity().isGroupAdmin()) {
+      return true;
+    }
     if (clientId.startsWith("consumer-")) {
       return false;
     }
@@ -88,12 +96,15 @@ final class OffsetRecorder {
       return true;
     }
     long now = broker.world().clock().nanos();
-    synchronized (lastCommits) {
-      Long last = lastCommits.putLast(Objects.hash(group, clientId), now);
-      if (lastCommits.size() > MAX_TRACKED_CLIENTS) {
-        lastCommits.pollFirstEntry();
+    int key = Objects.hash(group, request.connection().id());
+    synchronized (series) {
+      Series last = series.get(key);
+      long commits = last == null || now - last.lastNanos > QUIET_NANOS ? 1 : last.commits + 1;
+      series.putLast(key, new Series(commits, now));
+      if (series.size() > MAX_TRACKED_CLIENTS) {
+        series.pollFirstEntry();
       }
-      return last == null || now - last > QUIET_NANOS;
+      return commits <= RECORDED_COMMITS;
     }
   }
 
