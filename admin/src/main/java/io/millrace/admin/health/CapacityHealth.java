@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds directories that are at their free-space floor or will reach it, and exhausted producer
-/// budgets.
+/// Finds directories that are at their free-space floor or will reach it, evictions from the trash,
+/// and exhausted producer budgets.
 final class CapacityHealth {
   private CapacityHealth() {}
 
@@ -31,6 +31,16 @@ final class CapacityHealth {
             if (problem(broker, space) instanceof Problem problem) {
               problems.add(problem.at(List.of(broker)));
             }
+          }
+          if (status.trashEvictions() > 0) {
+            problems.add(
+                Problem.of(
+                        ProblemKind.TRASH_EVICTED,
+                        "broker "
+                            + broker
+                            + " has evicted records from its trash to free disk space",
+                        "add disk space or lower trash.retention.ms. To see the partitions, run: millrace trash list")
+                    .at(List.of(broker)));
           }
           if (status.producerStateBytes() >= status.producerStateMaxBytes()) {
             problems.add(

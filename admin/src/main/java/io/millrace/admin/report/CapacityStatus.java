@@ -8,8 +8,13 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /// A broker's free disk space, and its heap for producer state.
+///
+/// @param trashEvictions the recent items that left the trash early
 public record CapacityStatus(
-    List<Space> directories, long producerStateBytes, long producerStateMaxBytes) {
+    List<Space> directories,
+    long producerStateBytes,
+    long producerStateMaxBytes,
+    int trashEvictions) {
   public static final Operation<Operation.NoParameters, ClusterReport<CapacityStatus>> OPERATION =
       Operation.status(
           "capacity",
@@ -45,6 +50,7 @@ public record CapacityStatus(
     return new CapacityStatus(
         directories.stream().map(it -> it.restrictedTo(topics)).toList(),
         producerStateBytes,
-        producerStateMaxBytes);
+        producerStateMaxBytes,
+        trashEvictions);
   }
 }

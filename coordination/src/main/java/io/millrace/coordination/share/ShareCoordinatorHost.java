@@ -4,8 +4,10 @@ import io.millrace.coordination.log.CoordinatorLogs;
 import io.millrace.runtime.World;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -24,6 +26,7 @@ public final class ShareCoordinatorHost {
   private final int nodeId;
   private final Supplier<? extends AbstractConfig> config;
   private final CoordinatorLogs logs;
+  private volatile BiConsumer<Uuid, List<SharePosition>> beforeDeletion = (_, _) -> {};
   private volatile @Nullable ShareShards shards;
   private volatile boolean closed;
 
@@ -59,6 +62,11 @@ public final class ShareCoordinatorHost {
     return running == null ? CompletableFuture.completedFuture(List.of()) : running.positions();
   }
 
+  /// The listener gets a deleted topic's id and one shard's positions in it, on the shard's loop.
+  public void beforeStateDeleted(BiConsumer<Uuid, List<SharePosition>> listener) {
+    beforeDeletion = listener;
+  }
+
   /// Called on the metadata loop, after the partitions have applied the image.
   public void onImage(MetadataDelta delta, MetadataImage image) {
     if (closed) {
@@ -71,7 +79,7 @@ public final class ShareCoordinatorHost {
       shards = running;
     }
     if (running != null) {
-      running.onImage(delta, image);
+      running.onImage(delta, image, beforeDeletion);
     }
   }
 

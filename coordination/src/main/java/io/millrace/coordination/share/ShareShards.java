@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -163,7 +165,10 @@ final class ShareShards {
         });
   }
 
-  void onImage(MetadataDelta delta, MetadataImage image) {
+  void onImage(
+      MetadataDelta delta,
+      MetadataImage image,
+      BiConsumer<Uuid, List<SharePosition>> beforeDeletion) {
     // Given a delta with deleted topics, the service would block until their state is deleted.
     // The shards use only the image.
     service.onMetadataUpdate(new MetadataDelta.Builder().setImage(image).build(), image);
@@ -176,7 +181,15 @@ final class ShareShards {
       Set<Uuid> deleted = new TreeSet<>(topics.deletedTopicIds());
       // As in Kafka, a shard that is still loading keeps the state, which is never read again.
       runtime.scheduleWriteAllOperation(
-          "on-topics-deleted", shard -> shard.maybeCleanupShareState(deleted));
+          "on-topics-deleted",
+          shard -> {
+            var byTopic =
+                ((HistoryShard) shard)
+                    .positions().stream().collect(Collectors.groupingBy(SharePosition::topicId));
+            deleted.forEach(
+                id -> beforeDeletion.accept(id, byTopic.getOrDefault(id.toString(), List.of())));
+            return shard.maybeCleanupShareState(deleted);
+          });
     }
   }
 

@@ -27,7 +27,8 @@ public record CapacityReports(Partitions partitions) {
             .map(directory -> describe(directory, logs.space(directory)))
             .toList(),
         logs.producerBudget().usedBytes(),
-        logs.producerBudget().limitBytes());
+        logs.producerBudget().limitBytes(),
+        logs.trash().evictions().size());
   }
 
   private CapacityStatus.Space describe(LogDirectory directory, DirectorySpace space) {

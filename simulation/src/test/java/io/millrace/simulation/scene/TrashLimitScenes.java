@@ -6,8 +6,11 @@ import static io.millrace.simulation.scene.TrashCluster.QUICK;
 import static io.millrace.simulation.scene.TrashCluster.list;
 import static io.millrace.simulation.scene.TrashCluster.read;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.health.HealthReport;
 import io.millrace.runtime.virtual.Crash;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.tier.TieredWork;
@@ -87,8 +90,22 @@ public final class TrashLimitScenes {
       c.run(1);
     }
     assertThat(list(c.site).evictions()).isNotEmpty().allMatch(it -> it.partition().equals(COPY));
+    assertThat(c.site.read(HealthReport.OPERATION, new NoParameters()).problems())
+        .anyMatch(it -> it.kind().equals("trash_evicted"));
     c.restore("orders", null);
     assertThat(read(c.site, ORDERS)).hasSize(5);
+  }
+
+  public static void aPurgeNeedsConsentOnceTheTopicIsProtected() {
+    var c = new TrashCluster(1, QUICK, Map.of());
+    c.write(5);
+    c.admin.commit("billing", ORDERS, 3);
+    c.admin.deleteGroup("billing");
+    c.admin.deleteRecords(ORDERS, 2).maybeThrow();
+    c.admin.set("orders", "change.consent.required", "true").maybeThrow();
+    c.run(2);
+    assertThatThrownBy(() -> c.purge("orders")).hasMessageContaining("--accept loses-records");
+    assertThatThrownBy(() -> c.purge("billing")).hasMessageContaining("--accept loses-offsets");
   }
 
   public static void aRestoreSurvivesAPowerFailureAtAnyPoint() {

@@ -224,6 +224,17 @@ public final class TrashScenes {
     c.expect(ORDERS, records);
   }
 
+  public static void aDeletedQueueReturnsWithItsStartOffsets() {
+    var c = new TrashCluster(1, QUICK, Map.of());
+    c.write(10);
+    c.admin.setShareStart("queue", ORDERS, 4);
+    c.delete("orders");
+    c.powerCycle();
+    c.restore("orders", null);
+    assertThat(c.admin.shareStart("queue")).isEqualTo(4);
+    assertThat(c.causes()).isEmpty();
+  }
+
   public static void resetsAndDeletionsOfGroupsAreUndone() {
     var c = new TrashCluster(1, QUICK, Map.of());
     c.write(10);

@@ -9,11 +9,13 @@ import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.network.management.ChangeHandler;
 import io.millrace.network.management.OperationContext;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -38,14 +40,7 @@ record PurgeHandler(TrashCalls calls, TopicHistory history, Set<String> running)
                         entry.resource(),
                         "Deletes entry " + entry.id() + " permanently.")
                     .withRanges(entry.partitions());
-            review =
-                review.and(
-                    Review.of(
-                        Boolean.parseBoolean(
-                                history.setting(
-                                    found.topic().settings(), AddedTopicSettings.CONSENT_REQUIRED))
-                            ? loss.requiringConsent()
-                            : loss));
+            review = review.and(Review.of(isProtected(found) ? loss.requiringConsent() : loss));
             if (!survey.isComplete()) {
               review =
                   review.and(
@@ -59,6 +54,19 @@ record PurgeHandler(TrashCalls calls, TopicHistory history, Set<String> running)
           }
           return new PurgePlan(matches.stream().map(Survey.Found::entry).toList(), review);
         });
+  }
+
+  /// A topic may have been protected only after the removal. That covers its groups' offsets too.
+  private boolean isProtected(Survey.Found found) {
+    return requiresConsent(found.topic().settings())
+        || found.entry().partitions().stream()
+            .map(it -> new ConfigResource(ConfigResource.Type.TOPIC, it.partition().topic()))
+            .map(history.image().configs()::configMapForResource)
+            .anyMatch(this::requiresConsent);
+  }
+
+  private boolean requiresConsent(Map<String, String> settings) {
+    return Boolean.parseBoolean(history.setting(settings, AddedTopicSettings.CONSENT_REQUIRED));
   }
 
   @Override

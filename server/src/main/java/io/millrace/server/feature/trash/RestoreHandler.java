@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// Serves `trash/restore`.
 ///
 /// @param running the ids of the entries that are being restored or purged; thread-safe
-record RestoreHandler(BrokerContext broker, TrashCalls calls, Set<String> running)
+record RestoreHandler(
+    BrokerContext broker, TrashCalls calls, ShareStartRestore shares, Set<String> running)
     implements ChangeHandler<Restore, RestorePlan> {
 
   @Override
@@ -108,6 +109,10 @@ record RestoreHandler(BrokerContext broker, TrashCalls calls, Set<String> runnin
     List<String> notes = new ArrayList<>();
     if (permitted.size() < groups.size()) {
       notes.add("Offsets are restored only for groups that you may read.");
+    }
+    if (restore.offsets().stream().anyMatch(it -> it.share() && permitted.contains(it.group()))) {
+      notes.add(
+          "A share group with members does not get its offsets, and may skip jobs. Stop its members, then run: millrace trash restore GROUP --group --execute");
     }
     if (found.topic().isTiered() && !restore.keepsId()) {
       notes.add("Remote segments are copied within the store.");
@@ -208,7 +213,7 @@ record RestoreHandler(BrokerContext broker, TrashCalls calls, Set<String> runnin
                   TopicRestore restore =
                       TopicRestore.decide(survey, found, plan.target(), broker.quorum().image());
                   restore.review().requireAccepted(plan.review().requiredConsent());
-                  return new RestoreRun(broker, calls, survey, restore, plan).run();
+                  return new RestoreRun(broker, calls, survey, restore, plan).run(shares);
                 }));
   }
 

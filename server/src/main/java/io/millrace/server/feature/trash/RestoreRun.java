@@ -36,7 +36,8 @@ import org.apache.kafka.image.TopicImage;
 /// Executes one [TopicRestore].
 ///
 /// ```
-///  stage logs --> remote segments --> group offsets --> create the topic --> add replicas --> discard
+///  stage logs --> remote segments --> group offsets --> create the topic --> add replicas
+///    --> share start offsets --> discard
 /// ```
 ///
 /// Clients see nothing before the topic is created, and the entry stays until the brokers have
@@ -90,7 +91,7 @@ final class RestoreRun {
             .orElse(1);
   }
 
-  CompletableFuture<Void> run() {
+  CompletableFuture<Void> run(ShareStartRestore shares) {
     return createTopic(true)
         .thenCompose(_ -> prepare().exceptionallyCompose(this::abandon))
         .thenCompose(_ ->
@@ -102,6 +103,7 @@ final class RestoreRun {
                         : CompletableFuture.failedFuture(failure)))
         .thenCompose(_ -> addReplicas())
         .thenCompose(_ -> awaitBrokers(progress -> !progress.waiting(), MAX_ADOPTION_POLLS))
+        .thenCompose(_ -> shares.restore(offsets()))
         .thenCompose(_ -> discardSource());
   }
 
@@ -119,7 +121,8 @@ final class RestoreRun {
         .thenCompose(_ -> restoreRemote())
         .thenCompose(_ -> requireStaged())
         .thenCompose(_ -> createTopic(true))
-        .thenCompose(_ -> calls.write(offsets(), false));
+        .thenCompose(
+            _ -> calls.write(offsets().stream().filter(it -> !it.share()).toList(), false));
   }
 
   private CompletableFuture<Void> abandon(Throwable failure) {
@@ -242,7 +245,7 @@ final class RestoreRun {
           int index = it.partition().partition();
           return new SavedOffsets.Offset(
               it.group(),
-              false,
+              it.share(),
               new TopicPartition(restore.target(), index),
               topicId.toString(),
               Math.min(it.offset(), restore.partitions().get(index).end()),

@@ -1,6 +1,7 @@
 package io.millrace.server.feature.trash;
 
 import io.millrace.coordination.group.ImportedOffset;
+import io.millrace.coordination.share.SharePosition;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -24,6 +25,17 @@ record SavedOffsets(String id, Cause cause, String subject, long timeMs, List<Of
       String topicId,
       long offset,
       String metadata) {
+    /// Share state has no topic name, so the id takes its place until a restore.
+    static Offset of(SharePosition position) {
+      return new Offset(
+          position.group(),
+          true,
+          new TopicPartition(position.topicId(), position.partition()),
+          position.topicId(),
+          position.startOffset(),
+          "");
+    }
+
     static Offset of(ImportedOffset committed, Uuid topicId) {
       return new Offset(
           committed.group(),

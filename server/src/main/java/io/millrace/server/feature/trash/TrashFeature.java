@@ -1,7 +1,6 @@
 package io.millrace.server.feature.trash;
 
 import io.millrace.admin.trash.TrashOperations;
-import io.millrace.coordination.group.ImportedOffset;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.trash.Trash;
 import io.millrace.log.trash.TrashItem;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.image.MetadataDelta;
@@ -71,16 +71,20 @@ public final class TrashFeature implements Feature {
       this.calls = new TrashCalls(broker, new LocalTrash(broker, history, offsets), retentionMs);
       trash.configure(history);
       if (retentionMs > 0) {
-        broker.groups().beforeOffsetsDeleted(this::saveOffsets);
+        broker
+            .groups()
+            .beforeOffsetsDeleted((id, all) ->
+                saveOffsets(id, all.stream().map(it -> SavedOffsets.Offset.of(it, id))));
+        broker
+            .shares()
+            .beforeStateDeleted(
+                (id, all) -> saveOffsets(id, all.stream().map(SavedOffsets.Offset::of)));
       }
     }
 
-    private void saveOffsets(Uuid topicId, List<ImportedOffset> deleted) {
+    private void saveOffsets(Uuid topicId, Stream<SavedOffsets.Offset> deleted) {
       if (history.keepsDeleted(topicId)) {
-        offsets.save(
-            SavedOffsets.Cause.TOPIC_DELETION,
-            topicId.toString(),
-            deleted.stream().map(it -> SavedOffsets.Offset.of(it, topicId)).toList());
+        offsets.save(SavedOffsets.Cause.TOPIC_DELETION, topicId.toString(), deleted.toList());
       }
     }
 
@@ -99,7 +103,10 @@ public final class TrashFeature implements Feature {
       registry.read(
           TrashOperations.LIST,
           (context, _) -> calls.survey(null).thenApply(survey -> listing(context, survey)));
-      registry.change(TrashOperations.RESTORE, new RestoreHandler(broker, calls, running));
+      registry.change(
+          TrashOperations.RESTORE,
+          new RestoreHandler(
+              broker, calls, new ShareStartRestore(broker.dutyLoop(), calls, offsets), running));
       registry.change(TrashOperations.PURGE, new PurgeHandler(calls, history, running));
     }
 
