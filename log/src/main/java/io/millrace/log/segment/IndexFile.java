@@ -3,6 +3,7 @@ package io.millrace.log.segment;
 import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -98,7 +99,15 @@ final class IndexFile {
   /// Appends the remaining bytes of `more`, whole entries.
   void append(ByteBuffer more) throws IOException {
     int count = more.remaining() / entrySize;
-    file().write(more, (long) entries * entrySize);
+    long end = (long) entries * entrySize;
+    DiskFile open = file();
+    try {
+      open.write(more, end);
+    } catch (ShortageException e) {
+      // A partial or late write would otherwise outlive a truncation of its batches.
+      open.truncate(end);
+      throw e;
+    }
     entries += count;
   }
 
