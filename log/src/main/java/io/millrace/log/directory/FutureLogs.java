@@ -34,7 +34,7 @@ public final class FutureLogs {
   static final String SUFFIX = "-future";
 
   /// The longest name of a folder.
-  private static final int MAX_NAME = 255;
+  static final int MAX_NAME = 255;
 
   private static final int UNIQUE_DIGITS = 32;
 
