@@ -42,6 +42,7 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
       }
       if (error != Errors.NONE) {
         answer.refuse(error, null);
+        noteStorageRefusal(bytes, position, length, origin, error);
         return;
       }
       boolean takenOver =
@@ -98,13 +99,19 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
             bytes, position, length, replica.state.leaderEpoch(), origin, produceVersion);
     replica.appender = null;
     answer.error = outcome.match(this, answer);
-    if (answer.error == Errors.KAFKA_STORAGE_ERROR
-        && origin.isClient()
-        && replica.leader() instanceof LeaderReplica leader) {
-      leader.refusedProducers().add(bytes, position, length, replica.host.nanos());
-    }
+    noteStorageRefusal(bytes, position, length, origin, answer.error);
     if (answer.opening == null) {
       replica.traffic.onProduce(origin, answer.error);
+    }
+  }
+
+  /// The disk may recover before the producer's next batch, which must not overtake this one.
+  private void noteStorageRefusal(
+      ByteBuffer bytes, int position, int length, AppendOrigin origin, Errors error) {
+    if (error == Errors.KAFKA_STORAGE_ERROR
+        && origin.isClient()
+        && replica.leaderEvenIfStalled() instanceof LeaderReplica leader) {
+      leader.refusedProducers().add(bytes, position, length, replica.host.nanos());
     }
   }
 

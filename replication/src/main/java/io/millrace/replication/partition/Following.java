@@ -14,6 +14,7 @@ import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
 import io.millrace.replication.follower.ImpairedFetch;
 import io.millrace.replication.state.LeaderState;
+import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
@@ -296,7 +297,8 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       effects.end(replica);
     }
     effects.run(partition, replica);
-    if (next != null && failure == null) {
+    // After a shortage the directory stays online, and this metadata is not sent again.
+    if (next != null && (failure == null || failure instanceof ShortageException)) {
       partition.apply(next);
     }
   }

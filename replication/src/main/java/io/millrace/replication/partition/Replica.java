@@ -194,7 +194,11 @@ final class Replica {
 
   /// The leadership, null when this replica does not lead.
   @Nullable LeaderReplica leader() {
-    return stalledSteps == 0 && role instanceof LeaderReplica leader ? leader : null;
+    return stalledSteps == 0 ? leaderEvenIfStalled() : null;
+  }
+
+  @Nullable LeaderReplica leaderEvenIfStalled() {
+    return role instanceof LeaderReplica leader ? leader : null;
   }
 
   /// What the leader asks of the controller, null for nothing, or where this replica does not lead.

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.config.LogConfig;
+import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
+import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.virtual.VirtualWorld;
 import java.io.IOException;
@@ -50,6 +52,18 @@ class RoleChangeTest {
             "orders-0: follower of broker 2 becomes leader in epoch 5 at offset 1,"
                 + " broker 1 is elected",
             "orders-0: leader becomes idle in epoch 6 at offset 1, no replica can lead");
+  }
+
+  @Test
+  void anElectionDuringATruncationIsAppliedEvenIfTheDiskIsFull() {
+    apply(OTHER, 1, 1);
+    broker.beforeMaintenance =
+        () -> {
+          apply(1, 2, 2);
+          throw new DiskFullException(TwoDirectories.FIRST, null);
+        };
+    broker.partition().cut(1, new CutPoint.LeaderStartsAbove(1, 1));
+    assertThat(broker.partition().isLeader()).isTrue();
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.millrace.replication.move.DirectoryMoves;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.RoleChange;
 import io.millrace.replication.state.TopicSettings;
+import io.millrace.runtime.ShortageException;
 import io.millrace.runtime.virtual.DiskFaults.Operation;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
@@ -58,6 +59,7 @@ public final class TwoDirectories implements ReplicaHost {
 
   @Nullable Partition partition;
   boolean hearsOfMetadata = true;
+  LogDirectories.DiskStep beforeMaintenance = () -> {};
   public boolean storesLogStarts = true;
 
   /// Boots the machine with what its disk has kept.
@@ -230,11 +232,14 @@ public final class TwoDirectories implements ReplicaHost {
 
   @Override
   public void onDiskFailure(Partition from, IOException cause) {
-    throw new UncheckedIOException(cause);
+    if (!(cause instanceof ShortageException)) {
+      throw new UncheckedIOException(cause);
+    }
   }
 
   @Override
   public void maintain(Partition from, LogDirectories.DiskStep step) throws IOException {
+    beforeMaintenance.run();
     directories.maintain(from.topicPartition(), step);
   }
 
