@@ -69,7 +69,7 @@ public final class FuzzedNode implements AutoCloseable {
     CountDownLatch ready = new CountDownLatch(1);
     assembly.open(ready::countDown);
     assembly.begin();
-    world.loops().getFirst().execute(() -> loopThread.complete(Thread.currentThread().threadId()));
+    world.loops().getFirst().execute(() -> loopThread.complete(carrierId()));
     if (!ready.await(PATIENCE_S, TimeUnit.SECONDS)) {
       throw new AssertionError("the node does not start: " + faults);
     }
@@ -81,6 +81,15 @@ public final class FuzzedNode implements AutoCloseable {
 
   public int controllerPort() {
     return Objects.requireNonNull(assembly.ports().get(new ListenerName("CONTROLLER")));
+  }
+
+  /// The JVM counts no allocations for a virtual thread. A loop's carrier has the loop's name.
+  private static long carrierId() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().equals(Thread.currentThread().getName()))
+        .mapToLong(Thread::threadId)
+        .max()
+        .orElseThrow();
   }
 
   /// Heap bytes that the loop has allocated so far.
