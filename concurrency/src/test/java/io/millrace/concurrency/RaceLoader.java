@@ -10,6 +10,7 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.MethodTransform;
 import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.MonitorInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
@@ -61,12 +62,19 @@ final class RaceLoader extends ClassLoader {
             flags.andThen(MethodTransform.transformingCode(this::rewrite))));
   }
 
+  private static boolean needsMonitor(InvokeInstruction call) {
+    return call.typeSymbol().equals(ConstantDescs.MTD_void)
+        && Set.of("wait", "notifyAll").contains(call.name().stringValue());
+  }
+
   private void rewrite(CodeBuilder code, CodeElement element) {
     if (element instanceof FieldInstruction) {
       code.invokestatic(ClassDesc.of(Threads.class.getName()), "maySwitch", ConstantDescs.MTD_void);
     }
     if (planted && element instanceof MonitorInstruction) {
       code.pop();
+    } else if (planted && element instanceof InvokeInstruction call && needsMonitor(call)) {
+      code.dup().dup().monitorenter().with(call).monitorexit();
     } else {
       code.with(element);
     }

@@ -3,6 +3,8 @@ package io.millrace.concurrency;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.directory.FlushScenarios;
+import io.millrace.replication.partition.PartitionScenarios;
+import io.millrace.runtime.real.stall.StallScenarios;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +17,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ScheduleTest {
   /// All, or those whose names contain `concurrency.scenario`.
   static Stream<Method> scenarios() {
-    return Stream.of(RuntimeScenarios.class, RequestScenarios.class, FlushScenarios.class)
+    return Stream.of(
+            RuntimeScenarios.class,
+            RequestScenarios.class,
+            FlushScenarios.class,
+            PartitionScenarios.class,
+            StallScenarios.class)
         .flatMap(type -> Stream.of(type.getMethods()))
         .filter(method -> method.isAnnotationPresent(Explores.class))
         .filter(
