@@ -47,7 +47,7 @@ final class Undo {
             risk.detail()
                 + " The trash allows an undo for up to "
                 + Durations.exact(facts.trashRetentionMs())
-                + ".")
+                + ", unless the disk is nearly full.")
         .withUndo(command);
   }
 
