@@ -45,7 +45,7 @@ record Truncation(
     AtomicInteger epoch = new AtomicInteger(-1);
     partition.query(
         log.leaderEpoch(), (stored, _) -> epoch.set(stored.epochs().epochForOffset(offset - 1)));
-    if (!log.config().compact() || epoch.get() < 0 || epoch.get() >= sourceEnd.epoch()) {
+    if (!mayBeCompacted() || epoch.get() < 0 || epoch.get() >= sourceEnd.epoch()) {
       return saveAndCut(offset);
     }
     var request =
@@ -164,9 +164,14 @@ record Truncation(
   /// values, although its records are below the divergence. So a compacted log is truncated before
   /// them.
   private long firstAffectedByCompaction(Map<Long, Long> aborted) {
-    return log.config().compact() && !aborted.isEmpty()
+    return mayBeCompacted() && !aborted.isEmpty()
         ? Math.max(log.startOffset(), Collections.min(aborted.values()))
         : Long.MAX_VALUE;
+  }
+
+  /// The new primary may have changed `cleanup.policy` after this log was compacted.
+  private boolean mayBeCompacted() {
+    return log.config().compact() || partition.hosted().log().compactable().compactedBelow() > 0;
   }
 
   /// A compacted log that is truncated below its active segment is copied again.
@@ -174,7 +179,7 @@ record Truncation(
     AtomicBoolean sealed = new AtomicBoolean();
     partition.query(
         log.leaderEpoch(), (stored, _) -> sealed.set(offset < stored.activeSegmentBaseOffset()));
-    return log.config().compact() && sealed.get() ? Math.min(offset, log.startOffset()) : offset;
+    return mayBeCompacted() && sealed.get() ? Math.min(offset, log.startOffset()) : offset;
   }
 
   private CompletableFuture<Void> cutAt(long offset) {

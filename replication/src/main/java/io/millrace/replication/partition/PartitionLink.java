@@ -164,7 +164,7 @@ public final class PartitionLink {
       replica.become(ReplicaRole.None.NONE, "its mirror is truncated", effects);
       effects.fail(replica.acks.takeAll(), Errors.NOT_LEADER_OR_FOLLOWER);
       replica.resignedEpoch = leaderEpoch;
-      if (replica.log.config().compact()
+      if ((replica.log.config().compact() || replica.log.compactable().compactedBelow() > 0)
           && !replica.linkLimits.cutIsFinal()
           && target <= replica.log.logStartOffset()
           && target < replica.log.logEndOffset()) {

@@ -61,11 +61,21 @@ final class FinalState {
   /// Whether a restored cluster may lack the record, its marker, or its copy in a side topic.
   boolean isAfterBackup(Write.Item item) {
     Write write = item.write();
-    return operator
-        .all("restore-cluster")
-        .anyMatch(it ->
-            !operator.switches().isEmpty()
-                || (it.isAt(write.cluster) && write.acknowledgedNanos > it.sentNanos));
+    return mayBeUnlisted(item)
+        || operator
+            .all("restore-cluster")
+            .anyMatch(it ->
+                !operator.switches().isEmpty()
+                    || (it.isAt(write.cluster) && write.acknowledgedNanos > it.sentNanos));
+  }
+
+  /// Restored metadata does not list newer partitions and side topics. Their logs stay on disk.
+  private boolean mayBeUnlisted(Write.Item item) {
+    Write write = item.write();
+    return operator.any(it -> it.is("restore-metadata"))
+        && (!operator.failoversAffecting(write).isEmpty()
+            || item.partition().partition() >= topic(write.topic()).partitions()
+            || operator.all("create-topics").anyMatch(it -> it.has("topic", write.topic())));
   }
 
   /// By the settings that the topic was created with.

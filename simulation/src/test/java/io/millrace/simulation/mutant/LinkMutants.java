@@ -64,11 +64,12 @@ final class LinkMutants {
         scene(
             "healing keeps a log that was compacted in favor of its tail",
             "LinkStorageScenes.healingRestoresAValueThatTheTailHadReplaced",
-            in("replication.partition.FollowerReplica", "target").takes("compact", false)),
+            in("replication.partition.FollowerReplica", "target").takes("mayBeCompacted", false)),
         scene(
             "healing keeps a log that was compacted in favor of an undone transaction",
             "LinkStorageScenes.healingRestoresAValueThatAnUndoneTransactionHadReplaced",
-            in("linking.mirror.Truncation", "firstAffectedByCompaction").takes("compact", false)),
+            in("linking.mirror.Truncation", "firstAffectedByCompaction")
+                .takes("mayBeCompacted", false)),
         scene(
             "a share group is copied into a diverged tail",
             "MirrorGuardScenes.healingRewindsAShareGroupWhenItsMembersHaveLeft",

@@ -251,6 +251,28 @@ public final class LinkStorageScenes {
     assertThat(pair.east.values(ORDERS)).containsExactly("a", "b");
   }
 
+  public static void aReplicaThatMissedTheHealingKeepsNoTailInACompactedGap() {
+    Map<String, String> settings = new TreeMap<>(COMPACTED);
+    settings.put("delete.retention.ms", "3600000");
+    var pair = new LinkPair(3).mirroring(settings);
+    pair.runSeconds(1);
+    pair.clusters.isolate(pair.east);
+    List.of("x", "y", "z").forEach(value -> pair.write(pair.east, value));
+    SimulatedNode offline = pair.east.leader(ORDERS);
+    offline.kill();
+    pair.failOver();
+    for (String value : List.of("twice", "twice", "last")) {
+      pair.write(pair.west, value);
+      pair.runSeconds(2);
+    }
+    pair.heal();
+
+    pair.clusters.start();
+    restartUntilLeader(pair, pair.east, offline);
+
+    assertThat(pair.east.values(ORDERS)).containsExactly("a", "twice", "last");
+  }
+
   public static void aCommitIsReportedAfterTheNewPrimaryHasCompactedItsAbortedCopy() {
     healAfterCompaction("1000");
     healAfterCompaction("3600000");
