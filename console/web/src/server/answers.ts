@@ -249,6 +249,8 @@ export interface End {
   cursor?: string;
   /** Batches that could not be opened. */
   unreadable?: number;
+  /** Records that were too large to search completely. */
+  truncated?: number;
 }
 
 /** One line of a search. */

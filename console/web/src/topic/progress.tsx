@@ -57,6 +57,7 @@ export function Ended({ end, more }: { end: End; more: () => void }) {
   return (
     <p class="soft">
       {ENDS[end.reason]} {end.unreadable ? `${many(end.unreadable, 'batch', 'batches')} could not be read. ` : ''}
+      {end.truncated ? `Only the start of ${many(end.truncated, 'large record', 'large records')} was searched. An export searches up to 32 MiB of each. ` : ''}
       {end.cursor && <button onClick={more}>{end.reason === 'key' ? 'Search the other partitions' : 'Load more'}</button>}
     </p>
   );

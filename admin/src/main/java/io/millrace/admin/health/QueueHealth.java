@@ -115,11 +115,30 @@ public final class QueueHealth {
   }
 
   private static List<Problem> problems(ClusterReport<List<SharePartitionStatus>> report) {
-    return report.brokers().values().stream()
-        .flatMap(List::stream)
-        .flatMap(it -> problem(it).stream())
+    var rows = report.brokers().values().stream().flatMap(List::stream).toList();
+    return Stream.concat(
+            rows.stream().map(QueueHealth::problem),
+            rows.stream().map(QueueHealth::incompleteLetters))
+        .flatMap(Optional::stream)
         .limit(MAX_PROBLEMS)
         .toList();
+  }
+
+  public static Optional<Problem> incompleteLetters(SharePartitionStatus status) {
+    if (status.incompleteLetters() == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Problem.of(
+                ProblemKind.SHARE_LETTERS_INCOMPLETE,
+                "share group %s has %s without a copy, because the record was too large, deleted or corrupt"
+                    .formatted(
+                        RequestParser.quote(status.group()),
+                        Counts.of(status.incompleteLetters(), "dead letter")),
+                "Check the dead-letter topic's max.message.bytes. Until the originals expire, "
+                    + "millrace topic send-back reads them. This warning ends after 24 hours.")
+            .on(List.of(status.id()))
+            .inGroup(status.group()));
   }
 
   public static Optional<Problem> problem(SharePartitionStatus status) {

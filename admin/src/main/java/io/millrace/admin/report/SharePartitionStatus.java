@@ -20,6 +20,7 @@ import org.apache.kafka.common.TopicPartition;
 /// @param lag the unfinished offsets below the high watermark
 /// @param backoff the records that wait for their retry back-off
 /// @param pendingDeadLetters the records whose dead letter is not stored yet
+/// @param incompleteLetters the recent dead letters that lack the requested copy of their record
 /// @param windowFull whether the window prevents the delivery of further records
 /// @param failure why state or dead letters cannot be stored, [#BEYOND_LOG_END], or empty
 public record SharePartitionStatus(
@@ -35,6 +36,7 @@ public record SharePartitionStatus(
     long locked,
     long backoff,
     long pendingDeadLetters,
+    long incompleteLetters,
     boolean windowFull,
     DeliveryTotals totals,
     String failure) {
@@ -75,6 +77,7 @@ public record SharePartitionStatus(
         locked,
         backoff,
         pendingDeadLetters,
+        incompleteLetters,
         windowFull,
         totals,
         text);

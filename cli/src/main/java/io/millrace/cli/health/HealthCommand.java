@@ -131,6 +131,9 @@ public final class HealthCommand implements Callable<Integer> {
     List<String> lines = new ArrayList<>(List.of(summary));
     check.blockers().forEach(reason -> lines.add("  " + reason));
     check.unavoidable().forEach(reason -> lines.add("  unavoidable: " + reason));
+    if (safe) {
+      lines.add("  this reserves nothing: stop no other node until it is back");
+    }
     if (!safe && check.blockers().isEmpty()) {
       lines.add("  add replicas or voters, or accept the outage with --allow-unavoidable");
     }

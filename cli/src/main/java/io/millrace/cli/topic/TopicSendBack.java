@@ -103,6 +103,9 @@ public final class TopicSendBack extends AdminCommand {
           }
           console.note("warning: " + problem + ": " + remedy);
         }
+        if (!json.wanted()) {
+          survey.repeatWarning().ifPresent(text -> console.note(text + "."));
+        }
         long sent = 0;
         if (execute) {
           sent =

@@ -81,6 +81,9 @@ final class MessagesCall implements CallHandler {
     if (reader.unreadable() > 0) {
       last.put("unreadable", reader.unreadable());
     }
+    if (search.truncated() > 0) {
+      last.put("truncated", search.truncated());
+    }
     return last;
   }
 

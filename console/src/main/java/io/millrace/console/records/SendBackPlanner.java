@@ -107,6 +107,7 @@ final class SendBackPlanner implements Planner {
 
   private static List<Plan.Row> rows(Question question, Survey survey) {
     List<Plan.Row> rows = new ArrayList<>();
+    String warning = survey.repeatWarning().map(text -> ". " + text).orElse("");
     String more = survey.complete() ? "" : "at least ";
     survey
         .counts()
@@ -118,7 +119,10 @@ final class SendBackPlanner implements Planner {
                         : route.destination() + " (read from " + route.source() + ")",
                     null,
                     more + count + (count == 1 ? " more record" : " more records"),
-                    "Consumers receive them again. They stay in " + question.from + ", too",
+                    "Consumers receive them again. They stay in "
+                        + question.from
+                        + ", too"
+                        + warning,
                     null)));
     return rows;
   }

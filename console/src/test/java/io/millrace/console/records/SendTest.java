@@ -203,6 +203,54 @@ class SendTest {
   }
 
   @Test
+  void aPlanWarnsOfRepeatsOnceItsProgressIsGone() throws Exception {
+    node.createTopic("late", 1);
+    node.createTopic("late.dlq", 1);
+    String request = "{\"kind\":\"send-back\",\"from\":\"late.dlq\"}";
+    try (Producer<byte[], byte[]> producer = node.producer(Map.of())) {
+      fail(producer, "late.dlq", 0, "late");
+      producer.flush();
+      plan(ALICE, request).work().run((_, _) -> {});
+      fail(producer, "late.dlq", 1, "late");
+    }
+    node.awaitCommitMarkers();
+    PlannedChange resumed = plan(ALICE, request);
+    assertThat(resumed.plan().rows().toString())
+        .contains("1 more record")
+        .doesNotContain("No progress");
+    resumed.work().run((_, _) -> {});
+    node.awaitCommitMarkers();
+
+    node.admin().deleteConsumerGroups(List.of("millrace-send-back.late.dlq")).all().get();
+
+    assertThat(plan(ALICE, request).plan().rows().toString())
+        .contains("2 more records", "No progress");
+  }
+
+  @Test
+  void aMatchBeyondTheSearchLimitIsReportedAndSentBack() throws Exception {
+    for (String topic : List.of("wide", "wide.dlq")) {
+      node.createTopic(topic, 1, Map.of("max.message.bytes", "3000000"));
+    }
+    try (Producer<byte[], byte[]> producer = node.producer(Map.of("max.request.size", 3_000_000))) {
+      producer.send(new ProducerRecord<>("wide.dlq", utf8("small"))).get();
+      producer.send(new ProducerRecord<>("wide.dlq", utf8("x".repeat(1 << 20) + " needle"))).get();
+    }
+
+    var search =
+        HandWrittenCall.of("topic", "wide.dlq", "q", "needle")
+            .answeredBy(routes.handler(true, "messages"));
+    PlannedChange back =
+        plan(
+            ALICE,
+            "{\"kind\":\"send-back\",\"from\":\"wide.dlq\",\"to\":\"wide\",\"q\":\"needle\"}");
+
+    assertThat(search.records()).isEmpty();
+    assertThat(search.end().path("truncated").asInt()).isEqualTo(1);
+    assertThat(back.work().run((_, _) -> {}).done()).isEqualTo("1 record went back");
+  }
+
+  @Test
   void recordsWithoutAnOriginNeedATopic() throws Exception {
     node.createTopic("lost.dlq", 1);
     node.createTopic("found", 1);

@@ -17,6 +17,7 @@ final class AuditFile {
   private final int files;
   private @Nullable DiskFile open;
   private long size;
+  private boolean directorySynced;
 
   /// @param mostBytes of each file
   /// @param files how many are kept, the current one included
@@ -33,6 +34,7 @@ final class AuditFile {
     try {
       DiskFile file = open();
       if (size > 0 && size + bytes.length > mostBytes) {
+        file.sync();
         close();
         rotate();
         file = open();
@@ -45,18 +47,41 @@ final class AuditFile {
     }
   }
 
+  /// Makes the written lines and the names of the files durable.
+  void sync() throws IOException {
+    try {
+      open().sync();
+      if (!directorySynced && path.getParent() instanceof Path directory) {
+        disk.syncDirectory(directory);
+        directorySynced = true;
+      }
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+  }
+
   private DiskFile open() throws IOException {
     DiskFile file = open;
     if (file == null) {
       Path directory = path.getParent();
       if (directory != null) {
-        disk.createDirectories(directory);
+        createDurably(directory);
       }
       file = disk.open(path);
       open = file;
+      directorySynced = false;
       size = file.size();
     }
     return file;
+  }
+
+  private void createDurably(Path directory) throws IOException {
+    if (!disk.exists(directory) && directory.getParent() instanceof Path parent) {
+      createDurably(parent);
+      disk.createDirectories(directory);
+      disk.syncDirectory(parent);
+    }
   }
 
   private void rotate() throws IOException {

@@ -34,6 +34,9 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
   private static final long SILENCE_NANOS = 60_000_000_000L;
 
+  /// Limits the rate of syncs, since the file may share a disk with the logs.
+  private static final long SYNC_DELAY_NANOS = 1_000_000_000L;
+
   private final World world;
   private final int nodeId;
   private final String topicName;
@@ -48,6 +51,7 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
 
   // On the loop.
   private long toldLost;
+  private long unsynced;
   private long quietUntilNanos = Long.MIN_VALUE;
 
   private AuditLog(World world, int nodeId, AuditSettings settings, @Nullable AuditTopic topic) {
@@ -193,6 +197,9 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
     }
     try {
       file.write(line);
+      if (unsynced++ == 0) {
+        loop.schedule(SYNC_DELAY_NANOS, this::sync);
+      }
       written.incrementAndGet();
       return true;
     } catch (IOException e) {
@@ -200,6 +207,19 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
       warn(e);
       return false;
     }
+  }
+
+  private void sync() {
+    if (file == null || unsynced == 0) {
+      return;
+    }
+    try {
+      file.sync();
+    } catch (IOException e) {
+      lost.addAndGet(unsynced);
+      warn(e);
+    }
+    unsynced = 0;
   }
 
   private void warn(IOException e) {
@@ -228,6 +248,7 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
       topic.close();
     }
     if (file != null) {
+      loop.execute(this::sync);
       loop.execute(file::close);
     }
   }

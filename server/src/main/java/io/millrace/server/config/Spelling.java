@@ -52,6 +52,7 @@ final class Spelling {
           "security.",
           "ssl.",
           "tier.encryption.key.file",
+          "tier.encryption.required",
           "transaction.state.log.min.isr",
           "transaction.state.log.replication.factor",
           "unclean.leader.election.enable");

@@ -86,6 +86,22 @@ class AuditLogTest {
   }
 
   @Test
+  void eventsSurviveAPowerFailureAlsoInRotatedFiles() throws IOException {
+    AuditLog log = log(1, 3);
+    for (String name : List.of("alice", "bob", "carol")) {
+      log.signedIn(user(name), HERE, "CLIENTS", "PLAIN");
+    }
+    world.runFor(2_000_000_000L);
+
+    node.powerOff();
+
+    var disk = world.node("node").disk();
+    assertThat(disk.read(DIRECTORY.resolve("audit.log.2"))).asString().contains("alice");
+    assertThat(disk.read(DIRECTORY.resolve("audit.log.1"))).asString().contains("bob");
+    assertThat(disk.read(FILE)).asString().contains("carol");
+  }
+
+  @Test
   void whatIsRefusedAgainAndAgainIsALineAMinute() throws IOException {
     AuditLog log = log(1 << 20, 2);
     Authorization audited = log.over(Rights.of((_, _, _) -> false));

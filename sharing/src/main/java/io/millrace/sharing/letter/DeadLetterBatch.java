@@ -19,7 +19,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 /// One record batch of dead letters, with Kafka's headers and the topic id.
 ///
 /// @param lastOffset the offset of the last original record that has a letter in the batch
-record DeadLetterBatch(MemoryRecords records, long lastOffset) {
+/// @param incomplete the number of letters without the copy that the group requests
+record DeadLetterBatch(MemoryRecords records, long lastOffset, int incomplete) {
   private static final String PREFIX = "__dlq.errors.";
 
   /// Builds letters for as many offsets as fit, and at least one. A letter that is too large by
@@ -32,6 +33,7 @@ record DeadLetterBatch(MemoryRecords records, long lastOffset) {
     List<SimpleRecord> batch = new ArrayList<>();
     long bytes = 0;
     long last = -1;
+    int incomplete = 0;
     try (OriginalRecords originals = new OriginalRecords(letters.source(), capacity)) {
       for (DeliveryRange range : letters.ranges()) {
         for (long offset = range.first(); offset <= range.last(); offset++) {
@@ -39,13 +41,17 @@ record DeadLetterBatch(MemoryRecords records, long lastOffset) {
               new SimpleRecord(nowMs, (byte[]) null, null, headers(letters, range, offset));
           SimpleRecord original = copies ? originals.read(offset) : null;
           SimpleRecord full = original == null ? plain : copy(original, plain, settings);
-          SimpleRecord letter = size(full, 0) > capacity ? plain : full;
+          boolean copied = original != null && size(full, 0) <= capacity;
+          SimpleRecord letter = copied ? full : plain;
           bytes += size(letter, batch.size());
           if (bytes > capacity && !batch.isEmpty()) {
-            return of(batch, last);
+            return of(batch, last, incomplete);
           }
           batch.add(letter);
           last = offset;
+          if (copies && !copied) {
+            incomplete++;
+          }
         }
       }
     } catch (IOException e) {
@@ -53,13 +59,14 @@ record DeadLetterBatch(MemoryRecords records, long lastOffset) {
         throw e;
       }
     }
-    return of(batch, last);
+    return of(batch, last, incomplete);
   }
 
-  private static DeadLetterBatch of(List<SimpleRecord> batch, long lastOffset) {
+  private static DeadLetterBatch of(List<SimpleRecord> batch, long lastOffset, int incomplete) {
     return new DeadLetterBatch(
         MemoryRecords.withRecords(Compression.NONE, batch.toArray(SimpleRecord[]::new)),
-        lastOffset);
+        lastOffset,
+        incomplete);
   }
 
   private static SimpleRecord copy(

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
@@ -62,6 +61,10 @@ public final class DeadLetterSender {
   public record Letters(
       String group, ShareSettings settings, Partition source, List<DeliveryRange> ranges) {}
 
+  /// @param lastOffset the last offset whose letter is committed
+  /// @param incomplete the number of letters without the copy that the group requests
+  public record Stored(long lastOffset, int incomplete) {}
+
   private final ShareContext context;
   private final EventLoop loop;
   private final BrokerConnections brokers;
@@ -78,18 +81,17 @@ public final class DeadLetterSender {
 
   /// Makes one attempt, and calls one of the callbacks in a later step of the loop.
   ///
-  /// @param onStored receives the last offset whose letter is committed
   /// @param onFailure receives the reason; the letters may have been stored nevertheless
-  public void send(Letters letters, LongConsumer onStored, Consumer<String> onFailure) {
+  public void send(Letters letters, Consumer<Stored> onStored, Consumer<String> onFailure) {
     queued.add(() ->
         CompletableFuture.completedFuture(letters)
             .thenCompose(this::write)
-            .whenComplete((last, failure) ->
+            .whenComplete((stored, failure) ->
                 loop.execute(() -> {
                   inFlight--;
                   startNext();
                   if (failure == null) {
-                    onStored.accept(last);
+                    onStored.accept(stored);
                   } else {
                     Throwable cause = ErrorResponses.unwrap(failure);
                     Faults.contain(cause);
@@ -106,7 +108,7 @@ public final class DeadLetterSender {
     }
   }
 
-  private CompletableFuture<Long> write(Letters letters) {
+  private CompletableFuture<Stored> write(Letters letters) {
     MetadataImage image = context.image().get();
     authorize(letters, image);
     TopicImage topic = target(letters, image);
@@ -129,7 +131,7 @@ public final class DeadLetterSender {
                 produce(topic, index, batch.records())
                     .thenApply(error -> {
                       error.maybeThrow();
-                      return batch.lastOffset();
+                      return new Stored(batch.lastOffset(), batch.incomplete());
                     }),
             loop);
   }

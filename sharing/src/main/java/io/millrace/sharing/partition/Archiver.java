@@ -6,6 +6,7 @@ import io.millrace.sharing.window.DeliveryWindow;
 import io.millrace.sharing.window.ShareSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.share.fetch.RecordState;
 import org.slf4j.Logger;
@@ -21,6 +22,7 @@ final class Archiver {
   private static final int MAX_LETTERS = 500;
   private static final long BACKOFF_STEP_MS = 50;
   private static final long MAX_BACKOFF_MS = 1_000;
+  private static final long INCOMPLETE_REPORT_NANOS = TimeUnit.HOURS.toNanos(24);
 
   /// Fewer failures in a row are normal during a leader change.
   private static final int REPORTED_FAILURES = 5;
@@ -31,6 +33,8 @@ final class Archiver {
   private boolean active;
   private int failures;
   private String failure = "";
+  private long incomplete;
+  private long lastIncompleteNanos;
 
   Archiver(ShareLoop loop, SharePartition owner, StoredState state) {
     this.loop = loop;
@@ -41,6 +45,11 @@ final class Archiver {
   /// Why letters cannot be written, or empty.
   String failure() {
     return failure;
+  }
+
+  /// Letters written without their copy. The count restarts after 24 hours without one.
+  long incompleteLetters() {
+    return loop.nanos() - lastIncompleteNanos < INCOMPLETE_REPORT_NANOS ? incomplete : 0;
   }
 
   void maybeStart(DeliveryWindow window) {
@@ -76,8 +85,27 @@ final class Archiver {
         .send(
             new DeadLetterSender.Letters(
                 owner.key().groupId(), settings, owner.partition(), ranges),
-            last -> archive(window, ranges, last, true),
+            stored -> {
+              countIncomplete(stored);
+              archive(window, ranges, stored.lastOffset(), true);
+            },
             reason -> onFailure(settings.deadLetterTopic(), reason));
+  }
+
+  private void countIncomplete(DeadLetterSender.Stored stored) {
+    if (stored.incomplete() == 0) {
+      return;
+    }
+    long earlier = incompleteLetters();
+    if (earlier == 0) {
+      LOG.warn(
+          "{}: {} dead letters up to offset {} have no copy: the record is too large, deleted or corrupt",
+          owner,
+          stored.incomplete(),
+          stored.lastOffset());
+    }
+    incomplete = earlier + stored.incomplete();
+    lastIncompleteNanos = loop.nanos();
   }
 
   private void archive(

@@ -288,7 +288,9 @@ public final class SharePartition {
         state.isUnavailable() ? "the share coordinator is unavailable" : archiver.failure();
     long heldMs = heldOffset < 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(loop.nanos() - heldSinceNanos);
     return Optional.ofNullable(state.window())
-        .map(window -> WindowStatus.of(key.groupId(), partition, window, heldMs, failure));
+        .map(window ->
+            WindowStatus.of(
+                key.groupId(), partition, window, heldMs, archiver.incompleteLetters(), failure));
   }
 
   private boolean isLeader() {

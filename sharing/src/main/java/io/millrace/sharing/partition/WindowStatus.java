@@ -12,7 +12,12 @@ final class WindowStatus {
   private WindowStatus() {}
 
   static SharePartitionStatus of(
-      String group, Partition partition, DeliveryWindow window, long startAgeMs, String failure) {
+      String group,
+      Partition partition,
+      DeliveryWindow window,
+      long startAgeMs,
+      long incompleteLetters,
+      String failure) {
     RangeMap ranges = window.ranges();
     DeliveryRange first = ranges.at(ranges.start());
     String state =
@@ -35,6 +40,7 @@ final class WindowStatus {
         ranges.count(RecordState.ACQUIRED),
         ranges.inBackoff(),
         ranges.count(RecordState.ARCHIVING),
+        incompleteLetters,
         window.room() <= 0 && end > ranges.end(),
         window.totals(),
         failure.isEmpty() && ranges.end() > partition.logEndOffset()

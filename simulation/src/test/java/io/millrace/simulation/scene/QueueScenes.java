@@ -76,6 +76,8 @@ public final class QueueScenes {
     member.fetch(3);
     member.acknowledge(REJECT, 0, 1, 2);
     assertThat(queue.letters()).containsExactly("", "", "small");
+    assertThat(QueueHealth.incompleteLetters(status(queue)).orElseThrow().text())
+        .contains("2 dead letters without a copy");
   }
 
   public static void aReleasedRecordGoesToTheLongestWaitingFetch() {
@@ -334,17 +336,20 @@ public final class QueueScenes {
     member.acknowledge(ACCEPT, LongStream.range(1, 100).toArray());
     member.crash();
     queue.pass(35);
+    var status = status(queue);
+    assertThat(status.lag()).isEqualTo(51);
+    assertThat(QueueHealth.problem(status).orElseThrow().text())
+        .contains("offset 0 waits for a member (delivery count 1");
+  }
+
+  private static SharePartitionStatus status(QueueStage queue) {
     var operation = SharePartitionStatus.OPERATION;
     var response =
         queue.call(
             KafkaTransport.read(operation, new SharePartitionStatus.Request(List.of(GROUP))));
-    var status =
-        KafkaTransport.response(operation, (DescribeConfigsResponseData) response)
-            .brokers()
-            .get(1)
-            .getFirst();
-    assertThat(status.lag()).isEqualTo(51);
-    assertThat(QueueHealth.problem(status).orElseThrow().text())
-        .contains("offset 0 waits for a member (delivery count 1");
+    return KafkaTransport.response(operation, (DescribeConfigsResponseData) response)
+        .brokers()
+        .get(1)
+        .getFirst();
   }
 }

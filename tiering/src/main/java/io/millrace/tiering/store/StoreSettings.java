@@ -20,6 +20,7 @@ public final class StoreSettings extends AbstractConfig {
   public static final String READ_ONLY = "tier.read.only";
   public static final String CACHE_BYTES = "tier.cache.bytes";
   public static final String KEY_FILE = "tier.encryption.key.file";
+  public static final String ENCRYPTION_REQUIRED = "tier.encryption.required";
   public static final String TIMEOUT_MS = "tier.request.timeout.ms";
   public static final String UPLOAD_PROOF = "tier.upload.proof";
   public static final String S3_ENDPOINT = "tier.s3.endpoint";
@@ -39,6 +40,7 @@ public final class StoreSettings extends AbstractConfig {
     define(READ_ONLY, Type.BOOLEAN, false, null);
     define(CACHE_BYTES, Type.LONG, 1L << 30, Range.atLeast(64L << 20));
     define(KEY_FILE, Type.STRING, "", null);
+    define(ENCRYPTION_REQUIRED, Type.BOOLEAN, false, null);
     define(TIMEOUT_MS, Type.INT, 30_000, Range.between(100, 3_600_000));
     define(UPLOAD_PROOF, Type.STRING, "auto", ValidString.in("auto", "all", "ends"));
     define(
@@ -62,6 +64,9 @@ public final class StoreSettings extends AbstractConfig {
   /// @throws ConfigException at the first value that cannot be
   public StoreSettings(Map<String, ?> properties) {
     super(DEFINITIONS, properties, false);
+    if (getBoolean(ENCRYPTION_REQUIRED) && text(KEY_FILE).isEmpty()) {
+      throw new ConfigException(ENCRYPTION_REQUIRED, true, "Also set " + KEY_FILE);
+    }
   }
 
   /// The value of a key of text; empty where it is not set.

@@ -120,6 +120,29 @@ class FolderStoreTest {
   }
 
   @Test
+  void refusesUnencryptedObjectsOnlyIfEncryptionIsRequired() throws IOException {
+    var plain = bench.upload(open(""), bytes(20));
+    assertThat(bench.download(open(OLD_KEY), plain, 0, 20)).isEqualTo(bytes(20));
+    SegmentStore strict =
+        bench.open(
+            Map.of(
+                StoreSettings.STORE,
+                "file:" + folder,
+                StoreSettings.KEY_FILE,
+                directory.resolve("keys").toString(),
+                StoreSettings.ENCRYPTION_REQUIRED,
+                "true"));
+
+    claim(strict, "first", 0);
+
+    assertThat(bench.download(strict, bench.upload(strict, bytes(20)), 0, 20)).isEqualTo(bytes(20));
+    assertThatThrownBy(() -> bench.download(strict, plain, 0, 20))
+        .hasMessageContaining("is not encrypted");
+    assertThatThrownBy(() -> new StoreSettings(Map.of(StoreSettings.ENCRYPTION_REQUIRED, "true")))
+        .hasMessageContaining(StoreSettings.KEY_FILE);
+  }
+
+  @Test
   void aFormerLeaderDoesNotReplaceTheManifest() throws IOException {
     SegmentStore store = open("");
     var segment = bench.upload(store, bytes(20));

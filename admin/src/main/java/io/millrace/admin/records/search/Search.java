@@ -61,6 +61,7 @@ public final class Search {
 
   private long searched;
   private long found;
+  private long truncated;
   private long progressNanos = System.nanoTime();
 
   /// @param limit how many findings are wanted
@@ -152,6 +153,8 @@ public final class Search {
               }
               if (!record.aborted() && query.matches(record, view)) {
                 matches.computeIfAbsent(record.partition(), _ -> new ArrayList<>()).add(record);
+              } else if (!record.aborted() && !record.whole()) {
+                truncated++;
               }
             });
     for (PartitionScan scan : scans) {
@@ -175,6 +178,11 @@ public final class Search {
       found++;
       listener.found(next.row());
     }
+  }
+
+  /// The number of records that exceed [Reach#SEARCH] and have no match in the part that was read.
+  public long truncated() {
+    return truncated;
   }
 
   /// Where the next search goes on. After [#run].

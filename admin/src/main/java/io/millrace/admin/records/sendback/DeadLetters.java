@@ -49,7 +49,7 @@ public record DeadLetters(TopicView view, @Nullable String to, String group, Que
 
   /// As much of a record as [#include] and [#destination] look at.
   Reach reach() {
-    return query.conditions().isEmpty() ? Reach.HEADERS : Reach.SEARCH;
+    return query.conditions().isEmpty() ? Reach.HEADERS : Reach.WHOLE;
   }
 
   /// Where a record goes; null where it does not say, or came from here.

@@ -4,6 +4,7 @@ import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.records.read.TopicReader;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -14,11 +15,13 @@ import org.apache.kafka.clients.admin.Admin;
 /// @param counts by source and destination
 /// @param homeless records that do not say where they came from
 /// @param complete false where there are more than could be counted in a moment
+/// @param resumes whether each range has stored progress
 public record Survey(
     Map<Integer, TopicReader.Range> ranges,
     Map<Route, Long> counts,
     long homeless,
-    boolean complete) {
+    boolean complete,
+    boolean resumes) {
 
   private static final long PATIENCE_NANOS = 3_000_000_000L;
   private static final long STEP = 10_000;
@@ -37,13 +40,14 @@ public record Survey(
       DeadLetters letters, Admin admin, TopicReader reader, BooleanSupplier proceed)
       throws CallFailure, IOException, InterruptedException {
     Map<Integer, TopicReader.Range> open = letters.open(admin, reader);
+    boolean resumes = letters.sent(admin).keySet().containsAll(open.keySet());
     Map<Route, Long> counts = new TreeMap<>(Route.ORDER);
     long[] homeless = {0};
     int steps = 0;
     for (TopicReader.Range range : open.values()) {
       for (long from = range.from(); from < range.until(); from += STEP) {
         if ((steps++ > 0 && !proceed.getAsBoolean()) || counts.size() > MOST_TOPICS) {
-          return new Survey(open, counts, homeless[0], false);
+          return new Survey(open, counts, homeless[0], false, resumes);
         }
         long until = Math.min(range.until(), from + STEP);
         var step = new TopicReader.Range(range.partition(), from, until);
@@ -62,7 +66,16 @@ public record Survey(
             });
       }
     }
-    return new Survey(open, counts, homeless[0], true);
+    return new Survey(open, counts, homeless[0], true, resumes);
+  }
+
+  /// Expired progress cannot be distinguished from a first run.
+  public Optional<String> repeatWarning() {
+    return resumes || counts.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "No progress is stored for some of these records. They are repeated if they were sent"
+                + " with another query, or longer ago than offsets.retention.minutes");
   }
 
   public long total() {

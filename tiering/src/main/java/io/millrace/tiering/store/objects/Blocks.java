@@ -1,6 +1,7 @@
 package io.millrace.tiering.store.objects;
 
 import io.millrace.tiering.store.DamagedObjectException;
+import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.transfer.ThreadBuffer;
 import io.millrace.tiering.store.transfer.Transfer;
 import java.io.IOException;
@@ -109,6 +110,9 @@ final class Blocks {
     }
     if (isEncrypted()) {
       crypt(Cipher.DECRYPT_MODE, number, length + CHECK_BYTES);
+    } else if (keys.isRequired()) {
+      throw new IOException(
+          object + " is not encrypted, and " + StoreSettings.ENCRYPTION_REQUIRED + " is set");
     } else if (block.getLong(HEADER_BYTES + length) != check(number, length)
         || block.getLong(HEADER_BYTES + length + Long.BYTES) != 0) {
       throw damaged(number, "fails its checksum");

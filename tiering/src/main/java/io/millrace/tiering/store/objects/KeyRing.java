@@ -19,7 +19,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// its name. A key's id is the first four bytes of the HMAC of the empty name, with the lowest bit
 /// set.
 public final class KeyRing {
-  public static final KeyRing EMPTY = new KeyRing(new LinkedHashMap<>());
+  public static final KeyRing EMPTY = new KeyRing(new LinkedHashMap<>(), false);
 
   /// The id in blocks that are not encrypted.
   static final int NO_KEY = 0;
@@ -27,9 +27,11 @@ public final class KeyRing {
   private static final String HMAC = "HmacSHA256";
 
   private final SequencedMap<Integer, byte[]> keys;
+  private final boolean required;
 
-  private KeyRing(SequencedMap<Integer, byte[]> keys) {
+  private KeyRing(SequencedMap<Integer, byte[]> keys, boolean required) {
     this.keys = keys;
+    this.required = required;
   }
 
   /// @throws IOException naming the line that is no key, without its content
@@ -48,7 +50,16 @@ public final class KeyRing {
     if (keys.isEmpty()) {
       throw new IOException("the file holds no key");
     }
-    return new KeyRing(keys);
+    return new KeyRing(keys, false);
+  }
+
+  /// The same keys, for a reader that refuses unencrypted blocks.
+  KeyRing asRequired() {
+    return new KeyRing(keys, true);
+  }
+
+  boolean isRequired() {
+    return required;
   }
 
   int currentId() {

@@ -42,7 +42,7 @@ public final class ObjectSegmentStore implements SegmentStore {
     this.objects =
         new SealedObjects(
             store,
-            keys,
+            settings.getBoolean(StoreSettings.ENCRYPTION_REQUIRED) ? keys.asRequired() : keys,
             world.entropy(),
             settings.provesAll(),
             settings.getBoolean(StoreSettings.READ_ONLY));
