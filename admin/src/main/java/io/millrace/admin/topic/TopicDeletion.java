@@ -31,7 +31,13 @@ public record TopicDeletion(String topic, int partitions, List<LogRange> ranges)
             + Counts.of(ranges.stream().mapToLong(LogRange::records).sum(), "record");
     return new Plan(
         "Delete topic " + topic,
-        List.of(new Plan.Row(topic, count, "deleted", null, "Deletes " + count)),
+        List.of(
+            new Plan.Row(
+                topic,
+                count,
+                "deleted",
+                "Clients can no longer read or write it.",
+                "Deletes " + count)),
         new ShellCommand("topic delete", topic).toString(),
         topic,
         null);
