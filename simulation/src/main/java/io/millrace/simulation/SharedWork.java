@@ -20,6 +20,7 @@ import io.millrace.simulation.model.BackgroundKeepsUp;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.operator.ClusterReader;
+import io.millrace.simulation.operator.HangingTransactionAbort;
 import io.millrace.simulation.operator.LinkMonitor;
 import io.millrace.simulation.operator.Operator;
 import io.millrace.simulation.program.ClientKind;
@@ -221,6 +222,9 @@ final class SharedWork {
       List<HealthReport.Entry> treated = operator.applyRemedies(site.name, view.health());
       if (!treated.isEmpty()) {
         throw Progress.missed("the remedy does not work in " + site + ": " + treated);
+      }
+      if (model.operator.isPrimary(site.name)) {
+        new HangingTransactionAbort(site).applyTo(view);
       }
       views.put(site.name, view);
     }

@@ -44,7 +44,8 @@ final class RestoreHealth {
     return Problem.of(
         ProblemKind.METADATA_RESTORED,
         "the metadata was restored and may have outdated settings, so retention and compaction are paused",
-        "Check the settings, users and ACLs. Then run: millrace config set broker default metadata.restore.confirmed="
+        "Check the settings, users and ACLs, and end any hanging transactions that `millrace txn list` shows."
+            + " Then run: millrace config set broker default metadata.restore.confirmed="
             + restores);
   }
 
