@@ -7,7 +7,6 @@ import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,10 +29,12 @@ class IncidentTest {
     check(seed, FaultKind.MISSING_FILE, "workloads=idempotent,reader durability=" + durability);
   }
 
-  @Test
-  void aTieredLogRegainsAFirstSegmentThatWasNotUploaded() {
+  /// Seed 23 loses the segment before tiering is enabled.
+  @ParameterizedTest
+  @CsvSource({"3", "23"})
+  void aTieredLogRegainsAFirstSegmentThatWasNotUploaded(long seed) {
     check(
-        23,
+        seed,
         FaultKind.MISSING_FILE,
         "durability=page-cache workloads=idempotent,reader,delete-records,transactions,tiered");
   }

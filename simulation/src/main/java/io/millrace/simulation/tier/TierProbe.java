@@ -121,9 +121,17 @@ final class TierProbe {
       }
       return;
     }
-    if (partition.logStartOffset() > history.startOffset() && exists(history.id())) {
+    if (partition.logStartOffset() > history.startOffset()
+        && exists(history.id())
+        && !isStartInferred(partition)) {
       StartMovesByRight.check(history, node.name(), partition.logStartOffset(), latestMs);
     }
+  }
+
+  /// A log that lost its first segment before tiering was enabled has a provisional start offset.
+  /// It is checked once the replica has compared it with the others.
+  private static boolean isStartInferred(Partition partition) {
+    return partition.hosted().log().head().isStartInferred();
   }
 
   /// Judges what the replicas have on their disks.
@@ -132,6 +140,7 @@ final class TierProbe {
       if (node.assembly() instanceof NodeAssembly assembly) {
         replicas(node, assembly.hosted()).stream()
             .filter(replica -> replica.tiered && exists(replica.history.id()))
+            .filter(replica -> !isStartInferred(replica.partition))
             .forEach(replica -> look(node, replica));
       }
     }
