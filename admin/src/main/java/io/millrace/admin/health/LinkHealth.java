@@ -68,7 +68,10 @@ public final class LinkHealth {
                   + " has never mirrored "
                   + Counts.of(missed, "offset")
                   + " that the source deleted",
-              new ShellCommand("link resume", name) + " --accept " + Risk.Kind.LOSES_RECORDS));
+              new ShellCommand("link resume", name)
+                  + " --accept "
+                  + Risk.Kind.LOSES_RECORDS
+                  + " --execute"));
     }
     Problem ofState =
         switch (link.state()) {

@@ -52,7 +52,7 @@ public record ClusterIdentity(
                 + found.incarnation
                 + " instead of "
                 + incarnation)
-        + ". The link has stopped and changes nothing. In the other cluster, run failover to keep that cluster's data, or see the plan of resume.";
+        + ". The link has stopped and changes nothing. In the intact cluster, see the plan of resume. If that cluster is the mirror, failover keeps its data.";
   }
 
   private static boolean agree(@Nullable Object first, @Nullable Object second) {

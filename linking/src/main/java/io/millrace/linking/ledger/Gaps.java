@@ -8,6 +8,7 @@ import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,8 @@ public record Gaps(MetadataImage image, Link link) {
   /// The offset that a partition had reached before it was emptied for a new copy.
   static final String RECOPIES = "recopies";
 
-  /// `LINK TOPIC-ID` of the topics whose partitions have all been fetched once.
+  /// By `LINK TOPIC-ID`: the topic's last `sinceLeaderEpoch` in which all its partitions have been
+  /// fetched.
   static final String STARTED = "started";
 
   private static final int MAX_PER_PARTITION = 20;
@@ -88,6 +90,12 @@ public record Gaps(MetadataImage image, Link link) {
     return LinkStore.get(image, STARTED, link.name() + " " + topicId) != null;
   }
 
+  /// Whether all partitions have matched the source since the topic last became a mirror.
+  public boolean hasMatchedSource(LinkedTopic topic) {
+    return String.valueOf(topic.sinceLeaderEpoch())
+        .equals(LinkStore.get(image, STARTED, link.name() + " " + topic.topicId()));
+  }
+
   /// Adds the topics that have started, and removes those that have left the link.
   public List<LinkUpdate> updateStarted(Map<TopicPartition, LinkedPartitionStatus> logs) {
     List<LinkUpdate> updates = new ArrayList<>();
@@ -95,12 +103,13 @@ public record Gaps(MetadataImage image, Link link) {
     link.topics(image)
         .forEach((name, topic) -> {
           String key = link.name() + " " + topic.topicId();
-          if (obsolete.remove(key) == null
+          String since = String.valueOf(topic.sinceLeaderEpoch());
+          if (!since.equals(obsolete.remove(key))
               && image.topics().getTopic(name).partitions().keySet().stream()
                   .allMatch(index ->
                       logs.get(new TopicPartition(name, index)) instanceof LinkedPartitionStatus log
                           && log.verified())) {
-            updates.add(LinkUpdate.of(Put.of(image, STARTED, key, "true")));
+            updates.add(LinkUpdate.of(Put.of(image, STARTED, key, since)));
           }
         });
     obsolete.keySet().forEach(key -> updates.add(LinkUpdate.of(Put.of(image, STARTED, key, null))));

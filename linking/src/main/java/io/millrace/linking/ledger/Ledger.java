@@ -103,6 +103,14 @@ public record Ledger(MetadataImage image, Link link) {
         });
   }
 
+  /// Whether the remote cluster was replaced or restored after this one last mirrored it.
+  public boolean hasRemoteChangedSinceMirroring() {
+    return entries(MAX_ENTRIES).reversed().stream()
+        .filter(entry -> entry.state().fetches())
+        .limit(1)
+        .anyMatch(entry -> !entry.remote().hasSameHistory(last().remote()));
+  }
+
   /// Stores the link in the state of the entry.
   ///
   /// @throws ApiException if the entry does not follow the last one

@@ -111,7 +111,8 @@ record Truncation(
             throw new OffsetOutOfRangeException(
                 "The mirror has records that the source does not know, and keeps them.");
           }
-          if (endsWithLocalWrites()) {
+          if (endsWithLocalWrites()
+              && !new Gaps(host.image(), link).hasMatchedSource(log.topic())) {
             return discardLog(start);
           }
           return recordGap(start, hasFetched)

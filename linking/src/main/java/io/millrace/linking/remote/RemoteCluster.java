@@ -264,7 +264,8 @@ public final class RemoteCluster {
   /// Not a retriable error: an admin client would repeat the operation instead of showing the
   /// reason.
   private ApiException error(Node broker, PeerFailure failure) {
-    if (failure.reason().equals("closed") && wrongCluster instanceof ApiException cause) {
+    if (List.of("closed", "closed here").contains(failure.reason())
+        && wrongCluster instanceof ApiException cause) {
       return cause;
     }
     String remote = "the remote '" + name() + "' at " + address(broker);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -104,6 +105,20 @@ public record AclSync(LinkHost host, Link link) {
             "The source still allows %s to %s %s %s, which was revoked here during an outage. Delete that ACL there, or create it here."
                 .formatted(acl.principal, acl.operation, acl.type, acl.name))
         .toList();
+  }
+
+  /// The baseline for a former primary. One that was replaced or restored may lack an ACL without
+  /// having revoked it, so it receives only the ACLs that this cluster has removed.
+  List<String> baseline() {
+    List<String> baseline = CopiedTables.baseline(host, link, CopiedTables.ACLS);
+    if (!host.ledger(link).hasRemoteChangedSinceMirroring()) {
+      return baseline;
+    }
+    Set<String> existing =
+        host.image().acls().acls().values().stream()
+            .map(acl -> ApiJson.write(Acl.of(acl.toBinding())))
+            .collect(Collectors.toSet());
+    return baseline.stream().filter(acl -> !existing.contains(acl)).toList();
   }
 
   /// Fails unless both clusters have an authorizer, and the link may read the source's ACLs.

@@ -60,6 +60,9 @@ public final class SyncOperations {
     if (!(Link.find(host.image(), request.link) instanceof Link link)) {
       return List.of();
     }
+    if (table.equals(CopiedTables.ACLS)) {
+      return new AclSync(host, link).baseline();
+    }
     return table.equals(SourceUsers.TABLE)
         ? new SourceUsers(host, link).baseline()
         : CopiedTables.baseline(host, link, table).stream()

@@ -30,7 +30,7 @@ public final class Operator {
           Map.of(
               "millrace link resume (\\S+)",
               "links/resume link=$1",
-              "millrace link resume (\\S+) --accept (\\S+)",
+              "millrace link resume (\\S+) --accept (\\S+) --execute",
               "links/resume link=$1 accept=$2",
               "millrace link pause (\\S+)",
               "links/pause link=$1",

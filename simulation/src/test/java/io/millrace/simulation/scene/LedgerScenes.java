@@ -17,7 +17,6 @@ import io.millrace.admin.link.LinkState;
 import io.millrace.admin.plan.Risk;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,14 +70,7 @@ public final class LedgerScenes {
 
   public static void aSourceThatReturnsEmptyStopsTheLink() {
     var pair = new LinkPair(1).mirroring(Map.of());
-    pair.east
-        .leader(ORDERS)
-        .beforeNextStart(disk -> {
-          for (String name : disk.list(Path.of("/"))) {
-            disk.deleteTree(Path.of("/", name));
-          }
-        });
-    pair.restartLeader(pair.east);
+    pair.restartEmpty(pair.east);
     pair.east.createTopic("payments", 1, Map.of());
     pair.awaitProblem(pair.west, "has lost its data");
     assertThat(pair.status(pair.west).topics()).hasSize(1);
@@ -113,7 +105,7 @@ public final class LedgerScenes {
 
     assertThat(pair.status(pair.west).gaps()).map(LinkGap::offsets).containsExactly(2L);
     assertThat(LinkHealth.problems(pair.status(pair.west)))
-        .anyMatch(it -> it.kind() == ProblemKind.LINK_GAP);
+        .anyMatch(it -> it.kind() == ProblemKind.LINK_GAP && it.remedy().endsWith(" --execute"));
     assertThat(pair.west.read(LinkOperations.REPORT, LINK).complete()).isFalse();
     assertThat(pair.west.read(LinkOperations.FAILOVER, LINK).review().risks())
         .flatMap(Risk::ranges)
@@ -122,6 +114,45 @@ public final class LedgerScenes {
     pair.west.apply(LinkOperations.RESUME, new LinkName(LINK.name(), List.of("loses-records")));
     assertThat(pair.heal().gaps()).singleElement().matches(LinkGap::acknowledged);
     pair.await(() -> LinkHealth.problems(pair.status(pair.west)).isEmpty());
+  }
+
+  public static void aGapAfterADrillExcludesTheMirroredRecords() {
+    LinkPair pair = afterDrill();
+    pair.west.apply(LinkOperations.PAUSE, LINK);
+    pair.restartLeader(pair.west);
+    List.of("b", "c", "d").forEach(value -> pair.write(pair.east, value));
+    new SiteAdmin(pair.clusters, pair.east).deleteRecords(ORDERS, 3);
+    pair.west.apply(LinkOperations.RESUME, LINK);
+    pair.await(() -> Objects.equals(pair.status(pair.west).lag(), 0L));
+
+    assertThat(pair.west.read(LinkOperations.REPORT, LINK).tails()).isEmpty();
+    assertThat(pair.status(pair.west).gaps())
+        .singleElement()
+        .matches(gap -> gap.fromOffset() == 1 && gap.toOffset() == 3);
+  }
+
+  public static void anUncomparedTailAfterADrillIsSavedDespiteAGap() {
+    LinkPair pair = afterDrill();
+    pair.reverseTo(pair.west);
+    pair.runSeconds(3);
+    pair.clusters.isolate(pair.west);
+    pair.write(pair.west, "tail");
+    pair.east.apply(LinkOperations.FAILOVER, LINK);
+    pair.await(pair.east, LinkState.FAILED_OVER);
+    List.of("b", "c", "d").forEach(value -> pair.write(pair.east, value));
+    new SiteAdmin(pair.clusters, pair.east).deleteRecords(ORDERS, 3);
+    pair.clusters.heal();
+    pair.await(() -> !pair.status(pair.west).gaps().isEmpty());
+
+    assertThat(pair.west.values(new TopicPartition("orders.diverged", 0))).contains("tail");
+  }
+
+  private static LinkPair afterDrill() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    pair.reverseTo(pair.west);
+    pair.reverseTo(pair.east);
+    pair.runSeconds(3);
+    return pair;
   }
 
   public static void aPauseOrACutHidesNeitherLagNorErrors() {

@@ -14,6 +14,7 @@ import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -104,6 +105,16 @@ final class LinkPair {
     site.leader(ORDERS).kill();
     runSeconds(1);
     clusters.start();
+  }
+
+  void restartEmpty(Site site) {
+    site.leader(ORDERS)
+        .beforeNextStart(disk -> {
+          for (String name : disk.list(Path.of("/"))) {
+            disk.deleteTree(Path.of("/", name));
+          }
+        });
+    restartLeader(site);
   }
 
   void reverseTo(Site site) {

@@ -62,6 +62,21 @@ public final class LinkPermissionScenes {
     }
   }
 
+  public static void aClusterThatReturnsEmptyHasRevokedNothing() {
+    LinkPair pair = trusted();
+    grant(pair.east, "bob", ResourceType.TOPIC, "orders", AclOperation.READ);
+    create(pair, "acls=true");
+    pair.runSeconds(3);
+    pair.restartEmpty(pair.east);
+    trust(pair.east);
+    pair.awaitProblem(pair.west, "has lost its data");
+    pair.failOver();
+    LinkPair.applyWithConsent(pair.west, LinkOperations.RESUME, LINK, "unknown");
+
+    pair.await(() -> principals(pair.east).contains("User:bob"));
+    assertThat(pair.east.read(LinkOperations.REVERSE, LINK).toString()).doesNotContain("revoked");
+  }
+
   public static void aTopicThatAnotherUsersAclHidesIsReported() {
     var pair =
         new LinkPair(
@@ -199,8 +214,12 @@ public final class LinkPermissionScenes {
 
   private static LinkPair trusted() {
     LinkPair pair = secured();
-    grant(pair.east, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
-    grant(pair.east, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.ALL);
+    trust(pair.east);
     return pair;
+  }
+
+  private static void trust(Site site) {
+    grant(site, USER, ResourceType.TOPIC, "*", AclOperation.ALL);
+    grant(site, USER, ResourceType.CLUSTER, "kafka-cluster", AclOperation.ALL);
   }
 }
