@@ -5,6 +5,7 @@ import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.plan.Consent;
 import io.millrace.admin.plan.Reviewed;
+import io.millrace.network.request.ErrorResponses;
 import io.millrace.runtime.EventLoop;
 import io.millrace.security.Caller;
 import java.net.InetAddress;
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.DuplicateResourceException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -33,6 +35,8 @@ public final class ChangeCoordinator {
   static final Operation<Forwarded, String> FORWARD =
       Operation.internal("forwarded-change", Forwarded.class, new TypeReference<>() {});
 
+  private static final int MAX_PLANS = 4;
+  private static final long REPLAN_NANOS = 200_000_000;
   private static final int MAX_REMEMBERED = 1_000;
   private static final long MAX_REMEMBERED_CHARACTERS = 8 << 20;
   private static final Pattern ID = Pattern.compile("[\\w.:-]{1,128}");
@@ -146,10 +150,7 @@ public final class ChangeCoordinator {
 
   private <Q, P> CompletableFuture<String> start(
       Key key, OperationContext context, ChangeHandler<Q, P> handler, Q request) {
-    return CompletableFuture.completedFuture(request)
-        .thenCompose(it -> handler.plan(context, it))
-        .thenApplyAsync(plan -> requireConsent(context, handler, request, plan), loop)
-        .thenComposeAsync(plan -> handler.apply(context, key.id, plan).thenApply(_ -> plan), loop)
+    return planAndApply(key, context, handler, request, MAX_PLANS)
         .thenApplyAsync(plan -> ApiJson.write(handler.visible(context, plan)), loop)
         .whenCompleteAsync(
             (_, failure) -> {
@@ -164,6 +165,25 @@ public final class ChangeCoordinator {
               evictOldest();
             },
             loop);
+  }
+
+  /// Background work may outdate a plan before it is applied. The new plan needs consent again.
+  private <Q, P> CompletableFuture<P> planAndApply(
+      Key key, OperationContext context, ChangeHandler<Q, P> handler, Q request, int plansLeft) {
+    return CompletableFuture.completedFuture(request)
+        .thenCompose(it -> handler.plan(context, it))
+        .thenApplyAsync(plan -> requireConsent(context, handler, request, plan), loop)
+        .thenComposeAsync(plan -> handler.apply(context, key.id, plan).thenApply(_ -> plan), loop)
+        .exceptionallyCompose(failure -> {
+          if (plansLeft == 1
+              || !(ErrorResponses.unwrap(failure) instanceof InvalidUpdateVersionException)) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          CompletableFuture<Q> later = new CompletableFuture<>();
+          loop.schedule(REPLAN_NANOS, () -> later.complete(request));
+          return later.thenComposeAsync(
+              it -> planAndApply(key, context, handler, it, plansLeft - 1), loop);
+        });
   }
 
   /// The whole plan decides. The message comes from the part that the caller may see.
