@@ -58,11 +58,26 @@ class ImpairmentTest {
   @Test
   void fourHangsCauseAtMostTwoHandovers() {
     start(2);
+    target = cluster.nodes().getFirst();
     for (int i = 0; i < 4; i++) {
       hang(3);
       run(12);
     }
+    assertThat(quorumEpoch()).as("the controller stays").isOne();
     assertThat(leaderChangesUntilReturn()).isBetween(2, 4);
+  }
+
+  /// The next controller fences the silent broker before it learns of the impairment.
+  @Test
+  void aFormerControllerLeadsAgainAfterThePeriodicElection() {
+    start(2);
+    hang(3);
+    stage.await("leadership moves", () -> cluster.leads(target) == 0);
+    assertThat(quorumEpoch()).as("the controller changes").isEqualTo(2);
+    assertThat(cluster.fenced()).containsExactly(target.id());
+    stage.world.node(SimulatedCluster.CLIENTS).kill();
+    run(300);
+    assertThat(leaderChangesUntilReturn()).isEqualTo(2);
   }
 
   @Test
@@ -73,6 +88,10 @@ class ImpairmentTest {
     cluster.nodes().forEach(node -> faults(node).calm());
     run(10);
     assertThat(leaderChangesUntilReturn()).isZero();
+  }
+
+  private int quorumEpoch() {
+    return cluster.image().highestOffsetAndEpoch().epoch();
   }
 
   private int leaderChangesUntilReturn() {
