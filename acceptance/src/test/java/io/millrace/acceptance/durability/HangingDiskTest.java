@@ -15,10 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -140,6 +143,9 @@ class HangingDiskTest {
       assertThat(state(single, partitionIn(directory, single)).leader().id()).isEqualTo(broker);
 
       repair();
+      if (disk.equals("a")) {
+        electPreferredLeader(led, partitionIn(directory, led));
+      }
       Await.until(
           "the replica leads again",
           () -> state(led, partitionIn(directory, led)),
@@ -152,6 +158,15 @@ class HangingDiskTest {
           .containsExactly(
               "before", "first", "during", "after", "before", "first", "during", "after");
     }
+  }
+
+  /// The next controller may fence the former one's broker before it learns of the impairment.
+  /// Leadership then returns with a preferred election. `ImpairmentTest` covers the periodic one.
+  private static void electPreferredLeader(String topic, int partition) {
+    Await.until(
+        "the replica rejoins the ISR", () -> state(topic, partition), it -> it.isr().size() == 3);
+    var partitions = Set.of(new TopicPartition(topic, partition));
+    get(clients.admin().electLeaders(ElectionType.PREFERRED, partitions).partitions());
   }
 
   /// Each broker puts one of its two partitions on each disk.
