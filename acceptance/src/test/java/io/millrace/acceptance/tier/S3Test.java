@@ -107,7 +107,12 @@ class S3Test {
   void aLostClusterComesBackFromItsEncryptedBucket() throws IOException {
     Path keys = Files.writeString(directory.resolve("keys"), "Q".repeat(43) + "=\n");
     String[] settings =
-        settings("lost", "tier.encryption.key.file=" + keys, "tier.upload.proof=ends");
+        settings(
+            "lost",
+            "tier.encryption.key.file=" + keys,
+            "tier.upload.proof=ends",
+            // The restore's check is a new node's first request, which also loads the S3 client.
+            "tier.request.timeout.ms=30000");
     LocalCluster lost = LocalCluster.ofOne(directory.resolve("lost"), settings);
     TieredTopic topic;
     long end;
