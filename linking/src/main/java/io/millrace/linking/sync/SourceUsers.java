@@ -66,7 +66,8 @@ record SourceUsers(LinkHost host, Link link) {
                 .askPeer(SyncOperations.BASELINE, new SyncOperations.TableName(link.name(), TABLE))
             : completedFuture(List.of());
     return host.remote(link)
-        .send(new DescribeUserScramCredentialsRequestData().setUsers(null))
+        // An empty list means all users. Kafka never responds to an unauthorized null.
+        .send(new DescribeUserScramCredentialsRequestData())
         .thenCombine(
             remoteBaseline,
             (message, baseline) -> {
