@@ -16,31 +16,33 @@ class QueueCommandTest {
   @RegisterExtension static final Broker broker = JobQueue.broker();
 
   private final JobQueue queue =
-      JobQueue.create(broker.clients(), "share.record.lock.duration.ms=3000");
+      JobQueue.create(broker.clients(), "share.record.lock.duration.ms=8000");
+
+  // Kafka's client may fetch one record ahead, which counts as a delivery. So each test leaves no
+  // job behind the one whose count it checks.
 
   @Test
   void execAcceptsOnlyOnSuccess() {
-    queue.send("$(exit 9)", "flaky");
+    queue.send("$(exit 9)");
     assertThat(consume("--exec no-such-command").exitCode()).isEqualTo(2);
-    var run =
-        consume("-n 3 --exec 'job=$(cat)#$JOB_DELIVERY; echo \"$job\"; [ \"$job\" != flaky#1 ]'");
-    assertThat(run.expectSuccess().lines()).containsExactly("$(exit 9)#2", "flaky#1", "flaky#2");
+    var run = consume("-n 2 --exec 'echo \"$(cat)#$JOB_DELIVERY\"; [ $JOB_DELIVERY = 3 ]'");
+    assertThat(run.expectSuccess().lines()).containsExactly("$(exit 9)#2", "$(exit 9)#3");
     queue.awaitLag(0);
   }
 
   @Test
   void aJobThatOutlastsItsLockIsDeliveredOnce() {
-    queue.send("slow", "next");
-    var run = consume("-n 1 --exec 'sleep 5'");
+    queue.send("slow");
+    var run = consume("-n 1 --exec 'sleep 10'");
     assertThat(run.expectSuccess().err()).doesNotContain("delivered again");
-    assertThat(queue.accept(1)).containsExactly("next#1");
+    queue.awaitLag(0);
   }
 
   @Test
-  void aReaderThatHangsAndEndsLeavesTheUnreadJobs() {
-    queue.send("read", "unread", "later");
-    consume("| { read job; sleep 5; }");
-    assertThat(queue.accept(2)).containsExactly("unread#2", "later#1");
+  void aReaderThatHangsAndEndsLeavesTheUnreadJob() {
+    queue.send("read", "unread");
+    consume("| { read job; sleep 6; }");
+    assertThat(queue.accept(1)).singleElement().asString().startsWith("unread#");
   }
 
   private Program.Ended consume(String rest) {
