@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /// Three nodes with one event loop and two disks each. Disk `a` also holds the metadata log.
 @OnlyMillrace
+@Exclusive
 class HangingDiskTest {
   private static final Path HOME = Suite.scratchDirectory("hanging");
   private static final Path FAULT = HOME.resolve("fault");
