@@ -1,6 +1,5 @@
 package io.millrace.simulation;
 
-import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.rewrite.DeterministicLoader;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -38,7 +37,7 @@ public final class RunLoader {
 
   /// Runs a seed to its end.
   ///
-  /// @param scenario as [Programs#of] takes it
+  /// @param scenario as `Programs.of` takes it
   /// @throws IllegalStateException when the run could not even begin
   public RunResult run(long seed, String scenario) {
     return copy(
