@@ -28,6 +28,10 @@
       <outputDirectory>/</outputDirectory>
       <excludes><exclude>millrace</exclude></excludes>
     </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../deploy</directory>
+      <outputDirectory>/</outputDirectory>
+    </fileSet>
     <!-- The manual of this very version; its links work in place. -->
     <fileSet>
       <directory>${project.basedir}/../docs</directory>

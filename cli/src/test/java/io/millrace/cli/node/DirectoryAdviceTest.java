@@ -59,7 +59,7 @@ class DirectoryAdviceTest {
   /// `strict` leaves a service nothing but its own directories, whatever `log.dirs` says.
   @Test
   void theUnitThatShipsTakesNoDiskAway() throws IOException {
-    assertThat(Files.readAllLines(Path.of("src/distribution/systemd/millrace.service")))
+    assertThat(Files.readAllLines(Path.of("../deploy/systemd/millrace.service")))
         .contains("ProtectSystem=full")
         .noneMatch(
             line -> line.startsWith("ReadOnlyPaths") || line.startsWith("InaccessiblePaths"));
