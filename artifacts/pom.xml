@@ -10,11 +10,12 @@
   </parent>
   <artifactId>millrace-artifacts</artifactId>
   <name>Millrace :: artifacts</name>
-  <description>Downloads jars by Maven coordinates, for Connect, the demo and the benchmark.</description>
+  <description>Downloads jars by Maven coordinates, for Connect, the demo and the benchmark, and lists the libraries of the packages.</description>
   <dependencies>
     <!-- Maven's resolver, assembled together with the reader of settings.xml. -->
     <dependency><groupId>eu.maveniverse.maven.mima</groupId><artifactId>context</artifactId><version>${mima.version}</version></dependency>
     <dependency><groupId>eu.maveniverse.maven.mima.runtime</groupId><artifactId>standalone-static</artifactId><version>${mima.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jcl-over-slf4j</artifactId><version>${slf4j.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>
 </project>

@@ -21,6 +21,7 @@
     <file><source>${project.basedir}/../LICENSE</source><outputDirectory>/</outputDirectory></file>
     <file><source>${project.basedir}/../NOTICE</source><outputDirectory>/</outputDirectory></file>
     <file><source>${project.basedir}/../README.md</source><outputDirectory>/</outputDirectory></file>
+    <file><source>${project.basedir}/../SECURITY.md</source><outputDirectory>/</outputDirectory></file>
   </files>
   <fileSets>
     <fileSet>
@@ -30,6 +31,10 @@
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/../deploy</directory>
+      <outputDirectory>/</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/third-party</directory>
       <outputDirectory>/</outputDirectory>
     </fileSet>
     <!-- The manual of this very version; its links work in place. -->

@@ -9,7 +9,7 @@
     <fileSet>
       <directory>${project.build.directory}/dist</directory>
       <outputDirectory>/</outputDirectory>
-      <includes><include>bin/**</include><include>lib/**</include><include>LICENSE</include><include>NOTICE</include></includes>
+      <includes><include>bin/**</include><include>lib/**</include><include>LICENSE</include><include>NOTICE</include><include>THIRD-PARTY.txt</include></includes>
       <excludes><exclude>lib/tools/**</exclude></excludes>
     </fileSet>
   </fileSets>
