@@ -117,9 +117,16 @@ public final class LogHead {
   }
 
   public boolean isStartInferred() {
-    return inferredStart == log.logStartOffset
-        && deletedBelow < inferredStart
-        && !log.config.tier().enabled();
+    return inferredStart == log.logStartOffset && deletedBelow < inferredStart;
+  }
+
+  /// A tiered log may begin before its first segment, so it needs no inferred offset. Its leader
+  /// searches the store and the other replicas for the earlier records, as it does after a restart.
+  void onConfigChanged() {
+    if (log.config.tier().enabled() && isStartInferred()) {
+      log.logStartOffset = deletedBelow;
+      inferredStart = -1;
+    }
   }
 
   /// The log start offset to checkpoint.

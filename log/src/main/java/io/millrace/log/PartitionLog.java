@@ -92,6 +92,7 @@ public final class PartitionLog {
   /// Takes effect from the next append on.
   public void updateConfig(LogConfig config) {
     log.config = config;
+    log.head.onConfigChanged();
     log.usage.markActive();
   }
 

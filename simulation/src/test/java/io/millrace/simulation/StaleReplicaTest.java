@@ -5,6 +5,7 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 import io.millrace.simulation.scene.LostFileScenes;
 import io.millrace.simulation.scene.RestoreScenes;
 import java.util.Collections;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,5 +94,10 @@ class StaleReplicaTest {
         scene,
         Collections.nCopies(arguments.length, String.class).toArray(Class<?>[]::new),
         arguments);
+  }
+
+  @Test
+  void aHeadIsRegainedAfterTieringIsEnabled() {
+    run(LostFileScenes.class, "aHeadIsRegainedAfterTieringIsEnabled");
   }
 }

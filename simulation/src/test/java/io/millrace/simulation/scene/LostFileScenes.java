@@ -126,22 +126,8 @@ public final class LostFileScenes {
 
   /// @param offloaded how many records are in the store, before the lost segment
   public static void aTieredHeadIsRegainedBeforeItsUpload(String offloaded) {
-    Map<String, String> settings = new TreeMap<>(TieredWork.SETTINGS);
-    settings.putAll(
-        Map.of(
-            "log.journal.bytes",
-            "1048576",
-            "log.initial.task.delay.ms",
-            "0",
-            "rlmm.config.remote.log.metadata.topic.min.isr",
-            "1"));
-    var clusters = new LinkedClusters(2, 1, settings, "east");
-    var bucket = new Bucket(_ -> {});
-    var weather = new StoreWeather(clusters.world, new Random(1), clusters.timeline, false);
-    clusters.world.objectStores(
-        node -> new VirtualObjectStore(clusters.world, node, bucket, weather));
-    ReplicaPair pair = new ReplicaPair(1, clusters);
-    pair.set("segment.ms", "1000");
+    ReplicaPair pair = pairWithStore();
+    LinkedClusters clusters = pair.clusters;
     pair.set("remote.storage.enable", "true");
     pair.set("local.retention.bytes", "1");
     int base = Integer.parseInt(offloaded);
@@ -170,6 +156,44 @@ public final class LostFileScenes {
     clusters.await(
         "the upload", () -> replica(pair.first).tier().remote().lastOffset() > lost + 100);
     expectRepair(pair, pair.written);
+  }
+
+  public static void aHeadIsRegainedAfterTieringIsEnabled() {
+    ReplicaPair pair = pairWithStore();
+    for (int i = 0; i < 4; i++) {
+      pair.write(100);
+      pair.run(2);
+    }
+    pair.end(pair.second, "stop");
+    pair.end(pair.first, "stop");
+    pair.first.beforeNextStart(lose(0, "manifest"));
+    pair.start(pair.first);
+    check(replica(pair.first).hosted().log().head().isStartInferred(), "the start is confirmed");
+    pair.set("remote.storage.enable", "true");
+    pair.run(10);
+    pair.start(pair.second);
+    pair.clusters.await("the upload", () -> replica(pair.first).tier().remote().lastOffset() > 200);
+    expectRepair(pair, pair.written);
+  }
+
+  private static ReplicaPair pairWithStore() {
+    Map<String, String> settings = new TreeMap<>(TieredWork.SETTINGS);
+    settings.putAll(
+        Map.of(
+            "log.journal.bytes",
+            "1048576",
+            "log.initial.task.delay.ms",
+            "0",
+            "rlmm.config.remote.log.metadata.topic.min.isr",
+            "1"));
+    var clusters = new LinkedClusters(2, 1, settings, "east");
+    var bucket = new Bucket(_ -> {});
+    var weather = new StoreWeather(clusters.world, new Random(1), clusters.timeline, false);
+    clusters.world.objectStores(
+        node -> new VirtualObjectStore(clusters.world, node, bucket, weather));
+    ReplicaPair pair = new ReplicaPair(1, clusters);
+    pair.set("segment.ms", "1000");
+    return pair;
   }
 
   private static long localStart(SimulatedNode node) {
