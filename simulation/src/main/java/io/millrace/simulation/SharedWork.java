@@ -219,13 +219,14 @@ final class SharedWork {
 
     for (Site site : clusters.sites()) {
       ClusterView view = new ClusterReader(program, clusters, site).read();
+      if (model.operator.isPrimary(site.name)) {
+        new HangingTransactionAbort(site).applyTo(view);
+      }
       List<HealthReport.Entry> treated = operator.applyRemedies(site.name, view.health());
       if (!treated.isEmpty()) {
         throw Progress.missed("the remedy does not work in " + site + ": " + treated);
       }
-      if (model.operator.isPrimary(site.name)) {
-        new HangingTransactionAbort(site).applyTo(view);
-      }
+
       views.put(site.name, view);
     }
     return views;

@@ -8,9 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
 
 /// Finds the open tasks after a restore of the metadata.
 final class RestoreHealth {
+  private static final String ABORT = "millrace txn abort --hanging --execute";
+
   private RestoreHealth() {}
 
   static FeatureCheck<?, ?> check() {
@@ -44,17 +47,24 @@ final class RestoreHealth {
     return Problem.of(
         ProblemKind.METADATA_RESTORED,
         "the metadata was restored and may have outdated settings, so retention and compaction are paused",
-        "Check the settings, users and ACLs, and end any hanging transactions that `millrace txn list` shows."
+        "Check the settings, users and ACLs, and end hanging transactions with `"
+            + ABORT
+            + "`."
             + " Then run: millrace config set broker default metadata.restore.confirmed="
             + restores);
   }
 
   private static Problem unlisted(int broker, List<UnlistedLog> logs) {
+    boolean hasTransactions =
+        logs.getFirst().partition().topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME);
     return Problem.of(
             ProblemKind.LOG_UNLISTED,
             "broker %s has records that the restored metadata does not list, such as %s"
                 .formatted(broker, logs.getFirst().folder()),
-            "Follow \"Recover an unlisted log\" in docs/recovery.md, or remove the folders if the records are not needed.")
+            "Follow \"Recover an unlisted log\" in docs/recovery.md, or remove the folders if the records are not needed."
+                + (hasTransactions
+                    ? " End the transactions that lost their coordinator with `" + ABORT + "`."
+                    : ""))
         .on(logs.stream().map(UnlistedLog::partition).distinct().toList())
         .at(List.of(broker));
   }

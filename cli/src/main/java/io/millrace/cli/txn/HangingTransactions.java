@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -42,7 +43,8 @@ final class HangingTransactions {
     this.admin = admin;
   }
 
-  /// Looks at these topics, or at all if there are none.
+  /// Looks at these topics, or at all if there are none. That includes internal topics: an open
+  /// transaction in `__consumer_offsets` blocks its groups.
   List<OpenTransaction> find(Collection<String> topics) {
     List<OpenTransaction> before = open(partitions(topics));
     if (before.isEmpty()) {
@@ -79,7 +81,10 @@ final class HangingTransactions {
 
   private List<TopicPartition> partitions(Collection<String> topics) {
     Collection<String> names =
-        topics.isEmpty() ? Failures.await("topics", admin.listTopics().names()) : topics;
+        topics.isEmpty()
+            ? Failures.await(
+                "topics", admin.listTopics(new ListTopicsOptions().listInternal(true)).names())
+            : topics;
     List<TopicPartition> partitions = new ArrayList<>();
     var answers = admin.describeTopics(names).topicNameValues();
     for (String name : names) {

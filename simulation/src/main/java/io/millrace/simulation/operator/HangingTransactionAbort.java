@@ -1,46 +1,42 @@
 package io.millrace.simulation.operator;
 
-import io.millrace.admin.health.HealthReport;
-import io.millrace.admin.health.ProblemKind;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.model.ClusterView;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataRequest;
 
-/// The step `txn abort --hanging` of a metadata restore. It runs only if the restored metadata does
-/// not list the coordinators' logs, so that any other hanging transaction fails the run.
+/// The remedy `txn abort --hanging`. It runs only if `health` names it, so that any other hanging
+/// transaction fails the run.
 public record HangingTransactionAbort(Site site) {
 
   public void applyTo(ClusterView view) {
-    if (view.health().problems().stream().noneMatch(HangingTransactionAbort::isUnlistedState)) {
+    if (view.health().problems().stream()
+        .noneMatch(it -> it.remedy().contains("txn abort --hanging --execute"))) {
       return;
     }
-    view.logs()
-        .forEach((partition, log) -> {
-          if (!log.stable()) {
-            producers(partition).stream()
-                .filter(it -> it.currentTxnStartOffset() >= 0 && !hasCoordinator(it))
-                .forEach(it -> abort(partition, it));
-          }
-        });
-  }
-
-  private static boolean isUnlistedState(HealthReport.Entry problem) {
-    return problem.kind().equals(ProblemKind.LOG_UNLISTED.id())
-        && problem.partitions().stream()
-            .anyMatch(it -> it.topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME));
+    var metadata =
+        (MetadataResponseData) site.send(MetadataRequest.Builder.allTopics().build().data());
+    for (var topic : metadata.topics()) {
+      for (var listed : topic.partitions()) {
+        var partition = new TopicPartition(topic.name(), listed.partitionIndex());
+        producers(partition).stream()
+            .filter(it -> it.currentTxnStartOffset() >= 0 && !hasCoordinator(it))
+            .forEach(it -> abort(partition, it));
+      }
+    }
   }
 
   private List<ProducerState> producers(TopicPartition partition) {
