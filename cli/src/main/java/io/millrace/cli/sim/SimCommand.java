@@ -170,6 +170,13 @@ final class SimCommand implements Callable<Integer> {
       description = "Where failing runs are written (default: ${DEFAULT-VALUE}).")
   Path save = Path.of("simulation-failures");
 
+  @Option(
+      names = "--pairs",
+      paramLabel = "FILE",
+      description =
+          "First explore the pairs of features, commands and faults that this file lacks, and add them to it.")
+  @Nullable Path pairs;
+
   @Option(names = "--no-shrink", description = "Do not shrink failing runs.")
   boolean noShrink;
 
@@ -194,6 +201,11 @@ final class SimCommand implements Callable<Integer> {
     }
     boolean explores = seeds != null || minutes != null || virtualDays != null;
 
+    if (pairs != null && (!explores || !scenarioWords().isEmpty())) {
+      throw CommandFailure.usage(
+          "--pairs selects the programs of an exploration",
+          "give --seeds or --minutes, and no option that selects clusters, faults or clients");
+    }
     if (programFile instanceof Path file) {
       if (explores || !scenarioWords().isEmpty()) {
         throw CommandFailure.usage(
@@ -328,6 +340,17 @@ final class SimCommand implements Callable<Integer> {
     limits = virtualDays == null ? limits : limits.withVirtualDays(virtualDays);
     scenario(); // Rejects invalid options.
     var explorer = new Explorer(new ScenarioMatrix(String.join(" ", scenarioWords())), runners);
+    if (pairs instanceof Path file) {
+      try {
+        explorer.targetMissingPairs(file);
+      } catch (IOException e) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "cannot use " + file + ": " + e.getMessage(),
+            "name a new file in a writable directory, or one that --pairs wrote",
+            e);
+      }
+    }
     try (var _ = Progress.show(console, () -> explorer.totals().progress())) {
       explorer.explore(start, limits, jobs, this::onFailure);
     }

@@ -1,6 +1,7 @@
 package io.millrace.simulation.explore;
 
 import io.millrace.simulation.RunResult;
+import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.rewrite.CoverageMark;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
@@ -47,7 +48,10 @@ final class Coverage {
   }
 
   void add(RunResult result) {
-    Scenario scenario = Scenario.parse(result.scenario());
+    Scenario scenario =
+        Programs.isProgram(result.scenario())
+            ? result.program().scenario()
+            : Scenario.parse(result.scenario());
     long faults = result.faults().values().stream().mapToInt(Integer::intValue).sum();
     add("1 nodes: " + scenario.nodes(), result, faults);
     add("2 durability: " + Words.of(scenario.durability()), result, faults);

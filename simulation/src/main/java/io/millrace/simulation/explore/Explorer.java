@@ -2,13 +2,15 @@ package io.millrace.simulation.explore;
 
 import io.millrace.simulation.RunResult;
 import io.millrace.simulation.generator.Programs;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /// Runs seed after seed on several threads, each with a loader of its own.
 public final class Explorer {
@@ -17,16 +19,23 @@ public final class Explorer {
   /// it. A new one costs half a minute of CPU, since its classes are compiled anew.
   private static final int RUNS_A_LOADER = 4_000;
 
-  private static final int VARIANTS = 8;
-
   private final ScenarioMatrix matrix;
   private final Supplier<SeedRunner> runners;
   private final Totals totals = new Totals();
+  private Optional<PairFile> pairs = Optional.empty();
 
   /// @param runners makes one for each thread, and a new one now and then
   public Explorer(ScenarioMatrix matrix, Supplier<SeedRunner> runners) {
     this.matrix = matrix;
     this.runners = runners;
+  }
+
+  /// Builds programs around the pairs that the file lacks, and adds each run to it. Once none is
+  /// left, the matrix draws the programs.
+  public void targetMissingPairs(Path path) throws IOException {
+    var file = new PairFile(path);
+    file.open().forEach(totals::addEarlierRun);
+    pairs = Optional.of(file);
   }
 
   /// The sums so far; grows while [#explore] runs.
@@ -82,6 +91,7 @@ public final class Explorer {
       }
       RunResult result = run(runner, seed);
       totals.add(result);
+      pairs.ifPresent(file -> file.append(result.effects()));
       if (result.failed()) {
         onFailure.accept(result);
       }
@@ -98,15 +108,10 @@ public final class Explorer {
     }
   }
 
-  /// Prefers the variant of a seed whose pairs have not taken effect yet.
   private String select(long seed) {
-    List<String> variants =
-        IntStream.range(0, VARIANTS)
-            .mapToObj(it -> matrix.of(seed, it).toString())
-            .distinct()
-            .toList();
-    return variants.size() == 1
-        ? variants.getFirst()
-        : variants.get(totals.select(variants.stream().map(it -> Programs.of(seed, it)).toList()));
+    return pairs
+        .flatMap(_ -> totals.select(seed))
+        .map(effects -> Programs.around(seed, effects).toString())
+        .orElseGet(() -> matrix.of(seed).toString());
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.simulation.explore;
 
 import io.millrace.simulation.RunResult;
+import io.millrace.simulation.generator.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +22,9 @@ public record FailureFile(Path path, String replay) {
     String replay = "millrace sim --program " + program;
     List<String> text = new ArrayList<>();
     text.add("replay: " + replay);
-    text.add("found as: " + command(failed));
+    if (!Programs.isProgram(failed.scenario())) {
+      text.add("found as: " + command(failed));
+    }
     text.add("");
     text.addAll(small.story());
     text.add(small.summary());

@@ -1,82 +1,83 @@
 package io.millrace.simulation.explore;
 
-import io.millrace.simulation.generator.Features;
-import io.millrace.simulation.link.WanFault;
-import io.millrace.simulation.operator.Command;
-import io.millrace.simulation.program.Program;
-import io.millrace.simulation.program.Step;
-import io.millrace.simulation.scenario.FaultKind;
-import io.millrace.simulation.scenario.Topology;
-import io.millrace.simulation.scenario.Words;
+import io.millrace.simulation.generator.Effects;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// The pairs of features, commands and faults that took effect in the same run with shared topics.
 /// Not thread-safe.
 final class PairCoverage {
   private static final int MAX_NAMED = 6;
-  private static final List<String> TOPOLOGIES = Words.all(Topology.class);
-  private static final List<String> CLUSTER_RESTORES = faults(FaultKind::destroysCluster);
+  private static final int MAX_ATTEMPTS = 12;
 
-  /// Without `suspend`, after which the records of shared topics would rightly expire.
-  private static final List<String> EFFECTS =
-      Stream.of(
-              Features.all(),
-              Command.ALL.stream().map(Command::name).toList(),
-              faults(it -> it != FaultKind.SUSPEND),
-              Words.all(WanFault.class))
-          .flatMap(List::stream)
-          .toList();
+  /// By effect, the others that one program can have with it. Unlikely pairs count.
+  private final Map<String, List<String>> validPartners = new HashMap<>();
 
   private final Map<String, Set<String>> partners = new TreeMap<>();
 
-  /// How many selected programs had each pair that had not taken effect yet.
+  /// How often each pair was selected.
   private final Map<List<String>, Integer> attempts = new HashMap<>();
 
-  /// Selects the program with the most missing pairs for its size. A pair counts less after each
-  /// attempt, so that unlikely ones do not take over.
+  /// Selects the effects of the next program: one missing pair, and then greedily each effect that
+  /// adds the most.
   ///
-  /// @return its index
-  int select(List<Program> candidates) {
-    List<Double> scores = candidates.stream().map(this::score).toList();
-    int best = scores.indexOf(Collections.max(scores));
-    missing(plannedEffects(candidates.get(best)))
-        .forEach(pair -> attempts.merge(pair, 1, Integer::sum));
-    return best;
+  /// @return nothing if every pair has taken effect or has had all its attempts
+  Optional<Effects> select(long seed) {
+    List<String> candidates = new ArrayList<>(Effects.ALL);
+    Collections.shuffle(candidates, new SplittableRandom(seed));
+    Optional<Effects> selected =
+        candidates.stream()
+            .flatMap(one -> validPartners(one).stream().map(other -> List.of(one, other)))
+            .max(Comparator.comparingDouble(this::weight))
+            .filter(pair -> weight(pair) > 0)
+            .map(pair -> extend(Effects.of(pair), candidates));
+    Set<String> names = selected.map(Effects::names).orElse(Set.of());
+    names.forEach(
+        one -> names.forEach(other -> attempts.merge(List.of(one, other), 1, Integer::sum)));
+    return selected;
   }
 
-  private double score(Program program) {
-    List<String> planned = plannedEffects(program);
-    return missing(planned).mapToDouble(pair -> Math.pow(0.5, attempts.getOrDefault(pair, 0))).sum()
-        / Math.pow(planned.size(), 2);
+  private Effects extend(Effects effects, List<String> candidates) {
+    Effects best = effects;
+    double bestGain = 0;
+    for (String candidate : candidates) {
+      double gain =
+          effects.names().stream().mapToDouble(it -> weight(List.of(it, candidate))).sum();
+      if (gain > bestGain && !effects.has(candidate) && effects.with(candidate).fitOneProgram()) {
+        best = effects.with(candidate);
+        bestGain = gain;
+      }
+    }
+    return bestGain == 0 ? effects : extend(best, candidates);
   }
 
-  private Stream<List<String>> missing(List<String> effects) {
-    return effects.stream()
-        .flatMap(one ->
-            effects.stream()
+  /// A missing pair counts less after each attempt, so that unlikely ones do not take over.
+  private double weight(List<String> pair) {
+    if (partners.getOrDefault(pair.getFirst(), Set.of()).contains(pair.getLast())) {
+      return 0;
+    }
+    int count = attempts.getOrDefault(pair, 0);
+    return count < MAX_ATTEMPTS ? 1.0 / (1 + count) : 0;
+  }
+
+  private List<String> validPartners(String effect) {
+    return validPartners.computeIfAbsent(
+        effect,
+        _ ->
+            Effects.ALL.stream()
                 .filter(other ->
-                    one.compareTo(other) < 0
-                        && isValid(one, other)
-                        && !partners.getOrDefault(one, Set.of()).contains(other))
-                .map(other -> List.of(one, other)));
-  }
-
-  private static List<String> plannedEffects(Program program) {
-    return Stream.concat(
-            Features.of(program, _ -> true).stream(), program.steps().stream().map(Step::action))
-        .filter(EFFECTS::contains)
-        .distinct()
-        .toList();
+                    !other.equals(effect) && Effects.of(List.of(effect, other)).fitOneProgram())
+                .toList());
   }
 
   void add(List<String> effects) {
@@ -89,14 +90,14 @@ final class PairCoverage {
     if (partners.isEmpty()) {
       return List.of();
     }
-    List<String> seen = EFFECTS.stream().filter(partners::containsKey).toList();
+    List<String> seen = Effects.ALL.stream().filter(partners::containsKey).toList();
     List<String> lines =
         new ArrayList<>(List.of("| took effect | pairs | never together with |", "|---|---|---|"));
     int covered = 0;
     int possible = 0;
-    for (String effect : EFFECTS) {
+    for (String effect : Effects.ALL) {
       Set<String> met = partners.getOrDefault(effect, Set.of());
-      List<String> valid = EFFECTS.stream().filter(other -> isValid(effect, other)).toList();
+      List<String> valid = validPartners(effect);
       long count = valid.stream().filter(met::contains).count();
       covered += (int) count;
       possible += valid.size();
@@ -114,7 +115,7 @@ final class PairCoverage {
                 + " |");
       }
     }
-    List<String> unseen = EFFECTS.stream().filter(effect -> !seen.contains(effect)).toList();
+    List<String> unseen = Effects.ALL.stream().filter(effect -> !seen.contains(effect)).toList();
     lines.addAll(
         List.of(
             "",
@@ -126,26 +127,6 @@ final class PairCoverage {
                 + ".",
             ""));
     return lines;
-  }
-
-  private static List<String> faults(Predicate<FaultKind> filter) {
-    return Stream.of(FaultKind.values()).filter(filter).map(Words::of).toList();
-  }
-
-  /// A pair is invalid only if no program can have it. Unlikely pairs count.
-  private static boolean isValid(String one, String other) {
-    return !one.equals(other) && !excludes(one, other) && !excludes(other, one);
-  }
-
-  private static boolean excludes(String one, String other) {
-    return (TOPOLOGIES.contains(one) && TOPOLOGIES.contains(other))
-        || switch (one) {
-          case "single" -> other.startsWith("links/") || other.startsWith("wan-");
-          case "prefixed" -> other.equals("links/reverse");
-          case "links/drop-lease" -> TOPOLOGIES.contains(other) && !other.equals("lease");
-          case "default-timers" -> CLUSTER_RESTORES.contains(other);
-          default -> false;
-        };
   }
 
   private static String abbreviate(List<String> names) {

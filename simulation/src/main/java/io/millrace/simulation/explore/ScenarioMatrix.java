@@ -47,11 +47,7 @@ public final class ScenarioMatrix {
   }
 
   public Scenario of(long seed) {
-    return of(seed, 0);
-  }
 
-  /// @param variant selects another subset of faults for a program with shared topics
-  Scenario of(long seed, int variant) {
     // All are drawn whether they count or not: what the caller chooses changes nothing else.
     SplittableRandom random = new SplittableRandom(spread(seed));
     int nodes =
@@ -69,8 +65,7 @@ public final class ScenarioMatrix {
     if (base.hasSharedTopics()) {
       return withSharedTopics(
           durabilityVaries && random.nextBoolean() ? base.withDurability(durability) : base,
-          random,
-          variant);
+          random);
     }
     if (topologyVaries
         && workloadsVary
@@ -80,8 +75,7 @@ public final class ScenarioMatrix {
           base.equals(Scenario.DEFAULT) && random.nextInt(SEEDS_PER_BACKGROUND_RUN) == 0
               ? Scenario.parse("workloads=background,mixed")
               : base.withWorkloads(EnumSet.of(Workload.MIXED, Workload.OPERATOR));
-      return withSharedTopics(
-          durabilityVaries ? mixed.withDurability(durability) : mixed, random, variant);
+      return withSharedTopics(durabilityVaries ? mixed.withDurability(durability) : mixed, random);
     }
     Scenario scenario = nodesVary ? base.withNodes(nodes) : base;
     scenario = nodesVary && spansRegions ? scenario.withRegions(3) : scenario;
@@ -99,7 +93,7 @@ public final class ScenarioMatrix {
   }
 
   /// Most of these runs are small. Their generator selects the features.
-  private Scenario withSharedTopics(Scenario chosen, SplittableRandom random, int variant) {
+  private Scenario withSharedTopics(Scenario chosen, SplittableRandom random) {
     List<Topology> topologies = List.of(Topology.values());
     Topology topology =
         pick(List.of(Topology.SINGLE, Topology.PAIR, pick(topologies, random)), random);
@@ -116,7 +110,7 @@ public final class ScenarioMatrix {
     scenario = nodesVary ? scenario.withNodes(replicated ? 3 : 1).withRegions(regions) : scenario;
     return faultsVary && !scenario.hasDefaultTimers()
         ? scenario.withFaults(
-            mixedFaults(scenario, new SplittableRandom(spread(random.nextLong() + variant))))
+            mixedFaults(scenario, new SplittableRandom(spread(random.nextLong()))))
         : scenario;
   }
 

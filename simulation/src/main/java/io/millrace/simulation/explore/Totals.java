@@ -2,8 +2,8 @@ package io.millrace.simulation.explore;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.millrace.simulation.RunResult;
+import io.millrace.simulation.generator.Effects;
 import io.millrace.simulation.link.WanFault;
-import io.millrace.simulation.program.Program;
 import io.millrace.simulation.rewrite.CoverageMark;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
@@ -11,6 +11,7 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -42,8 +43,12 @@ public final class Totals {
   }
 
   /// As [PairCoverage#select].
-  synchronized int select(List<Program> candidates) {
-    return coverage.pairs.select(candidates);
+  synchronized Optional<Effects> select(long seed) {
+    return coverage.pairs.select(seed);
+  }
+
+  synchronized void addEarlierRun(List<String> effects) {
+    coverage.pairs.add(effects);
   }
 
   public synchronized int failed() {

@@ -47,7 +47,8 @@ final class IdleGroup extends Incident {
     long jumpMs = Duration.ofDays(random.nextInt(8, 366)).toMillis();
     switch (fault.kind()) {
       case COORDINATOR_CLOCK -> setWrongClock(random.nextBoolean() ? jumpMs : -jumpMs);
-      case SUSPEND -> suspend(jumpMs);
+      case SUSPEND ->
+          suspend(cluster.hasSharedTopics() ? FaultKind.SHORT_SUSPEND.toMillis() : jumpMs);
       case UNREADABLE_COMMIT -> damageCommit();
       default -> throw new IllegalArgumentException(fault.toString());
     }

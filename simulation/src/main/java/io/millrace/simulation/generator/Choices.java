@@ -1,6 +1,8 @@
 package io.millrace.simulation.generator;
 
 import io.millrace.simulation.scenario.Scenario;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -8,8 +10,7 @@ import java.util.SplittableRandom;
 final class Choices {
   private final SplittableRandom random;
 
-  /// Scenarios with different faults get unrelated streams, so an exploration has several programs
-  /// per seed to choose from.
+  /// Scenarios with different faults get unrelated streams.
   Choices(long seed, Scenario scenario, String concern) {
     random =
         new SplittableRandom(
@@ -28,5 +29,11 @@ final class Choices {
 
   <T> T of(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
+  }
+
+  <T> List<T> shuffled(List<T> items) {
+    List<T> copy = new ArrayList<>(items);
+    Collections.shuffle(copy, random);
+    return copy;
   }
 }

@@ -9,10 +9,12 @@ import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.ProgramParser;
 import io.millrace.simulation.program.Step;
+import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultSchedule;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Words;
 import io.millrace.simulation.scenario.Workload;
 import java.util.EnumSet;
 import java.util.List;
@@ -27,10 +29,15 @@ public final class Programs {
   private static final List<Integer> ROUND_TRIPS_MS =
       List.of(2, 2, 2, 2, 2, 2, 2, 30, 80, 120, 200, 200);
 
+  /// A targeted program continues for this long after its last step, which may have to be retried.
+  private static final int FINAL_SECONDS = 6;
+
   private final long seed;
   private final Scenario scenario;
+  private final Effects required;
 
-  private Programs(long seed, Scenario scenario) {
+  private Programs(long seed, Scenario scenario, Effects required) {
+    this.required = required;
     this.seed = seed;
     this.scenario = scenario;
   }
@@ -40,7 +47,31 @@ public final class Programs {
   public static Program of(long seed, String source) {
     return isProgram(source)
         ? parse(source).withSeed(seed)
-        : new Programs(seed, Scenario.parse(source)).generate();
+        : new Programs(seed, Scenario.parse(source), Effects.NONE).generate();
+  }
+
+  /// A program in which these effects are likely, beside some random features.
+  public static Program around(long seed, Effects effects) {
+    Scenario scenario =
+        Scenario.parse("nodes=1 seconds=1000 workloads=mixed")
+            .withTopology(effects.topology().orElseThrow())
+            .withFaults(Set.copyOf(effects.faults()))
+            .withDurability(
+                effects.has("sync") && seed % 2 == 0 ? Durability.FSYNC : Durability.PAGE_CACHE);
+    if (effects.has("replicas") || !scenario.possibleFaults().equals(scenario.faults())) {
+      scenario = scenario.withNodes(3).withRegions(effects.has("regions") ? 3 : 1);
+    }
+    Scenario timed =
+        effects.has("default-timers")
+            ? scenario.withWorkloads(Set.of(Workload.MIXED, Workload.BACKGROUND))
+            : scenario;
+    Program layout = new Programs(seed, timed, effects).layout();
+    List<Step> steps =
+        new TargetedSteps(layout, effects, new StepGenerator(layout, scenario)).generate();
+    int lastSecond = (int) (steps.stream().mapToLong(Step::atNanos).max().orElse(0) / SECOND);
+    return layout
+        .withSteps(steps)
+        .withScenario(layout.scenario().withSeconds(lastSecond + FINAL_SECONDS));
   }
 
   public static boolean isProgram(String source) {
@@ -72,22 +103,26 @@ public final class Programs {
               .toList();
       return new Program(seed, loops(2), 0, scenario, List.of(), List.of(), faults);
     }
+    Program program = layout();
+    return program.withSteps(new StepGenerator(program, scenario).generate());
+  }
+
+  /// The program without steps.
+  private Program layout() {
     var random = new Choices(seed, scenario, "layout");
     List<String> names =
-        scenario.hasDefaultTimers() || random.oneIn(8)
+        scenario.hasDefaultTimers() || random.oneIn(8) || required.has("delete-topics")
             ? List.of("events", "payments")
             : List.of("events");
 
-    var program =
-        new Program(
-            seed,
-            loops(random.of(List.of(1, 1, 2, 2, 3, 4))),
-            random.of(ROUND_TRIPS_MS),
-            scenario.withWorkloads(scenario.separateWorkloads()),
-            names.stream().map(this::topic).toList(),
-            names.stream().flatMap(this::clients).toList(),
-            List.of());
-    return program.withSteps(new StepGenerator(program, scenario).generate());
+    return new Program(
+        seed,
+        loops(random.of(List.of(1, 1, 2, 2, 3, 4))),
+        random.of(ROUND_TRIPS_MS),
+        scenario.withWorkloads(scenario.separateWorkloads()),
+        names.stream().map(this::topic).toList(),
+        names.stream().flatMap(this::clients).toList(),
+        List.of());
   }
 
   /// A loop that a fault blocks should seldom be the one that serves the quorum.
@@ -103,8 +138,9 @@ public final class Programs {
   private Program.SharedTopic topic(String name) {
     var random = new Choices(seed, scenario, "topic " + name);
     boolean slow = scenario.hasDefaultTimers();
-    boolean compacted = slow ? name.equals("events") : selects(random, 3);
-    boolean expires = slow ? !compacted : selects(random, 6);
+    boolean compacted =
+        slow ? name.equals("events") : selects(random, 3) || required.has("compaction");
+    boolean expires = slow ? !compacted : selects(random, 6) || required.has("retention");
     String settings = "segment.ms=" + (slow ? 120_000 : random.of(List.of(1_500, 4_000)));
     if (compacted) {
       settings +=
@@ -117,13 +153,14 @@ public final class Programs {
     if (expires) {
       settings += " retention.ms=" + (slow ? 600_000 : 15_000);
     }
-    if (selects(random, 4, Workload.TIERED)) {
+    if (selects(random, 4, Workload.TIERED) || required.has("tiering")) {
       settings += " remote.storage.enable=true local.retention.bytes=1";
     }
-    if (selects(random, 5)) {
+    if (selects(random, 5) || required.has("sync")) {
       settings += " flush.messages=1";
     }
-    return new Program.SharedTopic(name, slow && compacted ? 40 : 4, Options.parse(settings));
+    return new Program.SharedTopic(
+        name, slow && compacted && required.equals(Effects.NONE) ? 40 : 4, Options.parse(settings));
   }
 
   private Stream<Program.Client> clients(String topic) {
@@ -142,6 +179,9 @@ public final class Programs {
           case GUEST -> selects(random, 6, Workload.STRANGER);
           case SHARE_CONSUMER -> selects(random, 3, Workload.QUEUE);
         });
+    if (topic.equals("events")) {
+      Stream.of(ClientKind.values()).filter(it -> required.has(Words.of(it))).forEach(kinds::add);
+    }
     if (!scenario.workloads().isEmpty() && kinds.stream().noneMatch(ClientKind::isProducer)) {
       kinds.add(ClientKind.IDEMPOTENT);
     }

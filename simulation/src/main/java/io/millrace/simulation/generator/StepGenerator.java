@@ -60,7 +60,11 @@ final class StepGenerator {
         .toList();
   }
 
-  private void add(int atMs, String cluster, String action, String options) {
+  List<Step> added() {
+    return steps;
+  }
+
+  void add(int atMs, String cluster, String action, String options) {
     steps.add(
         new Step(
             steps.size(),
@@ -151,7 +155,7 @@ final class StepGenerator {
             + random.between(0, random.of(List.of(60, 600, 3_000)));
   }
 
-  private String arguments(Command command, Choices random) {
+  String arguments(Command command, Choices random) {
     return command.parameters().values().entrySet().stream()
         .map(it ->
             it.getKey() + "=" + resolve(random.of(List.of(it.getValue().split("\\|"))), random))

@@ -5,6 +5,7 @@ import static io.millrace.simulation.program.Step.MS;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.FaultKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,10 @@ final class FinalState {
     this.operator = model.operator;
     this.views = views;
     this.nowNanos = model.nanos.getAsLong();
-    this.latestClockNanos = nowNanos + clockErrorNanos;
+    this.latestClockNanos =
+        nowNanos
+            + clockErrorNanos
+            + (program.has("suspend") ? FaultKind.SHORT_SUSPEND.toNanos() : 0);
   }
 
   List<ClusterView> views() {

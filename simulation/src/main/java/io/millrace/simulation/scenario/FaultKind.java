@@ -1,5 +1,6 @@
 package io.millrace.simulation.scenario;
 
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -119,7 +120,7 @@ public enum FaultKind {
   RESTORE_FILES,
   /// The coordinator of an idle group has a wrong clock.
   COORDINATOR_CLOCK,
-  /// All nodes resume after days or months, which their monotonic clocks have not counted.
+  /// All nodes resume after hours or months, which their monotonic clocks have not counted.
   SUSPEND,
   /// A coordinator cannot decode its copy of an idle group's last commit.
   UNREADABLE_COMMIT,
@@ -127,6 +128,10 @@ public enum FaultKind {
   FULL_TRANSACTION_LOG,
   /// The quorum is recovered from one voter, and the others return later.
   LOST_QUORUM;
+
+  /// The length of a [#SUSPEND] in programs with shared topics. After a day, producer state and the
+  /// trash would rightly expire.
+  public static final Duration SHORT_SUSPEND = Duration.ofHours(12);
 
   /// The kinds that `all` selects.
   public static EnumSet<FaultKind> general() {

@@ -108,12 +108,9 @@ public record Scenario(
   public Set<FaultKind> possibleFaults() {
     EnumSet<FaultKind> possible = copy(FaultKind.class, faults);
 
-    if (!separateWorkloads().isEmpty()) {
-      possible.removeIf(FaultKind::destroysCluster);
-    }
-    if (clusters() > 1 || !workloads.isEmpty()) {
-      // The records of other clients would rightly expire.
-      possible.remove(FaultKind.SUSPEND);
+    if (separateWorkloads().stream().anyMatch(it -> it != Workload.BACKGROUND)) {
+      // Those clients cannot continue with older epochs, and their records would rightly expire.
+      possible.removeIf(it -> it.destroysCluster() || it == FaultKind.SUSPEND);
     }
     if (nodes == 1) {
       possible.removeIf(kind ->

@@ -1,25 +1,56 @@
 package io.millrace.simulation.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.millrace.simulation.generator.Effects;
+import io.millrace.simulation.generator.Features;
 import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.program.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class PairCoverageTest {
   @Test
-  void prefersTheProgramWithAMissingPair() {
+  void targetedProgramsContainEveryValidPair() {
     var coverage = new PairCoverage();
-    coverage.add(List.of("single", "replicas", "plain"));
-    List<Program> programs =
-        Stream.of("plain", "copier")
-            .map(client ->
-                Programs.parse(
-                    "scenario nodes=3\ntopic events partitions=4\nclient " + client + " events"))
-            .toList();
-    assertThat(coverage.select(programs)).isEqualTo(1);
+    for (long seed = 0;
+        seed < 300 && coverage.select(seed).orElse(null) instanceof Effects effects;
+        seed++) {
+      Program program = Programs.parse(Programs.around(seed, effects).toString());
+      List<String> planned = new ArrayList<>(Features.of(program, _ -> true));
+      program.steps().forEach(step -> planned.add(step.action()));
+      if (program.has("voter")) {
+        planned.addAll(List.of("add-raft-voter", "remove-raft-voter"));
+      }
+      assertThat(planned).containsAll(effects.names());
+      coverage.add(planned);
+    }
+
+    assertThat(coverage.lines())
+        .anyMatch(line -> line.matches("(\\d+) of \\1 pairs took effect.*"));
+  }
+
+  @Test
+  void aFileKeepsTheEffectsOfEarlierRuns(@TempDir Path directory) throws IOException {
+    var file = new PairFile(directory.resolve("pairs"));
+    assertThat(file.open()).isEmpty();
+    file.append(List.of("pair", "kill", "kill"));
+
+    assertThat(file.open()).containsExactly(List.of("kill", "pair"));
+  }
+
+  @Test
+  void aFileWithOtherContentIsRefused(@TempDir Path directory) throws IOException {
+    Path notes = Files.writeString(directory.resolve("notes"), "text");
+
+    assertThatIOException().isThrownBy(new PairFile(notes)::open);
+    assertThat(notes).hasContent("text");
   }
 
   @Test

@@ -94,7 +94,7 @@ class ScenarioMatrixTest {
   }
 
   @Test
-  void mixedProgramsGetEveryFaultExceptASuspend() {
+  void mixedProgramsGetEveryFault() {
     var mixed = new ScenarioMatrix("workloads=mixed,operator");
     Set<String> missing = new TreeSet<>(Words.all(FaultKind.class));
     for (long seed = 0; seed < 1_000; seed++) {
@@ -102,6 +102,6 @@ class ScenarioMatrixTest {
           .steps()
           .forEach(step -> missing.remove(step.action()));
     }
-    assertThat(missing).containsExactly("suspend");
+    assertThat(missing).isEmpty();
   }
 }

@@ -1,0 +1,118 @@
+package io.millrace.simulation.generator;
+
+import io.millrace.simulation.link.WanFault;
+import io.millrace.simulation.operator.Command;
+import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Words;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The features, commands and faults that are to take effect in one program.
+public record Effects(Set<String> names) {
+  public static final List<String> ALL =
+      Stream.of(
+              Features.all(),
+              Command.ALL.stream().map(Command::name).toList(),
+              Words.all(FaultKind.class),
+              Words.all(WanFault.class))
+          .flatMap(List::stream)
+          .toList();
+
+  static final Effects NONE = new Effects(Set.of());
+
+  private static final List<String> TOPOLOGIES = Words.all(Topology.class);
+  private static final Map<String, FaultKind> FAULTS =
+      Stream.of(FaultKind.values()).collect(Collectors.toMap(Words::of, kind -> kind));
+  private static final int MAX_SERIAL_FAULTS = 4;
+  private static final int MAX_FAULTS = 10;
+  private static final int MAX_EFFECTS = 30;
+
+  /// Includes the prerequisites.
+  public static Effects of(Collection<String> names) {
+    Set<String> all = new TreeSet<>(names);
+    names.forEach(name -> all.addAll(prerequisites(name)));
+    return new Effects(Collections.unmodifiableSet(all));
+  }
+
+  private static List<String> prerequisites(String name) {
+    return switch (name) {
+      case "lost-catalog", "backup/store" -> List.of("tiering");
+      case "voter", "add-raft-voter", "remove-raft-voter" ->
+          List.of("voter", "add-raft-voter", "remove-raft-voter");
+      case "offset-commit", "offset-delete", "delete-groups" -> List.of("consumer");
+      case "alter-share-group-offsets", "delete-share-group-offsets" -> List.of("share-consumer");
+      case "full-transaction-log" -> List.of("transactional");
+      case "regions",
+          "elect-leaders",
+          "alter-partition-reassignments",
+          "replication-factor",
+          "unregister-controller" ->
+          List.of("replicas");
+      case "create-topics", "trash/restore", "trash/purge" -> List.of("delete-topics");
+      case "links/create", "links/delete" -> List.of("links/create", "links/delete");
+      case "links/resume", "links/pause" -> List.of("links/resume", "links/pause");
+      case "links/drop-lease" -> List.of("lease");
+      default -> List.of();
+    };
+  }
+
+  public Effects with(String name) {
+    return of(Stream.concat(names.stream(), Stream.of(name)).toList());
+  }
+
+  public boolean has(String name) {
+    return names.contains(name);
+  }
+
+  /// Whether one program of moderate size can have them all.
+  public boolean fitOneProgram() {
+    List<FaultKind> faults = faults();
+    return names.size() <= MAX_EFFECTS
+        && faults.size() <= MAX_FAULTS
+        && faults.stream().filter(Effects::isSerial).count() <= MAX_SERIAL_FAULTS
+        && topology().isPresent();
+  }
+
+  List<FaultKind> faults() {
+    return names.stream().flatMap(name -> Stream.ofNullable(FAULTS.get(name))).toList();
+  }
+
+  /// The first topology that allows them all.
+  Optional<Topology> topology() {
+    long finalFaults = faults().stream().filter(Effects::isFinal).count();
+    return Stream.of(Topology.values())
+        .filter(it ->
+            it.clusters().size() >= finalFaults
+                && names.stream().allMatch(name -> allows(it, name)))
+        .findFirst();
+  }
+
+  private static boolean allows(Topology topology, String name) {
+    if (TOPOLOGIES.contains(name)) {
+      return TOPOLOGIES.indexOf(name) == topology.ordinal();
+    }
+    return topology == Topology.SINGLE
+        ? !name.startsWith("links/") && !name.startsWith("wan-")
+        : topology != Topology.PREFIXED || !name.equals("links/reverse");
+  }
+
+  /// A cluster has one such fault at a time.
+  static boolean isSerial(FaultKind kind) {
+    return kind.isIncident() || isFinal(kind);
+  }
+
+  /// No incident can follow such a fault in its cluster.
+  static boolean isFinal(FaultKind kind) {
+    return kind == FaultKind.VOTER
+        || kind == FaultKind.DISK_LOSS
+        || kind.name().startsWith("PERMANENT_");
+  }
+}

@@ -1,0 +1,200 @@
+package io.millrace.simulation.generator;
+
+import io.millrace.simulation.link.WanFault;
+import io.millrace.simulation.operator.Command;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
+import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Words;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// Draws steps that are likely to have the given [Effects]. Commands get valid arguments and the
+/// steps that must precede them. They overlap with ordinary faults and a cluster's first incident.
+final class TargetedSteps {
+  private static final int SWITCH_MS = 6_000;
+  private static final int DEFAULT_TIMERS_MS = 150_000;
+
+  private final Program program;
+  private final Effects effects;
+  private final StepGenerator steps;
+  private final Choices random;
+
+  /// By the time in milliseconds.
+  private final NavigableMap<Integer, String> primaries = new TreeMap<>();
+
+  /// The period in which commands and ordinary faults begin.
+  private int periodMs;
+
+  TargetedSteps(Program program, Effects effects, StepGenerator steps) {
+    this.program = program;
+    this.effects = effects;
+    this.steps = steps;
+    this.random = new Choices(program.seed(), program.scenario(), "targets");
+    this.periodMs =
+        program.scenario().hasDefaultTimers()
+            ? DEFAULT_TIMERS_MS
+            : 6_000 + 1_000 * effects.faults().size();
+    primaries.put(0, Topology.ORIGIN);
+  }
+
+  List<Step> generate() {
+    addLinkCommands();
+    Command.ALL.stream()
+        .filter(it -> effects.has(it.name()) && !it.parameters().has("link"))
+        .forEach(this::addCommand);
+    Words.all(WanFault.class).stream()
+        .filter(effects::has)
+        .forEach(it -> steps.add(time(), Topology.ORIGIN, it, "for=1.5"));
+    effects.faults().stream()
+        .filter(it -> !Effects.isSerial(it))
+        .forEach(it -> addFault(time(), Topology.ORIGIN, it));
+    addSerialFaults();
+    return steps.added();
+  }
+
+  private int time() {
+    return random.between(1_500, periodMs);
+  }
+
+  private void addLinkCommands() {
+    // A link with a prefix switches only once, but a failover may interrupt its promotion.
+    boolean prefixed = program.topology() == Topology.PREFIXED;
+    List<String> switches =
+        prefixed ? List.of("promote", "failover") : List.of("reverse", "failover", "promote");
+    List<String> order =
+        new ArrayList<>(List.of("delete", "create", "pause", "resume", "drop-lease"));
+    order.addAll(switches);
+    order.removeIf(it -> !effects.has("links/" + it));
+    int atMs = 0;
+    for (String command : order) {
+      Topology.Edge link = program.topology().links().getFirst();
+      atMs += random.between(1_000, 2_500);
+      String mirror = link.peerOf(primaryAt(atMs));
+      steps.add(atMs, mirror, "links/" + command, "link=" + link.name());
+      periodMs = Math.max(periodMs, atMs);
+      if (switches.contains(command) && !prefixed) {
+        primaries.put(atMs + 1_000, mirror);
+        atMs += SWITCH_MS;
+      }
+    }
+  }
+
+  private String primaryAt(int atMs) {
+    return Objects.requireNonNull(primaries.floorEntry(atMs)).getValue();
+  }
+
+  private void addCommand(Command command) {
+    int atMs = time();
+    for (String line : script(command)) {
+      String[] words = line.split(" ", 2);
+      boolean stops = words[0].equals(Step.STOP_CLIENT);
+      int sessionSeconds = program.scenario().hasDefaultTimers() ? 50 : 4;
+      steps.add(
+          atMs,
+          primaryAt(atMs),
+          words[0],
+          words[1] + (stops ? " for=" + (sessionSeconds + 2) : ""));
+      atMs += stops ? 1_000 * sessionSeconds : random.between(500, 1_500);
+    }
+  }
+
+  /// One step per line.
+  private List<String> script(Command command) {
+    String name = command.name();
+    String line = name + " " + arguments(command);
+    return switch (name) {
+      case "add-raft-voter", "remove-raft-voter", "create-topics", "trash/restore", "trash/purge" ->
+          List.of(); // Their prerequisites have these steps.
+      case "delete-topics" -> deletionScript();
+      case "alter-share-group-offsets", "delete-share-group-offsets" ->
+          List.of("stop-client group=events-share-consumer", line);
+      case "unregister-controller" -> List.of(name + " node=1", name + " node=2");
+      case "elect-leaders" -> {
+        String reorder = "alter-partition-reassignments topic=events partition=1 replicas=";
+        yield List.of(reorder + "3,2,1", line, reorder + "2,3,1", line);
+      }
+      default -> List.of(line);
+    };
+  }
+
+  /// Uses the second topic, so that the model can still check all rules on the first.
+  private List<String> deletionScript() {
+    String delete = "delete-topics topic=payments";
+    String create = "create-topics topic=payments partitions=4";
+    List<String> lines = new ArrayList<>(List.of(delete));
+    if (effects.has("trash/restore")) {
+      lines.add("trash/restore topic=payments");
+    }
+    if (effects.has("trash/purge")) {
+      lines.addAll(effects.has("trash/restore") ? List.of(create, delete) : List.of());
+      lines.add("trash/purge topic=payments");
+    }
+    lines.add(create);
+    return lines;
+  }
+
+  private String arguments(Command command) {
+    return switch (command.name()) {
+      case "alter-configs", "incremental-alter-configs" -> steps.arguments(command, random);
+      case "change" ->
+          "topic=events set=change.consent.required="
+              + random.oneIn(3)
+              + " accept=weakens-guarantee";
+      case "elect-leaders" -> "topic=events partition=1 type=preferred";
+      default ->
+          // The first choice of each parameter is valid.
+          command
+              .parameters()
+              .toString()
+              .replaceAll("\\|\\S*", "")
+              .replace("TOPIC", "events")
+              .replace("SHARE_GROUP", "events-share-consumer")
+              .replace("GROUP", "events-consumer");
+    };
+  }
+
+  /// Distributes them over the clusters, so that each has at most one final fault, as its last.
+  private void addSerialFaults() {
+    List<FaultKind> kinds =
+        random.shuffled(effects.faults().stream().filter(Effects::isSerial).toList());
+    kinds.sort(Comparator.comparing(Effects::isFinal));
+    List<String> clusters = random.shuffled(program.topology().clusters());
+    for (int first = 0; first < clusters.size(); first++) {
+      int atMs = random.between(periodMs * 2 / 3, periodMs + 4_000);
+      for (int i = first; i < kinds.size(); i += clusters.size()) {
+        addFault(atMs, clusters.get(first), kinds.get(i));
+        atMs += 1_000 * usualSeconds(kinds.get(i));
+      }
+    }
+  }
+
+  private static int usualSeconds(FaultKind incident) {
+    return switch (incident) {
+      case LOST_REPLICAS, RESTORE_FILES, RESTORE_METADATA, LOST_QUORUM -> 35;
+      case STALL, HANGING_DISK, WRONG_CLOCK, FULL_TRANSACTION_LOG, CLONE -> 7;
+      default -> 15;
+    };
+  }
+
+  private void addFault(int atMs, String cluster, FaultKind kind) {
+    int node = random.between(1, program.scenario().nodes());
+    steps.add(
+        atMs,
+        cluster,
+        Words.of(kind),
+        "for="
+            + Step.seconds(random.between(100, 2_000) * Step.MS)
+            + " node="
+            + node
+            + " other="
+            + (node + 1)
+            + " detail="
+            + random.between(0, 999_999));
+  }
+}
