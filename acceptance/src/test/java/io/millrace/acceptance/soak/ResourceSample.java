@@ -42,7 +42,7 @@ record ResourceSample(
       metrics = new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
     return new ResourceSample(
-        (long) lastNumber(classes.getLast()),
+        (long) lastNumber(classes.getLast()) - fillerBytes(classes),
         (long) sum(metrics, "process_open_fds"),
         bytes(node.data(), SoakLoad.BOUNDED) + bytes(store, ""),
         bytes(node.data(), ""),
@@ -60,6 +60,14 @@ record ResourceSample(
         cpuSeconds + other.cpuSeconds,
         requests + other.requests,
         faults + other.faults);
+  }
+
+  /// The collector fills gaps with dead objects, which a histogram counts.
+  private static long fillerBytes(List<String> histogram) {
+    return histogram.stream()
+        .filter(line -> line.contains("jdk.internal.vm.Filler"))
+        .mapToLong(line -> Long.parseLong(line.strip().split(" +")[2]))
+        .sum();
   }
 
   private static double sum(String metrics, String name) {

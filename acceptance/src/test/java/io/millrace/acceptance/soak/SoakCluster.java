@@ -26,6 +26,9 @@ final class SoakCluster implements AutoCloseable {
 
   private static final int SIZE = 3;
 
+  /// The collector's threads spin while they wait for each other, so they need real cores.
+  private static final String JVM_OPTIONS = "-XX:ActiveProcessorCount=16 -XX:ParallelGCThreads=1";
+
   final Path directory = Suite.scratchDirectory("soak");
   final List<Node> nodes = new ArrayList<>();
   private final Authority authority = new Authority(directory);
@@ -61,7 +64,7 @@ final class SoakCluster implements AutoCloseable {
       nodes.add(
           new Node(
               id,
-              start.with("MILLRACE_OPTS", "-XX:ActiveProcessorCount=16").start(),
+              start.with("MILLRACE_OPTS", JVM_OPTIONS).start(),
               metricsPort,
               data));
     }
