@@ -238,13 +238,15 @@ class MessagesCallTest {
     Thread writer =
         Thread.ofVirtual()
             .start(() -> {
-              try (Producer<byte[], byte[]> producer = node.producer(Map.of())) {
+              try (Producer<byte[], byte[]> producer = node.producer(Map.of("compression.type", "gzip", "max.request.size", 4 << 20))) {
                 // The tail begins at the end, so until it is there nothing may be over.
                 while (!seen.contains("wanted 1")) {
                   producer.send(new ProducerRecord<>("live", utf8("wanted 1"))).get();
                   producer.send(new ProducerRecord<>("live", utf8("other"))).get();
                 }
-                producer.send(new ProducerRecord<>("live", utf8("wanted 2"))).get();
+                String large = "large" + " ".repeat(2 << 20) + "wanted";
+                producer.send(new ProducerRecord<>("live", 0, null, utf8(large))).get();
+                producer.send(new ProducerRecord<>("live", 0, null, utf8("wanted 2"))).get();
               } catch (Exception e) {
                 throw new AssertionError(e);
               }
@@ -253,7 +255,7 @@ class MessagesCallTest {
     assertThatThrownBy(() -> call.answeredBy(messages)).isInstanceOf(IOException.class);
 
     writer.join();
-    assertThat(seen).contains("wanted 1", "wanted 2").doesNotContain("other");
+    assertThat(seen).contains("wanted 1", "wanted 2").doesNotContain("other").anyMatch(text -> text.startsWith("large"));
   }
 
   @Test

@@ -46,7 +46,7 @@ public final class LiveTail {
     long searched = 0;
     long found = 0;
     while (goesOn.getAsBoolean()) {
-      Deque<StoredRecord> newest = new ArrayDeque<>();
+      NewestRecords newest = new NewestRecords();
       long before = searched;
       List<Chunk> chunks = reader.fetch(offsets, WAIT_MS, IsolationLevel.READ_COMMITTED);
       if (chunks.size() < partitions.size()) {
@@ -61,22 +61,19 @@ public final class LiveTail {
             chunk.read(
                 from,
                 Long.MAX_VALUE,
-                Reach.SEARCH,
+                Reach.WHOLE,
                 record -> {
                   read[0]++;
                   if (!record.aborted() && query.matches(record, view)) {
                     read[1]++;
-                    newest.addLast(record);
-                    if (newest.size() > MOST_AT_ONCE) {
-                      newest.removeFirst();
-                    }
+                    newest.add(record);
                   }
                 });
         searched += read[0];
         found += read[1];
         offsets.put(chunk.partition(), Math.max(result.nextOffset(), chunk.logStartOffset()));
       }
-      List<StoredRecord> inOrder = new ArrayList<>(newest);
+      List<StoredRecord> inOrder = new ArrayList<>(newest.records);
       inOrder.sort(Comparator.comparingLong(StoredRecord::timestamp));
       for (StoredRecord record : inOrder) {
         RecordRow row = view.line(record);
@@ -85,6 +82,22 @@ public final class LiveTail {
       if (searched > before) {
         listener.progress(searched, searched, found);
       }
+    }
+  }
+
+  /// The last matches of one fetch, bounded by count and size.
+  private static final class NewestRecords {
+    private static final long MAX_BYTES = 32 << 20;
+
+    final Deque<StoredRecord> records = new ArrayDeque<>();
+    private long bytes;
+
+    void add(StoredRecord record) {
+      bytes += record.size();
+      while (!records.isEmpty() && (records.size() == MOST_AT_ONCE || bytes > MAX_BYTES)) {
+        bytes -= records.removeFirst().size();
+      }
+      records.addLast(record);
     }
   }
 
