@@ -31,6 +31,8 @@ public final class Exposures {
   private static final String AUTHORIZER = "authorizer.class.name";
   private static final String REAUTH = "connections.max.reauth.ms";
   private static final String JWKS = "sasl.oauthbearer.jwks.endpoint.url";
+  private static final String TIER_KEY_FILE = "tier.encryption.key.file";
+  private static final String TIER_ENCRYPTION_REQUIRED = "tier.encryption.required";
   private static final String ADD_ACLS = "set " + AUTHORIZER + " and add ACLs: see docs/acls.md";
   private static final Set<String> EDITABLE_CLAIMS =
       Set.of("name", "nickname", "given_name", "family_name", "preferred_username", "email");
@@ -62,6 +64,7 @@ public final class Exposures {
         check.auditTopic(acls);
       }
       check.storedSecrets();
+      check.tierEncryption();
     }
     return check.found.stream().distinct().toList();
   }
@@ -182,6 +185,14 @@ public final class Exposures {
             add(
                 key + " is stored in plain text in the metadata log",
                 "put a new secret into the node's file, and unset the dynamic setting"));
+  }
+
+  private void tierEncryption() {
+    if (isSet(TIER_KEY_FILE) && !Boolean.parseBoolean(text(TIER_ENCRYPTION_REQUIRED))) {
+      add(
+          "unencrypted objects are accepted, so write access to the tier store permits forged records",
+          "set " + TIER_ENCRYPTION_REQUIRED + "=true once all objects from before the encryption have expired");
+    }
   }
 
   private boolean isSet(String key) {

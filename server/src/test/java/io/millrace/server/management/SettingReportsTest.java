@@ -41,6 +41,8 @@ class SettingReportsTest {
     "SSL, " + OPENID + ACLS + ",",
     "SSL, " + OPENID + ACLS + " console.openid.user.claim=nickname, edit",
     "SSL, console.listener=localhost:1 console.masks=t:card, masks",
+    "SSL, tier.encryption.key.file=/key, forged records",
+    "SSL, tier.encryption.key.file=/key tier.encryption.required=true,",
     "SSL, audit.log.topic=audit, audit topic",
     "SSL, audit.log.topic=audit" + ACLS + ",",
     "SSL, audit.log.topic=audit allow.everyone.if.no.acl.found=true" + ACLS + ", audit topic"
