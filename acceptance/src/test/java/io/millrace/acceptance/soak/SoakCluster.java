@@ -61,12 +61,7 @@ final class SoakCluster implements AutoCloseable {
               "--initial-controllers=" + voters,
               "--add-scram=SCRAM-SHA-512=[name=admin,password=admin-secret]",
               "--add-scram=SCRAM-SHA-512=[name=shop,password=shop-secret]");
-      nodes.add(
-          new Node(
-              id,
-              start.with("MILLRACE_OPTS", JVM_OPTIONS).start(),
-              metricsPort,
-              data));
+      nodes.add(new Node(id, start.with("MILLRACE_OPTS", JVM_OPTIONS).start(), metricsPort, data));
     }
     for (Node node : nodes) {
       Await.until(

@@ -238,7 +238,8 @@ class MessagesCallTest {
     Thread writer =
         Thread.ofVirtual()
             .start(() -> {
-              try (Producer<byte[], byte[]> producer = node.producer(Map.of("compression.type", "gzip", "max.request.size", 4 << 20))) {
+              try (Producer<byte[], byte[]> producer =
+                  node.producer(Map.of("compression.type", "gzip", "max.request.size", 4 << 20))) {
                 // The tail begins at the end, so until it is there nothing may be over.
                 while (!seen.contains("wanted 1")) {
                   producer.send(new ProducerRecord<>("live", utf8("wanted 1"))).get();
@@ -255,7 +256,10 @@ class MessagesCallTest {
     assertThatThrownBy(() -> call.answeredBy(messages)).isInstanceOf(IOException.class);
 
     writer.join();
-    assertThat(seen).contains("wanted 1", "wanted 2").doesNotContain("other").anyMatch(text -> text.startsWith("large"));
+    assertThat(seen)
+        .contains("wanted 1", "wanted 2")
+        .doesNotContain("other")
+        .anyMatch(text -> text.startsWith("large"));
   }
 
   @Test

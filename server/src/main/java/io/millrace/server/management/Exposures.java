@@ -191,7 +191,9 @@ public final class Exposures {
     if (isSet(TIER_KEY_FILE) && !Boolean.parseBoolean(text(TIER_ENCRYPTION_REQUIRED))) {
       add(
           "unencrypted objects are accepted, so write access to the tier store permits forged records",
-          "set " + TIER_ENCRYPTION_REQUIRED + "=true once all objects from before the encryption have expired");
+          "set "
+              + TIER_ENCRYPTION_REQUIRED
+              + "=true once all objects from before the encryption have expired");
     }
   }
 
