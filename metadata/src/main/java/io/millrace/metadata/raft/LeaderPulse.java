@@ -25,18 +25,20 @@ import org.jspecify.annotations.Nullable;
 /// That is safe, because it is an answer that the leader could have sent before it began to sync:
 /// it commits nothing, and who has gone on to another epoch passes it over. A sync that lasts
 /// longer than [#MOST_SILENCES] fetch timeouts is no busy disk but a broken one: then the others
-/// elect.
+/// elect. So they do after [#MAX_BACKLOG_NANOS] of slow syncs without a pause, because every
+/// request to the controller times out meanwhile.
 ///
 /// The client answers such a Fetch, too, when it comes to it; nobody hears that.
 final class LeaderPulse {
 
   private static final int MOST_SILENCES = 3;
-  private static final long AGAIN_NANOS = 50_000_000L;
+  private static final long AGAIN_NANOS = 50_000_000L; private static final long MAX_BACKLOG_NANOS = 30_000_000_000L;
 
   /// What the leader waits for.
   ///
   /// @param epoch in which this node leads
-  private record Sync(int epoch, long sinceNanos) {}
+  /// @param backlogSinceNanos the start of the slow syncs that directly precede this one
+private record Sync(int epoch, long sinceNanos, long backlogSinceNanos) {}
 
   private final EventLoop raft;
   private final EventLoop timers;
@@ -46,6 +48,11 @@ final class LeaderPulse {
   private final long patienceNanos;
   private final long longestNanos;
   private volatile @Nullable Sync sync;
+
+/// The last finished sync, if it was slow. Loop `raft`.
+private @Nullable Sync lastSlow;
+
+private long lastEndNanos;
 
   /// @param raft the client's loop
   /// @param timers a loop that waits for no sync
@@ -70,12 +77,13 @@ final class LeaderPulse {
 
   /// This node leads in that epoch and begins to sync what it has appended. Loop `raft`.
   void onSync(int epoch) {
-    Sync begun = new Sync(epoch, clock.nanos());
+    long now = clock.nanos();
+Sync previous = sync == null && now - lastEndNanos < patienceNanos ? lastSlow : sync;
+Sync begun = new Sync(epoch, now, previous != null && previous.epoch() == epoch ? previous.backlogSinceNanos() : now);
     sync = begun;
     raft.execute(() -> {
       if (begun.equals(sync)) {
-        sync = null;
-      }
+        sync = null; lastEndNanos = clock.nanos(); lastSlow = lastEndNanos - now >= patienceNanos ? begun : null; }
     });
   }
 
@@ -142,7 +150,7 @@ final class LeaderPulse {
       if (under != null
           && follows(under.epoch())
           && now >= under.sinceNanos()
-          && now - under.sinceNanos() < longestNanos) {
+          && now - under.sinceNanos() < longestNanos && under.sinceNanos() - under.backlogSinceNanos() < MAX_BACKLOG_NANOS) {
         answer(nothingNew(under.epoch()));
       } else if (now - sinceNanos < longestNanos) {
         timer = timers.schedule(AGAIN_NANOS, this::look);
