@@ -54,19 +54,24 @@ public final class ClusterConditions {
   }
 
   public synchronized boolean isImpaired(int broker, Uuid directory) {
-    return matches(broker, directory, DirectoryCondition::isImpaired) || mayAwaitDirectory(broker, directory);
+    return matches(broker, directory, DirectoryCondition::isImpaired)
+        || mayAwaitDirectory(broker, directory);
   }
 
   public synchronized boolean canTakeOver(int broker, Uuid directory) {
-    return brokers.containsKey(broker) && !mayAwaitDirectory(broker, directory)
+    return brokers.containsKey(broker)
+        && !mayAwaitDirectory(broker, directory)
         && !matches(broker, directory, it -> it.isImpaired() || it.recentMs() >= SUSPECT_MS);
   }
 
-  /// A broker assigns a directory once it has created the log. A hanging one can block that, also with the deletion of an
-/// earlier log of the same name.
-private boolean mayAwaitDirectory(int broker, Uuid directory) { return directory.equals(DirectoryId.UNASSIGNED) && of(broker).stream().anyMatch(DirectoryCondition::unavailable); }
+  /// A broker assigns a directory once it has created the log. A hanging one can block that, also
+  /// with the deletion of an earlier log of the same name.
+  private boolean mayAwaitDirectory(int broker, Uuid directory) {
+    return directory.equals(DirectoryId.UNASSIGNED)
+        && of(broker).stream().anyMatch(DirectoryCondition::unavailable);
+  }
 
-private boolean matches(int broker, Uuid directory, Predicate<DirectoryCondition> test) {
+  private boolean matches(int broker, Uuid directory, Predicate<DirectoryCondition> test) {
     List<DirectoryCondition> all = of(broker);
     return DirectoryId.reserved(directory)
         ? !all.isEmpty() && all.stream().allMatch(test)

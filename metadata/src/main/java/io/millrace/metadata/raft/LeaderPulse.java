@@ -32,13 +32,14 @@ import org.jspecify.annotations.Nullable;
 final class LeaderPulse {
 
   private static final int MOST_SILENCES = 3;
-  private static final long AGAIN_NANOS = 50_000_000L; private static final long MAX_BACKLOG_NANOS = 30_000_000_000L;
+  private static final long AGAIN_NANOS = 50_000_000L;
+  private static final long MAX_BACKLOG_NANOS = 30_000_000_000L;
 
   /// What the leader waits for.
   ///
   /// @param epoch in which this node leads
   /// @param backlogSinceNanos the start of the slow syncs that directly precede this one
-private record Sync(int epoch, long sinceNanos, long backlogSinceNanos) {}
+  private record Sync(int epoch, long sinceNanos, long backlogSinceNanos) {}
 
   private final EventLoop raft;
   private final EventLoop timers;
@@ -49,10 +50,10 @@ private record Sync(int epoch, long sinceNanos, long backlogSinceNanos) {}
   private final long longestNanos;
   private volatile @Nullable Sync sync;
 
-/// The last finished sync, if it was slow. Loop `raft`.
-private @Nullable Sync lastSlow;
+  /// The last finished sync, if it was slow. Loop `raft`.
+  private @Nullable Sync lastSlow;
 
-private long lastEndNanos;
+  private long lastEndNanos;
 
   /// @param raft the client's loop
   /// @param timers a loop that waits for no sync
@@ -78,12 +79,19 @@ private long lastEndNanos;
   /// This node leads in that epoch and begins to sync what it has appended. Loop `raft`.
   void onSync(int epoch) {
     long now = clock.nanos();
-Sync previous = sync == null && now - lastEndNanos < patienceNanos ? lastSlow : sync;
-Sync begun = new Sync(epoch, now, previous != null && previous.epoch() == epoch ? previous.backlogSinceNanos() : now);
+    Sync previous = sync == null && now - lastEndNanos < patienceNanos ? lastSlow : sync;
+    Sync begun =
+        new Sync(
+            epoch,
+            now,
+            previous != null && previous.epoch() == epoch ? previous.backlogSinceNanos() : now);
     sync = begun;
     raft.execute(() -> {
       if (begun.equals(sync)) {
-        sync = null; lastEndNanos = clock.nanos(); lastSlow = lastEndNanos - now >= patienceNanos ? begun : null; }
+        sync = null;
+        lastEndNanos = clock.nanos();
+        lastSlow = lastEndNanos - now >= patienceNanos ? begun : null;
+      }
     });
   }
 
@@ -150,7 +158,8 @@ Sync begun = new Sync(epoch, now, previous != null && previous.epoch() == epoch 
       if (under != null
           && follows(under.epoch())
           && now >= under.sinceNanos()
-          && now - under.sinceNanos() < longestNanos && under.sinceNanos() - under.backlogSinceNanos() < MAX_BACKLOG_NANOS) {
+          && now - under.sinceNanos() < longestNanos
+          && under.sinceNanos() - under.backlogSinceNanos() < MAX_BACKLOG_NANOS) {
         answer(nothingNew(under.epoch()));
       } else if (now - sinceNanos < longestNanos) {
         timer = timers.schedule(AGAIN_NANOS, this::look);

@@ -99,21 +99,26 @@ class RaftQuorumTest {
     assertThat(stage.awaitLeader().leader.epoch()).isEqualTo(epoch);
   }
 
-  @Test void replacesALeaderThatOnlyWaitsForItsDisk() {
-RaftStage stage = new RaftStage(5, 3); stage.startAll();
-RaftStage.Voter leader = stage.awaitLeader();
-int epoch = leader.leader.epoch();
-RaftStage.Voter follower = stage.voter(leader.id % 3 + 1);
-leader.node.disk().faults().syncNanos(2 * SECOND);
-long deadline = stage.world().nanos() + 50 * SECOND;
-for (int i = 0; stage.world().nanos() < deadline && follower.leader.epoch() == epoch; i++) { append(leader, stage, "slow" + i, 1); stage.world().runFor(SECOND / 4); }
-stage.world().runFor(SECOND);
+  @Test
+  void replacesALeaderThatOnlyWaitsForItsDisk() {
+    RaftStage stage = new RaftStage(5, 3);
+    stage.startAll();
+    RaftStage.Voter leader = stage.awaitLeader();
+    int epoch = leader.leader.epoch();
+    RaftStage.Voter follower = stage.voter(leader.id % 3 + 1);
+    leader.node.disk().faults().syncNanos(2 * SECOND);
+    long deadline = stage.world().nanos() + 50 * SECOND;
+    for (int i = 0; stage.world().nanos() < deadline && follower.leader.epoch() == epoch; i++) {
+      append(leader, stage, "slow" + i, 1);
+      stage.world().runFor(SECOND / 4);
+    }
+    stage.world().runFor(SECOND);
 
-assertThat(follower.leader.leaderId()).isPresent();
-assertThat(follower.leader.isLeader(leader.id)).isFalse();
-}
+    assertThat(follower.leader.leaderId()).isPresent();
+    assertThat(follower.leader.isLeader(leader.id)).isFalse();
+  }
 
-/// Half a second each way, from the first election on.
+  /// Half a second each way, from the first election on.
   @Test
   void electsOverSlowLinksAndKeepsWhoWasElected() {
     RaftStage stage = new RaftStage(7, 3);

@@ -243,10 +243,15 @@ public final class VirtualDisk implements Disk {
     }
   }
 
-  /// A stalled step may catch the crash of its process, and continue after the next one has started.
-private boolean isCalledByEndedProcess() { return scheduler.current() instanceof VirtualLoop loop && !loop.node().alive() && equals(loop.node().disk()); }
+  /// A stalled step may catch the crash of its process, and continue after the next one has
+  /// started.
+  private boolean isCalledByEndedProcess() {
+    return scheduler.current() instanceof VirtualLoop loop
+        && !loop.node().alive()
+        && equals(loop.node().disk());
+  }
 
-/// Every operation begins here: it is traced, takes its time, and may fail or be the node's last.
+  /// Every operation begins here: it is traced, takes its time, and may fail or be the node's last.
   private void begin(Operation kind, Path path, String what, long detail) throws IOException {
     begin(kind, path, what, detail, () -> {});
   }

@@ -76,19 +76,25 @@ class SnapshotAndStallTest {
     assertThat(steps).isEmpty();
   }
 
-  @Test void aStepThatCatchesItsCrashCannotWriteToTheNextProcessesDisk() {
-node.loops().getFirst().execute(() -> {
- assertThatThrownBy(() -> world.stall(SECOND)).isInstanceOf(NodeCrashed.class);
- assertThatThrownBy(() -> write(Path.of("/late"), "file", 1)).isInstanceOf(NodeCrashed.class);
- steps.add("refused"); });
-world.at(SECOND / 4, node::kill);
-world.at(SECOND / 2, () -> world.node(node.name()));
+  @Test
+  void aStepThatCatchesItsCrashCannotWriteToTheNextProcessesDisk() {
+    node.loops()
+        .getFirst()
+        .execute(() -> {
+          assertThatThrownBy(() -> world.stall(SECOND)).isInstanceOf(NodeCrashed.class);
+          assertThatThrownBy(() -> write(Path.of("/late"), "file", 1))
+              .isInstanceOf(NodeCrashed.class);
+          steps.add("refused");
+        });
+    world.at(SECOND / 4, node::kill);
+    world.at(SECOND / 2, () -> world.node(node.name()));
 
-world.runFor(2 * SECOND);
+    world.runFor(2 * SECOND);
 
-assertThat(steps).containsExactly("refused"); }
+    assertThat(steps).containsExactly("refused");
+  }
 
-private void stallFirstLoop() {
+  private void stallFirstLoop() {
     node.loops()
         .getFirst()
         .execute(() -> {

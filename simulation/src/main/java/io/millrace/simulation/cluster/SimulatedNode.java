@@ -1,7 +1,7 @@
 package io.millrace.simulation.cluster;
 
-import io.millrace.runtime.DiskStalledException;
 import io.millrace.metadata.format.FormatRequest;
+import io.millrace.runtime.DiskStalledException;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.server.FormatOptions;
@@ -190,8 +190,12 @@ public final class SimulatedNode {
               made.begin();
             } catch (NodeStartException e) {
               if (e.getCause() instanceof DiskStalledException) {
-// A real process opens its logs on the main thread, which waits for a slow disk.
-world.at(world.nanos() + 1_000_000_000L, this::start); incarnation.kill(); } else { onFault(incarnation, "does not start", e); }
+                // A real process opens its logs on the main thread, which waits for a slow disk.
+                world.at(world.nanos() + 1_000_000_000L, this::start);
+                incarnation.kill();
+              } else {
+                onFault(incarnation, "does not start", e);
+              }
             }
           });
     } catch (InvalidConfiguration e) {

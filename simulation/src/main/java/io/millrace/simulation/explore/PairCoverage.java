@@ -40,25 +40,32 @@ final class PairCoverage {
             .flatMap(one -> validPartners(one).stream().map(other -> List.of(one, other)))
             .max(Comparator.comparingDouble(this::weight))
             .filter(pair -> weight(pair) > 0)
-            .map(pair -> extend(Effects.of(pair), candidates));
+            .map(pair -> extend(Effects.of(pair), weight(pair), candidates));
     Set<String> names = selected.map(Effects::names).orElse(Set.of());
     names.forEach(
         one -> names.forEach(other -> attempts.merge(List.of(one, other), 1, Integer::sum)));
     return selected;
   }
 
-  private Effects extend(Effects effects, List<String> candidates) {
+  private Effects extend(Effects effects, double weight, List<String> candidates) {
     Effects best = effects;
-    double bestGain = 0;
+    double bestWeight = weight;
+    double bestRatio = weight / effects.cost();
     for (String candidate : candidates) {
       double gain =
           effects.names().stream().mapToDouble(it -> weight(List.of(it, candidate))).sum();
-      if (gain > bestGain && !effects.has(candidate) && effects.with(candidate).fitOneProgram()) {
-        best = effects.with(candidate);
-        bestGain = gain;
+      if (gain == 0 || effects.has(candidate)) {
+        continue;
+      }
+      Effects larger = effects.with(candidate);
+      double ratio = larger.fitOneProgram() ? (weight + gain) / larger.cost() : 0;
+      if (ratio > bestRatio) {
+        best = larger;
+        bestWeight = weight + gain;
+        bestRatio = ratio;
       }
     }
-    return bestGain == 0 ? effects : extend(best, candidates);
+    return best.equals(effects) ? effects : extend(best, bestWeight, candidates);
   }
 
   /// A missing pair counts less after each attempt, so that unlikely ones do not take over.

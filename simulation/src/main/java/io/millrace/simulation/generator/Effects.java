@@ -2,7 +2,9 @@ package io.millrace.simulation.generator;
 
 import io.millrace.simulation.link.WanFault;
 import io.millrace.simulation.operator.Command;
+import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
 import java.util.Collection;
@@ -31,7 +33,12 @@ public record Effects(Set<String> names) {
   private static final List<String> TOPOLOGIES = Words.all(Topology.class);
   private static final Map<String, FaultKind> FAULTS =
       Stream.of(FaultKind.values()).collect(Collectors.toMap(Words::of, kind -> kind));
-  private static final int MAX_SERIAL_FAULTS = 4;
+  private static final List<String> CLIENTS = Words.all(ClientKind.class);
+  private static final Set<FaultKind> SINGLE_NODE_FAULTS =
+      Scenario.parse("nodes=1 workloads=mixed")
+          .withFaults(Set.of(FaultKind.values()))
+          .possibleFaults();
+  private static final int MAX_SERIAL_FAULTS = 5;
   private static final int MAX_FAULTS = 10;
   private static final int MAX_EFFECTS = 30;
 
@@ -79,6 +86,33 @@ public record Effects(Set<String> names) {
         && faults.size() <= MAX_FAULTS
         && faults.stream().filter(Effects::isSerial).count() <= MAX_SERIAL_FAULTS
         && topology().isPresent();
+  }
+
+  /// An estimate of the program's CPU time, in arbitrary units.
+  public double cost() {
+    int clusters = topology().orElseThrow().clusters().size();
+    int seconds =
+        (has("default-timers") ? 40 : 20)
+            + faults().stream().mapToInt(Effects::usualSeconds).sum() / clusters;
+    double load =
+        6.0
+            + CLIENTS.stream().filter(this::has).count()
+            + (has("tiering") ? 4 : 0)
+            + (has("delete-topics") ? 2 : 0);
+    return load * seconds * (2 * clusters - 1) * (has("regions") ? 9 : needReplicas() ? 4 : 1);
+  }
+
+  boolean needReplicas() {
+    return has("replicas") || !SINGLE_NODE_FAULTS.containsAll(faults());
+  }
+
+  /// Until a cluster has recovered from the fault.
+  static int usualSeconds(FaultKind kind) {
+    return switch (kind) {
+      case LOST_REPLICAS, RESTORE_FILES, RESTORE_METADATA, LOST_QUORUM -> 30;
+      case STALL, HANGING_DISK, WRONG_CLOCK, FULL_TRANSACTION_LOG, CLONE -> 6;
+      default -> isSerial(kind) ? 13 : 1;
+    };
   }
 
   List<FaultKind> faults() {

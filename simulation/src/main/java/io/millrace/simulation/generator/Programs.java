@@ -50,21 +50,20 @@ public final class Programs {
         : new Programs(seed, Scenario.parse(source), Effects.NONE).generate();
   }
 
-  /// A program in which these effects are likely, beside some random features.
+  /// A program in which these effects are likely. It has no other features, to stay cheap.
   public static Program around(long seed, Effects effects) {
     Scenario scenario =
-        Scenario.parse("nodes=1 seconds=1000 workloads=mixed")
+        Scenario.parse("nodes=1 seconds=1000")
             .withTopology(effects.topology().orElseThrow())
             .withFaults(Set.copyOf(effects.faults()))
             .withDurability(
                 effects.has("sync") && seed % 2 == 0 ? Durability.FSYNC : Durability.PAGE_CACHE);
-    if (effects.has("replicas") || !scenario.possibleFaults().equals(scenario.faults())) {
+    if (effects.needReplicas()) {
       scenario = scenario.withNodes(3).withRegions(effects.has("regions") ? 3 : 1);
     }
     Scenario timed =
-        effects.has("default-timers")
-            ? scenario.withWorkloads(Set.of(Workload.MIXED, Workload.BACKGROUND))
-            : scenario;
+        scenario.withWorkloads(
+            Set.of(effects.has("default-timers") ? Workload.BACKGROUND : Workload.OPERATOR));
     Program layout = new Programs(seed, timed, effects).layout();
     List<Step> steps =
         new TargetedSteps(layout, effects, new StepGenerator(layout, scenario)).generate();
@@ -118,7 +117,7 @@ public final class Programs {
     return new Program(
         seed,
         loops(random.of(List.of(1, 1, 2, 2, 3, 4))),
-        random.of(ROUND_TRIPS_MS),
+        required.equals(Effects.NONE) ? random.of(ROUND_TRIPS_MS) : ROUND_TRIPS_MS.getFirst(),
         scenario.withWorkloads(scenario.separateWorkloads()),
         names.stream().map(this::topic).toList(),
         names.stream().flatMap(this::clients).toList(),

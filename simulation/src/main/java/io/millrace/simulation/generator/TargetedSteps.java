@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /// steps that must precede them. They overlap with ordinary faults and a cluster's first incident.
 final class TargetedSteps {
   private static final int SWITCH_MS = 6_000;
-  private static final int DEFAULT_TIMERS_MS = 150_000;
+  private static final int DEFAULT_TIMERS_MS = 40_000;
 
   private final Program program;
   private final Effects effects;
@@ -169,17 +169,9 @@ final class TargetedSteps {
       int atMs = random.between(periodMs * 2 / 3, periodMs + 4_000);
       for (int i = first; i < kinds.size(); i += clusters.size()) {
         addFault(atMs, clusters.get(first), kinds.get(i));
-        atMs += 1_000 * usualSeconds(kinds.get(i));
+        atMs += 1_000 * Effects.usualSeconds(kinds.get(i));
       }
     }
-  }
-
-  private static int usualSeconds(FaultKind incident) {
-    return switch (incident) {
-      case LOST_REPLICAS, RESTORE_FILES, RESTORE_METADATA, LOST_QUORUM -> 35;
-      case STALL, HANGING_DISK, WRONG_CLOCK, FULL_TRANSACTION_LOG, CLONE -> 7;
-      default -> 15;
-    };
   }
 
   private void addFault(int atMs, String cluster, FaultKind kind) {

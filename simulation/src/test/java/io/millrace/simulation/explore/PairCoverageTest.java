@@ -20,7 +20,7 @@ class PairCoverageTest {
   void targetedProgramsContainEveryValidPair() {
     var coverage = new PairCoverage();
     for (long seed = 0;
-        seed < 300 && coverage.select(seed).orElse(null) instanceof Effects effects;
+        seed < 500 && coverage.select(seed).orElse(null) instanceof Effects effects;
         seed++) {
       Program program = Programs.parse(Programs.around(seed, effects).toString());
       List<String> planned = new ArrayList<>(Features.of(program, _ -> true));
