@@ -150,6 +150,7 @@ export interface Setting {
 
 export interface HotKeys {
   sentence?: string;
+  idle?: string;
   even: number;
   partitions: { partition: number; share: number; keys: { key: string; share: number }[] }[];
   keys: { key: string; partition: number; ofTopic: number; ofPartition: number; ofTopicError: number }[];

@@ -19,6 +19,7 @@ export function Keys({ topic }: { topic: Topic }) {
     <>
       {topic.flow && <Flow flow={topic.flow} above="Produced" below="Consumed" />}
       {hot?.sentence && <p class="lead">{plain(hot.sentence)}</p>}
+      {hot?.idle && <p class="lead">{hot.idle} Shares are based on stored records.</p>}
       <div class={hot?.keys.length ? 'two uneven' : undefined}>
         <section>
           <h2>Partitions</h2>
@@ -38,10 +39,10 @@ export function Keys({ topic }: { topic: Topic }) {
 }
 
 /** What came in lately says most about a partition; for a quiet topic its records do. */
-function sharesOf(partitions: TopicPartition[]): number[] {
+function sharesOf(partitions: TopicPartition[], idle: boolean): number[] {
   const rates = partitions.map((p) => p.bytesIn ?? 0);
   const records = partitions.map((p) => Number(p.end ?? 0) - Number(p.start ?? 0));
-  const values = rates.some((rate) => rate > 0) ? rates : records;
+  const values = !idle && rates.some((rate) => rate > 0) ? rates : records;
   const sum = values.reduce((a, b) => a + b, 0);
   return values.map((value) => (sum ? value / sum : 0));
 }
@@ -49,12 +50,13 @@ function sharesOf(partitions: TopicPartition[]): number[] {
 function Partitions({ topic, hot }: { topic: Topic; hot: HotKeys | undefined }) {
   const { partitions } = topic;
   const sight = useSight(partitions.length, ROW_PX);
-  const shares = sharesOf(partitions);
+  const shares = sharesOf(partitions, Boolean(hot?.idle));
   // A topic that is quiet now has no shares of what comes in.
   if (hot?.partitions.some((p) => p.share > 0)) hot.partitions.forEach((p) => (shares[p.partition] = p.share));
   const even = 1 / partitions.length;
   // The fullest bar takes the whole width.
   const scale = Math.max(...shares, even) || 1;
+  const hasKeys = Boolean(hot?.keys.length);
   const keys = new Map(hot?.partitions.map((p) => [p.partition, p.keys.map((k) => plain(k.key)).join(' ')]));
   return (
     <table class="long partitions">
@@ -71,7 +73,7 @@ function Partitions({ topic, hot }: { topic: Topic; hot: HotKeys | undefined }) 
             Size
             <span class="unit" />
           </th>
-          {hot && <th class="wide-only">Busiest keys</th>}
+          {hasKeys && <th class="wide-only">Busiest keys</th>}
         </tr>
       </thead>
       <LongBody
@@ -102,7 +104,7 @@ function Partitions({ topic, hot }: { topic: Topic; hot: HotKeys | undefined }) 
               <td class="n">
                 <Units of={p.bytes === undefined ? undefined : bytes(p.bytes)} />
               </td>
-              {hot && <td class="mono wide-only">{keys.get(p.partition)}</td>}
+              {hasKeys && <td class="mono wide-only">{keys.get(p.partition)}</td>}
             </Row>
           );
         }}

@@ -40,7 +40,7 @@ class HotAfterFailoverTest {
   private static void awaitNothingCounted(int partitions) {
     Await.untilAsserted(
         "all leaders count anew",
-        () -> assertThat(hot()).contains("too little to judge: 0 B came into " + partitions));
+        () -> assertThat(hot()).contains("No recent traffic in " + partitions));
   }
 
   private static String hot() {

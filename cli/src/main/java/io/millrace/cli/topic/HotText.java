@@ -71,6 +71,9 @@ final class HotText {
 
   private static String calm(HotReport report) {
     TopicTraffic traffic = report.traffic();
+    if (report.idleNotice() instanceof String idle) {
+      return idle;
+    }
     if (!traffic.isEnough()) {
       return "too little to judge: "
           + ByteCount.text(traffic.bytesIn())

@@ -54,6 +54,20 @@ class HotTextTest {
   }
 
   @Test
+  void anIdleTopicHasNoKeysEvenIfAnEarlierReleaseReportsSome() {
+    var idle = new HotReport(new TopicTraffic("flights", 2, report(0, 0).traffic().known()));
+
+    assertThat(HotText.lines(idle))
+        .containsExactly("flights: No recent traffic in 2 partitions, so there are no hot keys.");
+    assertThat(HotText.json(idle).toString()).doesNotContain("DFW");
+  }
+
+  @Test
+  void aTopicIsNotCalledIdleWhileALeaderHasNotReported() {
+    assertThat(HotText.lines(report(0, 0))).noneMatch(line -> line.contains("No recent traffic"));
+  }
+
+  @Test
   void aProgramReadsTheSame() {
     assertThat(Json.write(HotText.json(report(9_000_000, 1_000_000))))
         .startsWith("{\"topic\":\"flights\",\"sentence\":\"Partition 0 takes 90 %")

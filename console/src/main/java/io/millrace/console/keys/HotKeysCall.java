@@ -39,6 +39,7 @@ public final class HotKeysCall implements CallHandler {
 
   record Hot(
       @Nullable String sentence,
+      @Nullable String idle,
       double even,
       List<Partition> partitions,
       List<Key> keys,
@@ -100,6 +101,7 @@ public final class HotKeysCall implements CallHandler {
     }
     return new Hot(
         keysAreShown ? report.sentence() : null,
+        report.idleNotice(),
         report.even(),
         partitions,
         keys.stream()

@@ -37,6 +37,13 @@ final class KeyCount {
     newerBytes += bytes;
   }
 
+  /// Adds a sample of records that arrived before the last turn.
+  void addToOlder(KeyCount sample) {
+    older.merge(sample.merged());
+    olderBytes += sample.bytes();
+    samplingError.addToOlder(sample.samplingError);
+  }
+
   SamplingError samplingError() {
     return samplingError;
   }

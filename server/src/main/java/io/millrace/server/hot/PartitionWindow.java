@@ -81,12 +81,22 @@ final class PartitionWindow {
       return 0;
     }
     sampledTo = end;
-    return sampler.sample(partition, from, end, most, counted);
+    // A key counts in the half in which its record arrived, so that it expires with its bytes.
+    long boundary = Math.max(from, end - records.newerSum());
+    int read = 0;
+    if (from < boundary) {
+      KeyCount older = new KeyCount();
+      int share = (int) Math.ceilDiv(most * (boundary - from), end - from);
+      read = sampler.sample(partition, from, boundary, share, older);
+      counted.addToOlder(older);
+    }
+    return read + sampler.sample(partition, boundary, end, Math.max(1, most - read), counted);
   }
 
-  PartitionTraffic traffic() {
+  /// @param withKeys true only just after sampling: an earlier sample omits the later records
+  PartitionTraffic traffic(boolean withKeys) {
     PartitionStatus status = partition.status();
-    KeyCount counted = keys;
+    KeyCount counted = withKeys ? keys : null;
     return new PartitionTraffic(
         partition.id().partition(),
         bytesIn(),

@@ -28,6 +28,11 @@ final class RecentSum {
     return now - atStart;
   }
 
+  /// The growth in the newer half.
+  long newerSum() {
+    return now - atHalf;
+  }
+
   /// Whether the counter has ever moved. One that has must not be forgotten while it rests: all
   /// that it ever counted would be news again.
   boolean hasCounted() {

@@ -42,6 +42,10 @@ final class SamplingError {
         .orElse(0);
   }
 
+  void addToOlder(SamplingError sample) {
+    olderVariance += sample.olderVariance + sample.newerVariance;
+  }
+
   /// Drops the older half of the window.
   void turn() {
     olderVariance = newerVariance;

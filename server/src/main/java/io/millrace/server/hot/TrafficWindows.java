@@ -106,19 +106,20 @@ final class TrafficWindows {
         led.add(update(partition, windows));
       }
     }
-    if (minBytes > 0) {
-      List<PartitionWindow> busiest =
-          led.stream()
-              .filter(window -> window.bytesIn() > minBytes)
-              .sorted(Comparator.comparingLong(PartitionWindow::bytesIn).reversed())
-              .limit(MAX_SAMPLED_PARTITIONS)
-              .toList();
-      refill(nowNanos);
-      double readsPerByte =
-          budget / 2 / Math.max(1, busiest.stream().mapToLong(PartitionWindow::bytesIn).sum());
-      busiest.forEach(window -> sample(window, (int) (readsPerByte * window.bytesIn())));
+    if (minBytes <= 0) {
+      return led.stream().map(window -> window.traffic(false)).toList();
     }
-    return led.stream().map(PartitionWindow::traffic).toList();
+    List<PartitionWindow> busiest =
+        led.stream()
+            .filter(window -> window.bytesIn() > minBytes)
+            .sorted(Comparator.comparingLong(PartitionWindow::bytesIn).reversed())
+            .limit(MAX_SAMPLED_PARTITIONS)
+            .toList();
+    refill(nowNanos);
+    double readsPerByte =
+        budget / 2 / Math.max(1, busiest.stream().mapToLong(PartitionWindow::bytesIn).sum());
+    busiest.forEach(window -> sample(window, (int) (readsPerByte * window.bytesIn())));
+    return led.stream().map(window -> window.traffic(busiest.contains(window))).toList();
   }
 
   /// Goes on counting the keys of partitions that are hot.

@@ -83,6 +83,18 @@ public record HotReport(TopicTraffic traffic) {
     return hot.isEmpty() ? null : sentence(hot.getFirst());
   }
 
+  /// States that the topic is idle. Null if it has traffic, or if a leader did not report.
+  public @Nullable String idleNotice() {
+    int count = traffic.partitions();
+    if (traffic.bytesIn() > 0 || count == 0 || traffic.known().size() < count) {
+      return null;
+    }
+    return "No recent traffic in "
+        + count
+        + (count == 1 ? " partition" : " partitions")
+        + ", so there are no hot keys.";
+  }
+
   /// Why a hot partition is hot.
   public String sentence(PartitionTraffic partition) {
     return "Partition "
