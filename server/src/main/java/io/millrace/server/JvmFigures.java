@@ -21,7 +21,7 @@ final class JvmFigures implements MetricSource {
   public void write(MetricSink out) {
     memory(out, "used", "Memory in use.", MemoryUsage::getUsed);
     memory(out, "committed", "Memory taken from the system.", MemoryUsage::getCommitted);
-    memory(out, "max", "Its limit, -1 for none.", MemoryUsage::getMax);
+    memory(out, "max", "The memory limit, or -1 if there is none.", MemoryUsage::getMax);
     collections(out);
     threads(out);
     out.single(
@@ -51,7 +51,7 @@ final class JvmFigures implements MetricSource {
     for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
       out.sample(gc.getCollectionCount(), "gc", gc.getName());
     }
-    out.family("jvm_gc_collection_seconds_sum", Kind.COUNTER, "Time spent in them.");
+    out.family("jvm_gc_collection_seconds_sum", Kind.COUNTER, "Time spent in garbage collections.");
     for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
       out.sample(gc.getCollectionTime() / 1e3, "gc", gc.getName());
     }
@@ -60,15 +60,10 @@ final class JvmFigures implements MetricSource {
   private static void threads(MetricSink out) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     gauge(out, "current", "Threads.", threads.getThreadCount());
-    gauge(
-        out, "daemon", "Those that do not keep the process alive.", threads.getDaemonThreadCount());
-    gauge(out, "peak", "The most that there have been at once.", threads.getPeakThreadCount());
+    gauge(out, "daemon", "Daemon threads.", threads.getDaemonThreadCount());
+    gauge(out, "peak", "Peak number of threads.", threads.getPeakThreadCount());
     long[] deadlocked = threads.findDeadlockedThreads();
-    gauge(
-        out,
-        "deadlocked",
-        "Threads that wait for one another.",
-        deadlocked == null ? 0 : deadlocked.length);
+    gauge(out, "deadlocked", "Deadlocked threads.", deadlocked == null ? 0 : deadlocked.length);
     Map<Thread.State, Integer> states = new EnumMap<>(Thread.State.class);
     for (Thread.State state : Thread.State.values()) {
       states.put(state, 0);

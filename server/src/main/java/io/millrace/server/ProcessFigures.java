@@ -37,7 +37,11 @@ final class ProcessFigures implements MetricSource {
           Kind.GAUGE,
           "Open files and sockets.",
           system.getOpenFileDescriptorCount());
-      out.single("process_max_fds", Kind.GAUGE, "Their limit.", system.getMaxFileDescriptorCount());
+      out.single(
+          "process_max_fds",
+          Kind.GAUGE,
+          "The limit on open files and sockets.",
+          system.getMaxFileDescriptorCount());
     }
     out.single(
         "process_start_time_seconds",
@@ -53,19 +57,19 @@ final class ProcessFigures implements MetricSource {
       out.single(
           "process_resident_memory_bytes",
           Kind.GAUGE,
-          "Memory of this process, with the files that it has mapped.",
+          "Resident memory, including mapped files.",
           use.residentBytes());
     }
     if (use.readBytes() >= 0) {
       out.single(
           "kafka_server_kafkaserver_linux_disk_read_bytes",
           Kind.COUNTER,
-          "Bytes that this process made disks read.",
+          "Bytes read from disk by this process.",
           use.readBytes());
       out.single(
           "kafka_server_kafkaserver_linux_disk_write_bytes",
           Kind.COUNTER,
-          "Bytes that this process made disks write.",
+          "Bytes written to disk by this process.",
           use.writtenBytes());
     }
   }
@@ -83,13 +87,13 @@ final class ProcessFigures implements MetricSource {
     out.single(
         "kafka_network_socketserver_networkprocessoravgidle" + percent,
         Kind.GAUGE,
-        "Share of time in which loops had nothing to do, over the last minute or two.",
+        "Idle fraction of the event loops, over the last one to two minutes.",
         idle);
     out.single(
         "kafka_server_kafkarequesthandlerpool_requesthandleravgidle"
             + (out.names() == Names.STRIMZI ? "_percent" : "percent_oneminuterate"),
         Kind.GAUGE,
-        "The same: loops handle requests, too.",
+        "Idle fraction of the event loops, which also handle requests.",
         idle);
   }
 }

@@ -17,7 +17,7 @@ public final class OpenApi {
           "openapi",
           1,
           Operation.Kind.READ,
-          "This document.",
+          "This broker's OpenAPI document.",
           NoParameters.class,
           new TypeReference<>() {},
           null);

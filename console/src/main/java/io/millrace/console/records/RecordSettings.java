@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 public record RecordSettings(
     Masks masks, long readBytesPerSecond, @Nullable RegistrySettings registry) {
 
-  private static final long DEFAULT_RATE = 32 << 20;
-
   /// Reads a node's properties.
   ///
   /// @throws IllegalArgumentException saying which key has a value that cannot be
@@ -31,7 +29,7 @@ public record RecordSettings(
     try {
       return new RecordSettings(
           Masks.of(text(properties, ConsoleSettings.MASKS)),
-          rate.isEmpty() ? DEFAULT_RATE : Long.parseLong(rate),
+          rate.isEmpty() ? ConsoleSettings.DEFAULT_READ_RATE : Long.parseLong(rate),
           registry);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(ConsoleSettings.MASKS + ": " + e.getMessage(), e);

@@ -26,27 +26,33 @@ public record Delivered(String to, long sent, long dropped, long refused, long w
 
   /// As metrics of the node.
   public static void write(MetricSink out, List<Delivered> all) {
-    family(out, all, "sent_total", Kind.COUNTER, "Log lines and metrics sent.", Delivered::sent);
+    family(
+        out,
+        all,
+        "sent_total",
+        Kind.COUNTER,
+        "Log lines and metrics that the receiver accepted.",
+        Delivered::sent);
     family(
         out,
         all,
         "dropped_total",
         Kind.COUNTER,
-        "Log lines and metrics for which there was no room, because the other side was too slow.",
+        "Log lines and metrics dropped because the queue was full.",
         Delivered::dropped);
     family(
         out,
         all,
         "refused_total",
         Kind.COUNTER,
-        "Log lines and metrics that the other side refused.",
+        "Log lines and metrics that the receiver rejected.",
         Delivered::refused);
     family(
         out,
         all,
         "waiting_bytes",
         Kind.GAUGE,
-        "Memory of log lines and metrics that wait to be sent.",
+        "Memory used by queued log lines and metrics.",
         Delivered::waitingBytes);
   }
 

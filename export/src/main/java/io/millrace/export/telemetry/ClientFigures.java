@@ -110,16 +110,19 @@ public final class ClientFigures implements ClientTelemetryExporter, MetricSourc
         "Clients that push metrics.",
         snapshot.clients());
     out.single(
-        "millrace_client_telemetry_pushes_total", Kind.COUNTER, "Their pushes.", snapshot.pushes());
+        "millrace_client_telemetry_pushes_total",
+        Kind.COUNTER,
+        "Metric pushes received from clients.",
+        snapshot.pushes());
     out.single(
         "millrace_client_telemetry_forgotten_total",
         Kind.COUNTER,
-        "Clients whose metrics had no room here any more.",
+        "Clients whose metrics were evicted at the size limit.",
         snapshot.forgotten());
     snapshot
         .families()
         .forEach((name, family) -> {
-          out.family(name, family.getFirst().kind(), "What clients say of themselves (KIP-714).");
+          out.family(name, family.getFirst().kind(), "A metric pushed by clients (KIP-714).");
           family.forEach(value -> out.sample(value.now(), value.labels()));
         });
   }

@@ -3,7 +3,6 @@ package io.millrace.log.scrub;
 import static io.millrace.log.config.OwnProperties.number;
 
 import java.util.Map;
-import java.util.Set;
 
 /// How the scrub goes: properties that Kafka does not have.
 ///
@@ -18,15 +17,6 @@ public record ScrubSettings(long intervalMs, long bytesPerSecond) {
   /// A week, as for other stores of that kind: the odds are that no second replica is corrupted
   /// meanwhile.
   public static final ScrubSettings DEFAULTS = new ScrubSettings(7 * 86_400_000L, 0);
-
-  public static Set<String> keys() {
-    return Set.of(INTERVAL, RATE);
-  }
-
-  /// Whether `key` is one of these.
-  public static boolean has(String key) {
-    return key.equals(INTERVAL) || key.equals(RATE);
-  }
 
   /// Reads a node's properties.
   ///

@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.image.MetadataImage;
@@ -35,8 +34,6 @@ public record BalancerSettings(
   public static final String INTERVAL = "balancer.interval.ms";
   public static final String FULL = "balancer.disk.full.percent";
 
-  private static final Set<String> KEYS = Set.of(MODE, MOVES, BYTES, CALM, INTERVAL, FULL);
-
   private static final int DEFAULT_MOVES = 2;
   private static final long DEFAULT_BYTES = 10L << 30;
   private static final long DEFAULT_CALM_MS = 60_000;
@@ -50,15 +47,6 @@ public record BalancerSettings(
     ADVISE,
     /// It does it.
     AUTOMATIC
-  }
-
-  public static Set<String> keys() {
-    return KEYS;
-  }
-
-  /// Whether `key` is one of these.
-  public static boolean has(String key) {
-    return KEYS.contains(key);
   }
 
   /// Reads a node's properties.

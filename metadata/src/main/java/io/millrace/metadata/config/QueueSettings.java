@@ -40,7 +40,7 @@ public record QueueSettings(
               0,
               Range.atLeast(0),
               Importance.MEDIUM,
-              "The minimum age of a record at its first delivery.")
+              "The minimum age of a batch at its first delivery.")
           .define(
               COPY_HEADERS,
               Type.BOOLEAN,

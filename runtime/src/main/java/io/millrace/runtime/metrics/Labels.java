@@ -31,11 +31,11 @@ public final class Labels {
     return "";
   }
 
-  int size() {
+  public int size() {
     return namesAndValues.length / 2;
   }
 
-  String name(int index) {
+  public String name(int index) {
     return namesAndValues[2 * index];
   }
 

@@ -1,7 +1,6 @@
 package io.millrace.server.config;
 
 import java.util.Map;
-import java.util.Set;
 
 /// Where the audit log goes: properties that Kafka does not have.
 ///
@@ -16,15 +15,10 @@ public record AuditSettings(String file, long fileBytes, int files, String topic
   public static final String FILES = "audit.log.files";
   public static final String TOPIC = "audit.log.topic";
 
-  private static final Set<String> KEYS = Set.of(FILE, FILE_BYTES, FILES, TOPIC);
   private static final long DEFAULT_BYTES = 100L << 20;
   private static final long LEAST_BYTES = 4_096;
   private static final int DEFAULT_FILES = 10;
   private static final int MOST_FILES = 1_000;
-
-  public static Set<String> keys() {
-    return KEYS;
-  }
 
   /// Whether there is an audit log.
   public boolean wanted() {

@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// The web console: properties that Kafka does not have.
 ///
@@ -37,26 +36,7 @@ public record ConsoleSettings(
   public static final String OPENID_SCOPES = "console.openid.scopes";
   public static final String OPENID_CLAIM = "console.openid.user.claim";
 
-  private static final Set<String> KEYS =
-      Set.of(
-          LISTENER,
-          READ_ONLY,
-          HOST_NAMES,
-          CLUSTER_NAME,
-          MASKS,
-          READ_RATE,
-          REGISTRY,
-          REGISTRY_USER,
-          REGISTRY_TOKEN,
-          OPENID_ISSUER,
-          OPENID_CLIENT,
-          OPENID_SECRET,
-          OPENID_SCOPES,
-          OPENID_CLAIM);
-
-  public static Set<String> keys() {
-    return KEYS;
-  }
+  public static final long DEFAULT_READ_RATE = 32 << 20;
 
   /// Reads a node's properties.
   ///

@@ -1,8 +1,5 @@
 package io.millrace.server.config;
 
-import io.millrace.log.journal.JournalSettings;
-import io.millrace.log.scrub.ScrubSettings;
-import io.millrace.metadata.balance.BalancerSettings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -145,8 +142,7 @@ final class KeyPolicy {
           ? isMeaningless(ofListener)
           : !SocketLimits.isOfListener(key);
     }
-    return !name.equals(MetricsAddress.KEY)
-        && !ModuleKeys.DEFINITIONS.names().contains(name)
+    return !SettingCatalog.KEYS.containsKey(name)
         && MEANINGLESS.stream()
             .anyMatch(entry -> entry.endsWith(".") ? name.startsWith(entry) : name.equals(entry));
   }
@@ -159,14 +155,8 @@ final class KeyPolicy {
         && !key.startsWith("link.remote.")
         && !key.startsWith("rlmm.config.")
         && !key.startsWith("listener.name.")
-        && !key.equals(MetricsAddress.KEY)
         && !isOfAuthorizer(key)
-        && !ModuleKeys.DEFINITIONS.names().contains(key)
-        && !BalancerSettings.has(key)
-        && !ScrubSettings.has(key)
-        && !key.equals(JournalSettings.BYTES)
-        && !AuditSettings.keys().contains(key)
-        && !ConsoleSettings.keys().contains(key)
+        && !SettingCatalog.KEYS.containsKey(key)
         && !QuotaConfig.brokerQuotaConfigs().names().contains(key);
   }
 }

@@ -33,15 +33,26 @@ public final class MetricsSecurity {
 
   static void define(ConfigDef keys) {
     keys.define(
-        USER_INFO, Type.PASSWORD, null, secret("[^:]+:.+", "user:password"), Importance.LOW, "");
+        USER_INFO,
+        Type.PASSWORD,
+        null,
+        secret("[^:]+:.+", "user:password"),
+        Importance.LOW,
+        "Requires HTTP Basic authentication for `/metrics`.");
     keys.define(
         TOKEN,
         Type.PASSWORD,
         null,
         secret("\\p{Graph}+", "a token of ASCII characters without spaces"),
         Importance.LOW,
-        "");
-    keys.define(TLS_LISTENER, Type.STRING, "", Importance.LOW, "");
+        "Requires this bearer token for `/metrics`. If Basic authentication is also set,"
+            + " either credential works.");
+    keys.define(
+        TLS_LISTENER,
+        Type.STRING,
+        "",
+        Importance.LOW,
+        "Serves HTTPS with the certificate of this Kafka listener, and follows its" + " renewals.");
   }
 
   static void check(Map<String, String> properties, Listeners listeners, Problems problems) {

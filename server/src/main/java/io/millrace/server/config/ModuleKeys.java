@@ -66,49 +66,85 @@ public final class ModuleKeys {
     MetricsSecurity.define(all);
     AddedTopicSettings.define(all);
     RebootstrapSettings.define(all);
-    text(all, LOG_FORMAT, "text", ValidString.in("text", "ecs", "kafka"));
-    text(all, LOG_FILE, "", null);
+    text(
+        all,
+        LOG_FORMAT,
+        "text",
+        ValidString.in("text", "ecs", "kafka"),
+        "The format of the application log. `ecs` is JSON in the Elastic Common Schema,"
+            + " and `kafka` is Kafka's layout.");
+    text(
+        all, LOG_FILE, "", null, "The application log. If unset, the node logs to standard error.");
     all.define(
-        LOG_FILE_BYTES, Type.LONG, 100L << 20, Range.between(4_096, 1L << 40), Importance.LOW, "");
+        LOG_FILE_BYTES,
+        Type.LONG,
+        100L << 20,
+        Range.between(4_096, 1L << 40),
+        Importance.LOW,
+        "The size at which `log.file` is rotated.");
     all.define(
         UnreadableShard.SKIP_SETTING,
         Type.LIST,
         "",
         (key, value) -> SkippedBatches.parse(key, (List<?>) value),
         Importance.LOW,
-        "");
-    all.define(MetadataRestores.CONFIRMED, Type.INT, 0, Range.atLeast(0), Importance.LOW, "");
-    for (String key : List.of(BudgetSettings.MIN_FREE, BudgetSettings.PRODUCER_STATE)) {
-      all.define(
-          key,
-          Type.LONG,
-          BudgetSettings.AUTOMATIC,
-          Range.between(-1, 1L << 40),
-          Importance.LOW,
-          "");
-    }
-    all.define(PIPELINING, Type.BOOLEAN, true, Importance.LOW, "");
-    all.define(LOG_FILES, Type.INT, 10, Range.between(1, 1_000), Importance.LOW, "");
+        "Unreadable batches that coordinators skip when loading, each as"
+            + " `TOPIC-PARTITION@OFFSET`.");
+    all.define(
+        MetadataRestores.CONFIRMED,
+        Type.INT,
+        0,
+        Range.atLeast(0),
+        Importance.LOW,
+        "Resumes retention and compaction after the metadata restore with this number."
+            + " Effective only as a dynamic default for all brokers.");
+    budget(
+        all,
+        BudgetSettings.MIN_FREE,
+        "Producers are refused below this free space. -1 means 1/16 of the volume, at"
+            + " most 128 MiB. 0 disables the limit.");
+    budget(
+        all,
+        BudgetSettings.PRODUCER_STATE,
+        "The heap budget for producer state. -1 means a quarter of the heap.");
+    all.define(
+        PIPELINING,
+        Type.BOOLEAN,
+        true,
+        Importance.LOW,
+        "Whether this broker's followers request pipelined replication.");
+    all.define(
+        LOG_FILES,
+        Type.INT,
+        10,
+        Range.between(1, 1_000),
+        Importance.LOW,
+        "The number of application log files to keep.");
     all.define(
         EXPORT_INTERVAL,
         Type.INT,
         DEFAULT_INTERVAL_MS,
         Range.between(1_000, 3_600_000),
         Importance.LOW,
-        "");
-    ConfigDef elastic = store();
-    text(elastic, "user", "", null);
-    secret(elastic, "password");
-    secret(elastic, "api.key");
+        "How often metrics are exported.");
+    ConfigDef elastic = store("An Elasticsearch or OpenSearch server");
+    text(elastic, "user", "", null, "The user for HTTP Basic authentication.");
+    secret(elastic, "password", "The password for HTTP Basic authentication.");
+    secret(elastic, "api.key", "An API key, instead of a user and password.");
     all.embed(ELASTIC, "", 0, elastic);
-    ConfigDef otlp = store();
-    secret(otlp, "headers");
-    text(otlp, "resource.attributes", "", null);
+    ConfigDef otlp = store("An OpenTelemetry collector");
+    secret(otlp, "headers", "HTTP headers, as comma-separated `name=value` pairs.");
+    text(
+        otlp,
+        "resource.attributes",
+        "",
+        null,
+        "Resource attributes, as comma-separated `name=value` pairs.");
     all.embed(OTLP, "", 0, otlp);
     return all;
   }
 
-  private static ConfigDef store() {
+  private static ConfigDef store(String receiver) {
     ConfigDef store = new ConfigDef();
     text(
         store,
@@ -116,18 +152,33 @@ public final class ModuleKeys {
         "",
         LambdaValidator.with(
             (key, value) -> checkUrl(key, String.valueOf(value)),
-            () -> "http://host:port or https://host:port"));
+            () -> "http://host:port or https://host:port"),
+        receiver + " that receives logs and metrics.");
     SslConfigs.addClientSslSupport(store);
     return store;
   }
 
   private static void text(
-      ConfigDef into, String key, String unset, ConfigDef.@Nullable Validator validator) {
-    into.define(key, Type.STRING, unset, validator, Importance.LOW, "");
+      ConfigDef into,
+      String key,
+      String unset,
+      ConfigDef.@Nullable Validator validator,
+      String description) {
+    into.define(key, Type.STRING, unset, validator, Importance.LOW, description);
   }
 
-  private static void secret(ConfigDef into, String key) {
-    into.define(key, Type.PASSWORD, "", Importance.LOW, "");
+  private static void budget(ConfigDef into, String key, String description) {
+    into.define(
+        key,
+        Type.LONG,
+        BudgetSettings.AUTOMATIC,
+        Range.between(-1, 1L << 40),
+        Importance.LOW,
+        description);
+  }
+
+  private static void secret(ConfigDef into, String key, String description) {
+    into.define(key, Type.PASSWORD, "", Importance.LOW, description);
   }
 
   private static void checkUrl(String key, String value) {

@@ -26,7 +26,19 @@ public final class RebootstrapSettings {
   private RebootstrapSettings() {}
 
   static void define(ConfigDef into) {
-    KEYS.forEach(key -> into.define(key, ConfigDef.Type.STRING, "", ConfigDef.Importance.LOW, ""));
+    into.define(
+        LISTENERS,
+        ConfigDef.Type.STRING,
+        "",
+        ConfigDef.Importance.LOW,
+        "Comma-separated listeners whose clients are sent back to their bootstrap" + " servers.");
+    into.define(
+        PRINCIPALS,
+        ConfigDef.Type.STRING,
+        "",
+        ConfigDef.Importance.LOW,
+        "Principals whose clients are sent back to their bootstrap servers, as"
+            + " `User:NAME;User:NAME`.");
   }
 
   /// Passes the rule to `target` now and after each change.

@@ -1,8 +1,5 @@
 package io.millrace.server.config;
 
-import io.millrace.log.journal.JournalSettings;
-import io.millrace.log.scrub.ScrubSettings;
-import io.millrace.metadata.balance.BalancerSettings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -63,13 +60,7 @@ final class Spelling {
   private static Set<String> known() {
     Set<String> names = new TreeSet<>(AbstractKafkaConfig.CONFIG_DEF.names());
     names.addAll(QuotaConfig.brokerQuotaConfigs().names());
-    names.addAll(BalancerSettings.keys());
-    names.addAll(ScrubSettings.keys());
-    names.add(JournalSettings.BYTES);
-    names.addAll(AuditSettings.keys());
-    names.addAll(ConsoleSettings.keys());
-    names.add(MetricsAddress.KEY);
-    names.addAll(ModuleKeys.DEFINITIONS.names());
+    names.addAll(SettingCatalog.KEYS.keySet());
     return names;
   }
 

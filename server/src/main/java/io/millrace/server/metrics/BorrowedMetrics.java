@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Any thread.
 public final class BorrowedMetrics {
 
+  public static final String HELP = "Kafka's metric of this name.";
+
   private static final List<String> QUANTILES = List.of("0.50", "0.75", "0.95", "0.99", "0.999");
 
   private BorrowedMetrics() {}
@@ -137,7 +139,7 @@ public final class BorrowedMetrics {
   private static void write(MetricSink out, SortedMap<String, Family> families) {
     families.forEach((name, family) -> {
       if (!out.has(name)) {
-        out.family(name, family.kind(), "Kafka's metric of this name.");
+        out.family(name, family.kind(), HELP);
         for (Sample sample : family.samples()) {
           out.sampleOf(sample.suffix(), sample.value(), sample.labels());
         }

@@ -43,7 +43,7 @@ final class ConnectionFigures {
     out.family(
         out.names() == Names.STRIMZI ? prefix + "connections_software" : prefix + "connections",
         Kind.GAUGE,
-        "Open connections by what clients say they are.");
+        "Open connections by client software.");
     connections
         .software()
         .forEach((software, count) ->
@@ -63,7 +63,7 @@ final class ConnectionFigures {
             ? "kafka_network_acceptor_acceptorblocked_percent"
             : "kafka_network_acceptor_acceptorblockedpercent",
         Kind.GAUGE,
-        "1 while a listener accepts nobody, since some wait to be let in; else 0.");
+        "1 while new connections wait at a connection limit.");
     for (ListenerRole role : ListenerRole.values()) {
       path.gate(role)
           .lines()
@@ -80,7 +80,8 @@ final class ConnectionFigures {
       Lookback.Mark<Map<String, OfListener>> base,
       long now,
       ToLongFunction<OfListener> of) {
-    out.family(name, Kind.GAUGE, "Connections " + what + " a second, over the last minute or two.");
+    out.family(
+        name, Kind.GAUGE, "Connections " + what + " per second, over the last one to two minutes.");
     last.forEach((listener, counts) -> {
       OfListener then = base.value().get(listener);
       long more = of.applyAsLong(counts) - (then == null ? 0 : of.applyAsLong(then));
@@ -93,7 +94,7 @@ final class ConnectionFigures {
     out.family(
         "millrace_connections_paused",
         Kind.GAUGE,
-        "Connections from which nothing is read, by reason; one may have several.");
+        "Connections whose reads are paused. A connection can have several reasons.");
     for (Pause reason : Pause.values()) {
       out.sample(pauses[reason.ordinal()], "reason", reason.name().toLowerCase(Locale.ROOT));
     }

@@ -20,23 +20,29 @@ final class MemoryFigures {
     out.single(
         "kafka_network_socketserver_memorypoolavailable",
         Kind.GAUGE,
-        "Bytes left for them.",
+        "Bytes available for receiving large requests.",
         use.requestLimit() - use.requestBytes());
-    out.family("millrace_client_memory_bytes", Kind.GAUGE, "Other memory that clients hold.")
+    out.family(
+            "millrace_client_memory_bytes",
+            Kind.GAUGE,
+            "Memory used for clients, excluding the pool for large requests.")
         .sample(use.heapBytes(), "of", "heap")
         .sample(use.connectionBytes(), "of", "connections");
-    out.family("millrace_client_memory_limit_bytes", Kind.GAUGE, "Its limits.")
+    out.family(
+            "millrace_client_memory_limit_bytes",
+            Kind.GAUGE,
+            "The limits on millrace_client_memory_bytes.")
         .sample(use.heapLimit(), "of", "heap")
         .sample(use.connectionLimit(), "of", "connections");
     out.single(
         "millrace_connections_waiting_for_memory",
         Kind.GAUGE,
-        "Connections whose request or answer waits for memory.",
+        "Connections whose request or response waits for memory.",
         use.waiting());
     out.single(
         "millrace_connections_closed_for_memory_total",
         Kind.COUNTER,
-        "Connections closed because others needed the memory that they held.",
+        "Connections closed to free memory.",
         counters.closedForMemory());
   }
 }

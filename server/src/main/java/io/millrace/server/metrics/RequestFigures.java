@@ -58,12 +58,12 @@ record RequestFigures(LoopTraffic traffic, RequestCounters counters) implements 
     single(
         out,
         "millrace_malformed_requests_total",
-        "Frames that did not follow the protocol.",
+        "Requests that violated the protocol.",
         counters.malformed());
     single(
         out,
         "millrace_handler_faults_total",
-        "Requests that failed by a fault of the node.",
+        "Requests that failed with an internal error. Must stay 0.",
         counters.handlerFaults());
   }
 
@@ -119,7 +119,8 @@ record RequestFigures(LoopTraffic traffic, RequestCounters counters) implements 
   }
 
   private void errors(MetricSink out, String name) {
-    out.family(name, Kind.COUNTER, "Errors that answers named, of single partitions, too.");
+    out.family(
+        name, Kind.COUNTER, "Error codes in responses, including those of single partitions.");
     byRequest(
         traffic,
         (request, api) -> {
@@ -136,7 +137,7 @@ record RequestFigures(LoopTraffic traffic, RequestCounters counters) implements 
     out.family(
         PREFIX + "totaltimems",
         Kind.HISTOGRAM,
-        "Milliseconds from reading a request to sending its answer, waits included.");
+        "Milliseconds from reading a request to sending its response.");
     byRequest(
         traffic,
         (request, api) -> {

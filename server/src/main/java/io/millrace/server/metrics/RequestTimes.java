@@ -26,9 +26,9 @@ final class RequestTimes {
   /// Parts of a request's time that every request has none of.
   private static final Map<String, String> NO_PHASES =
       Map.of(
-          "requestqueuetimems", "Milliseconds in a queue of requests: there is none.",
-          "responsequeuetimems", "Milliseconds in a queue of answers: there is none.",
-          "responsesendtimems", "Milliseconds of sending, which is part of the local time.");
+          "requestqueuetimems", "Always 0: requests are not queued.",
+          "responsequeuetimems", "Always 0: responses are not queued.",
+          "responsesendtimems", "Always 0: sending counts as local time.");
 
   private final Clock clock;
   private final Lookback<LoopTraffic> before;
@@ -47,12 +47,18 @@ final class RequestTimes {
       phase(
           out,
           "totaltimems",
-          "Milliseconds from a request to its answer.",
+          "Milliseconds from a request to its response.",
           traffic,
           base,
           t -> t.times());
     }
-    phase(out, "localtimems", "Milliseconds of work.", traffic, base, ApiTraffic::localTimes);
+    phase(
+        out,
+        "localtimems",
+        "Milliseconds spent processing a request.",
+        traffic,
+        base,
+        ApiTraffic::localTimes);
     phase(
         out,
         "remotetimems",
@@ -99,7 +105,7 @@ final class RequestTimes {
     out.family(
         "millrace_request_seconds",
         Kind.HISTOGRAM,
-        "Time from a request of a client to its answer, waits included.");
+        "Latency of clients' produce and fetch requests, including waits.");
     RequestFigures.byRequest(
         traffic,
         (request, api) -> {
@@ -111,7 +117,7 @@ final class RequestTimes {
     out.family(
         "millrace_delivery_seconds",
         Kind.HISTOGRAM,
-        "Age of records when a consumer is sent them, by samples.");
+        "End-to-end latency: the age of sampled records when sent to a consumer.");
     histogram(out, traffic.deliveries().ages(), 1e-3, traffic.deliveries().sumMs() / 1e3);
   }
 

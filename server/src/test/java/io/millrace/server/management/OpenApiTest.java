@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compares the OpenAPI document of a running node with the manual and with the released schemas.
-/// `-Dopenapi.update=true` rewrites the manual's copy and records additions. It never removes a
+/// `-Dreference.update=true` rewrites the manual's copy and records additions. It never removes a
 /// recorded line, so an incompatible change still fails.
 class OpenApiTest {
 
@@ -38,7 +38,7 @@ class OpenApiTest {
       served =
           new ManagementClient(admin, 60_000).read(OpenApi.OPERATION, new NoParameters()).get();
     }
-    if (Boolean.getBoolean("openapi.update")) {
+    if (Boolean.getBoolean("reference.update")) {
       Files.writeString(MANUAL, served.toPrettyString() + "\n");
       Set<String> all = contract(served);
       all.addAll(Files.readAllLines(RELEASED));
@@ -48,7 +48,7 @@ class OpenApiTest {
 
   @Test
   void theManualAndTheRecordingAreCurrent() throws IOException {
-    String hint = "run this test with -Dopenapi.update=true";
+    String hint = "run this test with -Dreference.update=true";
 
     assertThat(contract(served)).as(hint).isSubsetOf(Files.readAllLines(RELEASED));
     assertThat(served.toPrettyString() + "\n").as(hint).isEqualTo(Files.readString(MANUAL));

@@ -26,8 +26,14 @@ public record BackupSettings(long intervalMs, SecretCipher cipher) {
             TimeUnit.MINUTES.toMillis(5),
             ConfigDef.Range.between(0, TimeUnit.DAYS.toMillis(365)),
             ConfigDef.Importance.LOW,
-            "")
-        .define(KEY_FILE, ConfigDef.Type.STRING, "", ConfigDef.Importance.LOW, "");
+            "The time between backups to `tier.store`, and before the first. 0 disables them.")
+        .define(
+            KEY_FILE,
+            ConfigDef.Type.STRING,
+            "",
+            ConfigDef.Importance.LOW,
+            "The keys that encrypt credentials in a backup. Defaults to"
+                + " `tier.encryption.key.file`, and has the same format.");
   }
 
   /// Blocks.

@@ -36,29 +36,95 @@ public final class StoreSettings extends AbstractConfig {
   public static final ConfigDef DEFINITIONS = new ConfigDef();
 
   static {
-    define(STORE, Type.STRING, "", readBy(StoreAddress::parse, StoreAddress.FORMS));
-    define(READ_ONLY, Type.BOOLEAN, false, null);
-    define(CACHE_BYTES, Type.LONG, 1L << 30, Range.atLeast(64L << 20));
-    define(KEY_FILE, Type.STRING, "", null);
-    define(ENCRYPTION_REQUIRED, Type.BOOLEAN, false, null);
-    define(TIMEOUT_MS, Type.INT, 30_000, Range.between(100, 3_600_000));
-    define(UPLOAD_PROOF, Type.STRING, "auto", ValidString.in("auto", "all", "ends"));
+    define(
+        STORE,
+        Type.STRING,
+        "",
+        readBy(StoreAddress::parse, StoreAddress.FORMS),
+        "The store for tiered segments and backups. Implies"
+            + " `remote.log.storage.system.enable=true`.");
+    define(
+        READ_ONLY,
+        Type.BOOLEAN,
+        false,
+        null,
+        "Prevents the broker from changing the store, for testing a restore.");
+    define(
+        CACHE_BYTES,
+        Type.LONG,
+        1L << 30,
+        Range.atLeast(64L << 20),
+        "The size of the read cache, in `remote-log-index-cache` of the first log"
+            + " directory. It is emptied at startup.");
+    define(
+        KEY_FILE,
+        Type.STRING,
+        "",
+        null,
+        "A file of AES-256 keys, one per line. The first encrypts uploads, and all" + " decrypt.");
+    define(ENCRYPTION_REQUIRED, Type.BOOLEAN, false, null, "Refuses to read unencrypted objects.");
+    define(
+        TIMEOUT_MS,
+        Type.INT,
+        30_000,
+        Range.between(100, 3_600_000),
+        "The timeout of one request, extended by the same time for every 32 MiB" + " transferred.");
+    define(
+        UPLOAD_PROOF,
+        Type.STRING,
+        "auto",
+        ValidString.in("auto", "all", "ends"),
+        "How much of each object is read back before an upload is committed. `auto` means"
+            + " `ends` for a plugin, otherwise `all`.");
     define(
         S3_ENDPOINT,
         Type.STRING,
         "",
-        readBy(StoreSettings::checkEndpoint, "http://host:port or https://host:port"));
-    define(S3_REGION, Type.STRING, "", null);
-    define(S3_PATH_STYLE, Type.BOOLEAN, null, null);
-    define(S3_CA_FILE, Type.STRING, "", null);
-    define(S3_SSE, Type.STRING, "", ValidString.in("", "AES256", "aws:kms", "aws:kms:dsse"));
+        readBy(StoreSettings::checkEndpoint, "http://host:port or https://host:port"),
+        "The URL of an S3-compatible server. Defaults to `AWS_ENDPOINT_URL_S3`,"
+            + " `AWS_ENDPOINT_URL`, then AWS.");
+    define(
+        S3_REGION,
+        Type.STRING,
+        "",
+        null,
+        "Defaults to `AWS_REGION`, the profile, then the EC2 instance's region, or"
+            + " `us-east-1` with a custom endpoint.");
+    define(
+        S3_PATH_STYLE,
+        Type.BOOLEAN,
+        null,
+        null,
+        "Puts the bucket name in the path instead of the host name. Defaults to true with"
+            + " a custom endpoint.");
+    define(
+        S3_CA_FILE,
+        Type.STRING,
+        "",
+        null,
+        "CA certificates in PEM format. Defaults to `AWS_CA_BUNDLE`, then the JDK's"
+            + " truststore.");
+    define(
+        S3_SSE,
+        Type.STRING,
+        "",
+        ValidString.in("", "AES256", "aws:kms", "aws:kms:dsse"),
+        "Server-side encryption. If unset, the bucket's default applies.");
     define(
         S3_KMS_KEY,
         Type.STRING,
         "",
-        readBy(StoreSettings::checkKmsKey, "a KMS key id, ARN or alias"));
-    define(S3_ACCESS_KEY, Type.STRING, "", null);
-    define(S3_SECRET_KEY, Type.PASSWORD, "", null);
+        readBy(StoreSettings::checkKmsKey, "a KMS key id, ARN or alias"),
+        "The key for server-side encryption, instead of the AWS managed key. Implies"
+            + " `aws:kms`.");
+    define(
+        S3_ACCESS_KEY,
+        Type.STRING,
+        "",
+        null,
+        "Defaults to the AWS credential chain: environment, web identity, profile,"
+            + " container, instance. SSO profiles are not supported.");
+    define(S3_SECRET_KEY, Type.PASSWORD, "", null, "The secret for `tier.s3.access.key.id`.");
   }
 
   /// @throws ConfigException at the first value that cannot be
@@ -84,8 +150,12 @@ public final class StoreSettings extends AbstractConfig {
   }
 
   private static void define(
-      String key, Type type, @Nullable Object unset, ConfigDef.@Nullable Validator validator) {
-    DEFINITIONS.define(key, type, unset, validator, Importance.LOW, "");
+      String key,
+      Type type,
+      @Nullable Object unset,
+      ConfigDef.@Nullable Validator validator,
+      String description) {
+    DEFINITIONS.define(key, type, unset, validator, Importance.LOW, description);
   }
 
   private static ConfigDef.Validator readBy(Consumer<String> parser, String forms) {

@@ -83,11 +83,15 @@ public final class ShareMetrics implements MetricSource {
     }
     out.family("millrace_share_lag", Kind.GAUGE, "Unfinished records of a share group.");
     lags.forEach(lag -> out.sampleAt(lag.labels, lag.records));
-    write(out, "start_offset", "The first unfinished record.", SharePartitionStatus::startOffset);
+    write(
+        out,
+        "start_offset",
+        "Offset of the first unfinished record.",
+        SharePartitionStatus::startOffset);
     write(
         out,
         "start_age_seconds",
-        "For how long that record has held the window.",
+        "How long the first unfinished record has held back the delivery window.",
         it -> it.startAgeMs() / 1_000);
     write(
         out,

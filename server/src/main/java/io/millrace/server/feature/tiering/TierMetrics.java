@@ -45,7 +45,7 @@ public final class TierMetrics implements MetricSource {
         out,
         TierTraffic.Call.BUILD_STATE,
         "buildremotelogauxstate",
-        "Starts of replicas behind remote segments");
+        "Rebuilds of replica state from remote storage");
     meter(
         out,
         TierTraffic.Call.COPY,
@@ -61,12 +61,12 @@ public final class TierMetrics implements MetricSource {
     gauge(
         out,
         PREFIX + "remotelogsizebytes",
-        "Bytes of led partitions in remote storage.",
+        "Remote bytes of the partitions that this broker leads.",
         TierStatus::remoteBytes);
     gauge(
         out,
         PREFIX + "remotelogmetadatacount",
-        "Remote segments of led partitions.",
+        "Remote segments of the partitions that this broker leads.",
         TierStatus::remoteSegments);
     gauge(
         out,
@@ -81,12 +81,12 @@ public final class TierMetrics implements MetricSource {
     gauge(
         out,
         PREFIX + "remotedeletelagbytes",
-        "Bytes of remote segments that wait for their deletion.",
+        "Bytes of remote segments pending deletion.",
         TierStatus::deleteLagBytes);
     gauge(
         out,
         PREFIX + "remotedeletelagsegments",
-        "Remote segments that wait for their deletion.",
+        "Remote segments pending deletion.",
         TierStatus::deleteLagSegments);
     failing(out, led);
     out.single(
@@ -97,7 +97,7 @@ public final class TierMetrics implements MetricSource {
     out.single(
         "millrace_tier_cache_bytes",
         MetricSink.Kind.GAUGE,
-        "How much of tier.cache.bytes is taken.",
+        "Current size of the read cache.",
         tiering.cacheBytes());
   }
 
@@ -105,7 +105,7 @@ public final class TierMetrics implements MetricSource {
     out.single(
         "millrace_tier_failing_partitions",
         MetricSink.Kind.GAUGE,
-        "Led partitions whose last upload or deletion has failed.",
+        "Leader partitions whose last upload or deletion failed.",
         led.stream().filter(TierStatus::failing).count());
   }
 

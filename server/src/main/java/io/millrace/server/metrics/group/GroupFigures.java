@@ -130,9 +130,9 @@ public final class GroupFigures implements MetricSource {
   @Override
   public void write(MetricSink out) {
     count(out, "", "Groups that this broker coordinates.");
-    count(out, "stable", "Groups at work.", "Stable");
+    count(out, "stable", "Stable groups.", "Stable");
     count(out, "empty", "Groups without members.", "Empty");
-    count(out, "dead", "Groups about to be forgotten.", "Dead");
+    count(out, "dead", "Groups that are being removed.", "Dead");
     count(
         out,
         "preparingrebalance",
@@ -143,7 +143,7 @@ public final class GroupFigures implements MetricSource {
     count(
         out,
         "completingrebalance",
-        "Groups whose members take their partitions over.",
+        "Groups whose members are applying a new assignment.",
         "CompletingRebalance",
         "Reconciling");
     Snapshot now = snapshot;
@@ -170,16 +170,21 @@ public final class GroupFigures implements MetricSource {
         out,
         now,
         "kafka_consumergroup_lag",
-        "Records between what the group has committed and the partition's end.",
+        "Records between the committed offset and the end of the partition.",
         PartitionLag::lag);
     if (out.names() == Names.CONFLUENT) {
-      lags(out, now, "kafka_consumergroup_uncommitted_offsets", "The same.", PartitionLag::lag);
+      lags(
+          out,
+          now,
+          "kafka_consumergroup_uncommitted_offsets",
+          "Equal to kafka_consumergroup_lag.",
+          PartitionLag::lag);
     }
     lags(
         out,
         now,
         "kafka_consumer_lag_millis",
-        "How long ago the first record was written that the group has not committed.",
+        "Age of the first record that the group has not committed.",
         this::delayMs);
   }
 

@@ -41,10 +41,13 @@ public final class BrokerFigures implements MetricSource {
     out.single(
         "kafka_server_kafkaserver_brokerstate",
         Kind.GAUGE,
-        "1 starting, 2 in recovery, 3 running, 6 handing over, 7 shutting down.",
+        "1 starting, 2 recovering, 3 running, 6 in controlled shutdown, 7 shutting down.",
         state.get().value());
     BrokerRegistration registration = cluster.image().cluster().broker(nodeId);
-    out.family("kafka_broker_info", Kind.GAUGE, "This broker, as clients reach it.");
+    out.family(
+        "kafka_broker_info",
+        Kind.GAUGE,
+        "Always 1. The labels give this broker's id and advertised address.");
     if (registration != null && !registration.listeners().isEmpty()) {
       var endpoint = registration.listeners().values().iterator().next();
       out.sample(
@@ -58,7 +61,7 @@ public final class BrokerFigures implements MetricSource {
         sessions.size());
     out.meter(
             "kafka_server_fetchsessioncache_incrementalfetchsessionevictions",
-            "Fetch sessions that had to make room for others.")
+            "Evicted fetch sessions.")
         .sample(sessions.evictions());
     fetchers.write(out, nodeId, cluster.image());
     queues(out);
@@ -70,7 +73,7 @@ public final class BrokerFigures implements MetricSource {
     out.family(
         "kafka_topic_partitions",
         Kind.GAUGE,
-        "Partitions of a topic, told by the leader of the first that has one.");
+        "Partitions of a topic, reported by the leader of its first online partition.");
     for (TopicImage topic : topics) {
       if (firstLeader(topic) == nodeId) {
         out.sample(topic.partitions().size(), "topic", topic.name());
@@ -80,7 +83,7 @@ public final class BrokerFigures implements MetricSource {
       out.family(
           "kafka_topic_partition_leader_is_preferred",
           Kind.GAUGE,
-          "Whether its first replica leads it.");
+          "1 if the preferred replica leads the partition.");
       for (TopicImage topic : topics) {
         topic
             .partitions()
@@ -107,10 +110,10 @@ public final class BrokerFigures implements MetricSource {
 
   /// Loops read a request when they can answer it, and accept connections as they come.
   private static void queues(MetricSink out) {
-    String none = ": there is no queue between the network and whoever handles requests.";
+    String none = ". Always 0: there is no such queue.";
     out.single(
         "kafka_network_requestchannel_requestqueuesize", Kind.GAUGE, "Requests queued" + none, 0);
     out.single(
-        "kafka_network_requestchannel_responsequeuesize", Kind.GAUGE, "Answers queued" + none, 0);
+        "kafka_network_requestchannel_responsequeuesize", Kind.GAUGE, "Responses queued" + none, 0);
   }
 }

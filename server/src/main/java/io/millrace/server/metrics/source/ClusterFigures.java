@@ -21,12 +21,12 @@ public final class ClusterFigures implements MetricSource {
     out.single(
         "kafka_server_broker_metadata_metrics_last_applied_record_offset",
         Kind.GAUGE,
-        "The metadata record that this node shows.",
+        "Offset of the last applied metadata record.",
         image.highestOffsetAndEpoch().offset());
     out.single(
         "kafka_server_broker_metadata_metrics_last_applied_record_timestamp",
         Kind.GAUGE,
-        "Its time, milliseconds since 1970.",
+        "Timestamp of the last applied metadata record, in milliseconds since 1970.",
         image.provenance().lastContainedLogTimeMs());
     out.single(
         "millrace_quorum_leader",
@@ -38,7 +38,7 @@ public final class ClusterFigures implements MetricSource {
     out.single(
         "millrace_cluster_brokers",
         Kind.GAUGE,
-        "Registered brokers, fenced ones too.",
+        "Registered brokers, including fenced ones.",
         image.cluster().brokers().size());
     out.single("millrace_cluster_fenced_brokers", Kind.GAUGE, "Fenced brokers.", fenced);
   }

@@ -19,12 +19,12 @@ public final class CompactionFigures implements MetricSource {
     out.single(
         "millrace_compaction_logs_total",
         Kind.COUNTER,
-        "Times that a log was compacted.",
+        "Completed log compactions.",
         figures.logs());
     out.single(
         "millrace_compaction_bytes_total",
         Kind.COUNTER,
-        "Stored bytes that compaction has read, once for keys and once for what stays.",
+        "Bytes read by compaction, in its indexing and rewriting passes.",
         figures.bytes());
   }
 }

@@ -51,8 +51,8 @@ public final class ControllerFigures implements ImageListener, MetricSource {
     MetadataImage now = image;
     long fenced =
         now.cluster().brokers().values().stream().filter(BrokerRegistration::fenced).count();
-    gauge(out, "fencedbrokercount", "Registered brokers that do not serve.", fenced);
-    gauge(out, "activebrokercount", "Brokers that serve.", now.cluster().brokers().size() - fenced);
+    gauge(out, "fencedbrokercount", "Fenced brokers.", fenced);
+    gauge(out, "activebrokercount", "Unfenced brokers.", now.cluster().brokers().size() - fenced);
     long partitions = 0;
     long offline = 0;
     long imbalanced = 0;
@@ -69,9 +69,9 @@ public final class ControllerFigures implements ImageListener, MetricSource {
     gauge(
         out,
         "preferredreplicaimbalancecount",
-        "Partitions that another than their first replica leads, or none.",
+        "Partitions that are not led by their preferred replica.",
         imbalanced);
-    gauge(out, "metadataerrorcount", "Errors in the metadata: a node ends at the first.", 0);
+    gauge(out, "metadataerrorcount", "Always 0: a metadata error stops the node.", 0);
     out.meter(
             ELECTIONS + "uncleanleaderelections",
             "Leaders elected that may lack acknowledged records, since this node's start.")

@@ -31,21 +31,16 @@ public final class CorruptionFigures implements MetricSource {
 
   @Override
   public void write(MetricSink out) {
-    counter(
-        out, "batches", "Stored batches that were read again and are sound.", figures.batches());
-    counter(out, "bytes", "Stored bytes that were read again.", figures.bytes());
-    counter(out, "passes", "Times that all logs of this broker were read.", figures.passes());
+    counter(out, "batches", "Batches that the scrub verified as intact.", figures.batches());
+    counter(out, "bytes", "Bytes read by the scrub.", figures.bytes());
+    counter(out, "passes", "Completed scrubs of all logs of this broker.", figures.passes());
     counter(out, "rotten", "Ranges of stored batches that were found corrupt.", figures.corrupt());
-    counter(
-        out,
-        "repaired",
-        "Corrupt ranges that were written again from another replica.",
-        figures.repaired());
-    counter(out, "indexes", "Segments whose indexes were made anew.", figures.indexes());
+    counter(out, "repaired", "Corrupt ranges repaired from an intact copy.", figures.repaired());
+    counter(out, "indexes", "Segments whose indexes were rebuilt.", figures.indexes());
     out.single(
         "millrace_scrub_unrepaired_ranges",
         Kind.GAUGE,
-        "Corrupt ranges that no other replica could give so far.",
+        "Corrupt ranges for which no intact copy has been found yet.",
         unrepaired);
     out.single(
         "millrace_replica_saved_tails",

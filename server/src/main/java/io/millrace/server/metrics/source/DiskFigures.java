@@ -40,26 +40,26 @@ public final class DiskFigures implements MetricSource {
     ofEach(
         out,
         "millrace_log_directory_online",
-        "Whether a directory of log.dirs is in use.",
+        "1 if the log directory is online.",
         directory -> directory.isOnline() ? 1 : 0);
     ofEach(
         out,
         "millrace_log_directory_backlog_bytes",
-        "Bytes of busy partitions that its disk has not taken yet.",
+        "Bytes of busy partitions that are not yet written back to disk.",
         directory -> directories.backlog(directory).bytes());
     ofEach(
         out,
         "millrace_log_directory_behind",
-        "Whether its disk is so far behind that the busiest partitions are slowed down.",
+        "1 if the write backlog causes the busiest partitions to be throttled.",
         directory -> directories.backlog(directory).isBraking() ? 1 : 0);
-    out.family("millrace_log_directory_free_bytes", Kind.GAUGE, "Bytes that its volume has left.");
+    out.family("millrace_log_directory_free_bytes", Kind.GAUGE, "Free space on the volume.");
     rooms.forEach(room -> out.sample(room.freeBytes(), "directory", room.path()));
-    out.family("millrace_log_directory_total_bytes", Kind.GAUGE, "Bytes of its volume.");
+    out.family("millrace_log_directory_total_bytes", Kind.GAUGE, "Size of the volume.");
     rooms.forEach(room -> out.sample(room.totalBytes(), "directory", room.path()));
     out.family(
         "millrace_log_directory_full",
         Kind.GAUGE,
-        "Whether its volume takes no more records: readers are served, writers are refused.");
+        "1 if writes are refused because the volume is full. Reads continue.");
     rooms.forEach(room -> out.sample(room.full() ? 1 : 0, "directory", room.path()));
   }
 

@@ -48,7 +48,7 @@ public final class Fetchers {
     out.family(
             "kafka_server_replicafetchermanager_minfetchrate",
             Kind.GAUGE,
-            "Answered fetches a second from the leader that answers least, over the last minute or"
+            "The lowest rate of fetch responses per second from any leader, over the last minute or"
                 + " two.")
         .sample(least / base.secondsUntil(now), "clientid", "Replica");
     writeLinks(out, answered.keySet());
@@ -59,7 +59,7 @@ public final class Fetchers {
         out.family(
             "millrace_broker_round_trip_seconds",
             Kind.GAUGE,
-            "Round-trip time to a broker that this one fetches from, without the time a fetch waits there.");
+            "Round-trip time of pipelined fetches to a leader, excluding the wait for records.");
     for (int leader : leaders) {
       long nanos = partitions.roundTripNanosTo(leader);
       if (nanos >= 0) {

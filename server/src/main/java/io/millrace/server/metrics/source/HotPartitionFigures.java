@@ -19,7 +19,7 @@ public final class HotPartitionFigures implements MetricSource {
     out.family(
         "millrace_partition_skew",
         Kind.GAUGE,
-        "Bytes in over the even share, of partitions led here that get over 1.5 times as much.");
+        "A leader partition's incoming bytes relative to an even share. Reported above 1.5.");
     partitions
         .hot()
         .forEach((partition, skew) ->

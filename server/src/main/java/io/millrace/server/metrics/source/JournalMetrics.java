@@ -20,14 +20,18 @@ public final class JournalMetrics implements MetricSource {
   @Override
   public void write(MetricSink out) {
     family(out, "syncs_total", "Syncs of the journal.", JournalFigures::syncs);
-    family(out, "entries_total", "Partitions served by these syncs.", JournalFigures::entries);
-    family(out, "sync_seconds_total", "Time taken by these syncs.", of -> of.syncNanos() / 1e9);
+    family(
+        out,
+        "entries_total",
+        "Partition entries written by journal syncs.",
+        JournalFigures::entries);
+    family(out, "sync_seconds_total", "Time spent in journal syncs.", of -> of.syncNanos() / 1e9);
     family(
         out, "written_bytes_total", "Bytes written, with padding.", JournalFigures::writtenBytes);
     family(
         out,
         "bypasses_total",
-        "Times that a partition with flush.messages=1 was left to sync its own segment.",
+        "Syncs of a partition with flush.messages=1 that bypassed the journal.",
         JournalFigures::bypasses);
     family(
         out, "used_bytes", "Bytes whose segments are not synced yet.", JournalFigures::usedBytes);

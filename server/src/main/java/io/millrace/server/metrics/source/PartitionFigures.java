@@ -41,22 +41,22 @@ public final class PartitionFigures implements MetricSource {
     gauge(
         out,
         "underreplicatedpartitions",
-        "Led partitions with fewer replicas in sync than assigned.",
+        "Leader partitions with fewer in-sync replicas than assigned replicas.",
         all.count(PartitionStatus::isUnderReplicated));
     gauge(
         out,
         "underminisrpartitioncount",
-        "Led partitions that refuse acks=all.",
+        "Leader partitions that refuse acks=all.",
         all.count(PartitionStatus::isUnderMinIsr));
     gauge(
         out,
         "atminisrpartitioncount",
-        "Led partitions that would refuse acks=all with one replica less.",
+        "Leader partitions that would refuse acks=all after losing one more replica.",
         all.count(PartitionStatus::isAtMinIsr));
     gauge(
         out,
         "offlinereplicacount",
-        "Replicas whose log directory is lost.",
+        "Replicas whose log directory is offline.",
         all.count(PartitionStatus::offline));
   }
 
@@ -80,26 +80,26 @@ public final class PartitionFigures implements MetricSource {
     led.write(
         out,
         "kafka_cluster_partition_underminisr",
-        "Whether it refuses acks=all.",
+        "1 if the partition refuses acks=all.",
         status -> status.isUnderMinIsr() ? 1 : 0);
     switch (out.names()) {
       case STRIMZI -> {
         led.write(
             out,
             "kafka_cluster_partition_atminisr",
-            "Whether it would refuse acks=all with one replica less.",
+            "1 if the partition would refuse acks=all after losing one more replica.",
             status -> status.isAtMinIsr() ? 1 : 0);
         all.write(
             out,
             "kafka_cluster_partition_replicascount",
-            "Assigned replicas, told by the leader; 0 by followers.",
+            "Assigned replicas. Followers report 0.",
             status -> status.leads() ? status.replicas() : 0);
       }
       case CONFLUENT ->
           led.write(
               out,
               "kafka_cluster_partition_underreplicated",
-              "Whether it has fewer replicas in sync than assigned.",
+              "1 if the partition has fewer in-sync replicas than assigned replicas.",
               status -> status.isUnderReplicated() ? 1 : 0);
     }
   }
@@ -109,7 +109,7 @@ public final class PartitionFigures implements MetricSource {
     led.write(
         out,
         "kafka_topic_partition_current_offset",
-        "End of what consumers may read.",
+        "The high watermark.",
         PartitionStatus::highWatermark);
     if (out.names() == Names.STRIMZI) {
       led.write(
@@ -127,7 +127,7 @@ public final class PartitionFigures implements MetricSource {
       led.write(
           out,
           "kafka_topic_partition_under_replicated_partition",
-          "Whether it has fewer replicas in sync than assigned.",
+          "1 if the partition has fewer in-sync replicas than assigned replicas.",
           status -> status.isUnderReplicated() ? 1 : 0);
     }
   }
@@ -143,12 +143,12 @@ public final class PartitionFigures implements MetricSource {
     out.family(
         "millrace_follower_max_lag",
         Kind.GAUGE,
-        "Records that a follower lacks of a partition led here, the largest over all partitions.");
+        "A follower's largest lag in records, over the partitions that this broker leads.");
     lags.forEach((broker, lag) -> out.sample(lag, "broker", Integer.toString(broker)));
     out.family(
             "kafka_server_replicafetchermanager_maxlag",
             Kind.GAUGE,
-            "Committed records that this broker lacks of a partition, the largest over all.")
+            "This broker's largest lag as a follower, in committed records.")
         .sample(largest, "clientid", "Replica");
   }
 }

@@ -35,28 +35,28 @@ public final class QuotaFigures implements MetricSource {
     family(
         out,
         "byte_rate",
-        "Bytes a second of clients with a quota.",
+        "Bytes per second of clients with a quota.",
         all,
         EnumSet.of(ClientQuotaType.PRODUCE, ClientQuotaType.FETCH),
         Reading::used);
     family(
         out,
         "request_time",
-        "Time of clients with a quota, in per cent of a thread.",
+        "Request time of clients with a quota, in percent of a thread.",
         all,
         EnumSet.of(ClientQuotaType.REQUEST),
         Reading::used);
     family(
         out,
         "tokens",
-        "Partitions that clients with a quota may make or delete at once.",
+        "Partition creations and deletions left in a client's quota.",
         all,
         EnumSet.of(ClientQuotaType.CONTROLLER_MUTATION),
         Reading::used);
     family(
         out,
         "throttle_time",
-        "Milliseconds that clients over their quota were told to wait, on average.",
+        "Average throttle time in milliseconds.",
         all,
         EnumSet.allOf(ClientQuotaType.class),
         Reading::throttleMs);
@@ -73,13 +73,10 @@ public final class QuotaFigures implements MetricSource {
           prefix + (time ? "request_time" : "byte_rate"),
           Kind.GAUGE,
           time
-              ? "Time of clients with a quota, in per cent of a thread."
-              : "Bytes a second of clients with a quota.");
+              ? "Request time of clients with a quota, in percent of a thread."
+              : "Bytes per second of clients with a quota.");
       some.forEach(each -> out.sample(each.used(), client(each)));
-      out.family(
-          prefix + "throttle_time",
-          Kind.GAUGE,
-          "Milliseconds that clients over their quota were told to wait, on average.");
+      out.family(prefix + "throttle_time", Kind.GAUGE, "Average throttle time in milliseconds.");
       some.forEach(each -> out.sample(each.throttleMs(), client(each)));
     }
   }
@@ -99,10 +96,9 @@ public final class QuotaFigures implements MetricSource {
       Set<ClientQuotaType> types,
       ToDoubleFunction<Reading> of) {
     List<Reading> some = all.stream().filter(each -> types.contains(each.type())).toList();
-    if (!some.isEmpty()) {
-      out.family("kafka_server_quota_" + name, Kind.GAUGE, help);
-      some.forEach(each -> out.sample(of.applyAsDouble(each), labels(each)));
-    }
+
+    out.family("kafka_server_quota_" + name, Kind.GAUGE, help);
+    some.forEach(each -> out.sample(of.applyAsDouble(each), labels(each)));
   }
 
   private static String[] labels(Reading reading) {

@@ -44,7 +44,7 @@ public final class RaftFigures implements MetricSource {
           }
         });
     sorted.forEach((name, metric) -> {
-      String help = "Kafka's metric of this name.";
+      String help = BorrowedMetrics.HELP;
       switch (metric.metricValue()) {
         case Number value -> out.single(PREFIX + name, Kind.GAUGE, help, value.doubleValue());
         case String word -> out.family(PREFIX + name, Kind.GAUGE, help).sample(1, name, word);
@@ -54,9 +54,9 @@ public final class RaftFigures implements MetricSource {
       }
     });
     channel(out, "request", "Requests to controllers.", traffic.requests());
-    channel(out, "response", "Their answers.", traffic.responses());
+    channel(out, "response", "Responses from controllers.", traffic.responses());
     channel(out, "outgoing_byte", "Bytes sent to controllers.", traffic.sentBytes());
-    channel(out, "incoming_byte", "Bytes that they sent.", traffic.receivedBytes());
+    channel(out, "incoming_byte", "Bytes received from controllers.", traffic.receivedBytes());
   }
 
   private static void channel(MetricSink out, String name, String help, long value) {

@@ -34,13 +34,13 @@ final class TopicFigures {
         out,
         traffic,
         "totalproducerequests",
-        "Appends that clients asked for, partition by partition.",
+        "Produce requests, counted per partition.",
         TrafficTotals::produceRequests);
     write(
         out,
         traffic,
         "totalfetchrequests",
-        "Reads that clients and followers asked for, partition by partition.",
+        "Fetch requests of clients and followers, counted per partition.",
         TrafficTotals::fetchRequests);
     write(
         out,
@@ -56,13 +56,9 @@ final class TopicFigures {
         TrafficTotals::failedFetchRequests);
     none(out, "producemessageconversions");
     none(out, "fetchmessageconversions");
-    out.meter(
-            "kafka_server_replicamanager_isrshrinks",
-            "Times that a replica left the ISR of a led partition.")
+    out.meter("kafka_server_replicamanager_isrshrinks", "ISR shrinks of leader partitions.")
         .sample(traffic.all().isrShrinks());
-    out.meter(
-            "kafka_server_replicamanager_isrexpands",
-            "Times that a replica joined the ISR of a led partition.")
+    out.meter("kafka_server_replicamanager_isrexpands", "ISR expansions of leader partitions.")
         .sample(traffic.all().isrExpands());
   }
 
@@ -82,7 +78,7 @@ final class TopicFigures {
     out.family(
             out.names().meter(PREFIX + name),
             Kind.COUNTER,
-            "Batches turned into another format: the formats that needed it are not spoken.")
+            "Always 0: message formats that need conversion are not supported.")
         .sample(0);
   }
 }

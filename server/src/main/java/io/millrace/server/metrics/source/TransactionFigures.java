@@ -63,23 +63,23 @@ public final class TransactionFigures implements MetricSource {
         "Milliseconds for which the oldest open transaction has been open.",
         Math.max(0, oldest));
     long aborted = coordinator.counters().timeouts();
-    counter(out, "transaction_timeout_count", "Transactions aborted for being too old.", aborted);
+    counter(out, "transaction_timeout_count", "Transactions aborted by their timeout.", aborted);
     long now = clock.nanos();
     Lookback.Mark<Long> before = timeouts.ask(aborted, now);
     gauge(
         out,
         "transaction_timeout_rate",
-        "The same a second, over the last minute or two.",
+        "Transaction timeouts per second, over the last one to two minutes.",
         (aborted - before.value()) / before.secondsUntil(now));
     counter(
         out,
         "transaction_state_error_count",
-        "Requests that did not fit the state of their transaction.",
+        "Requests that were invalid in their transaction's state.",
         coordinator.counters().stateErrors());
     gauge(
         out,
         "prepare_commit_to_complete_commit_latency",
-        "Milliseconds until all partitions know of a commit, on average.",
+        "Average milliseconds to write the markers of a commit.",
         coordinator.counters().commitMsOnAverage());
     gauge(
         out,
@@ -89,9 +89,13 @@ public final class TransactionFigures implements MetricSource {
     gauge(
         out,
         "partition_load_time_avg",
-        "Milliseconds that it took to load one of them, on average.",
+        "Average milliseconds to load a partition of __transaction_state.",
         coordinator.loadTimes().average());
-    gauge(out, "partition_load_time_max", "The longest.", coordinator.loadTimes().longest());
+    gauge(
+        out,
+        "partition_load_time_max",
+        "Maximum milliseconds to load a partition of __transaction_state.",
+        coordinator.loadTimes().longest());
   }
 
   private long shards() {
