@@ -59,15 +59,15 @@ export function Trash() {
 function Entries({ rows, restore, purge }: { rows: Entry[]; restore: (entry: Entry) => void; purge: (entry: Entry) => void }) {
   return (
     <div class="scroll" tabIndex={0}>
-      <table>
+      <table class="trash">
         <thead>
           <tr>
             <th class="grow">Name</th>
             <th>Cause</th>
-            <th class="n">Partitions</th>
-            <th class="n">Offsets</th>
-            <th>Removed</th>
-            <th>Expires</th>
+            <th class="n wide-only">Partitions</th>
+            <th class="n wide-only">Offsets</th>
+            <th class="wide-only">Removed</th>
+            <th class="wide-only">Expires</th>
             <th>Actions</th>
           </tr>
         </thead>
@@ -78,10 +78,10 @@ function Entries({ rows, restore, purge }: { rows: Entry[]; restore: (entry: Ent
                 {plain(entry.name)} <span class="soft">{entry.type}</span>
               </td>
               <td class="nowrap">{entry.cause.replace('_', ' ')}</td>
-              <td class="n">{digits(entry.partitions)}</td>
-              <td class="n">{entry.type === 'topic' ? digits(entry.offsets) : '–'}</td>
-              <td class="nowrap">{moment(entry.removedMs)}</td>
-              <td class="nowrap">{entry.expiresMs ? moment(entry.expiresMs) : 'when purged'}</td>
+              <td class="n wide-only">{digits(entry.partitions)}</td>
+              <td class="n wide-only">{entry.type === 'topic' ? digits(entry.offsets) : '–'}</td>
+              <td class="nowrap wide-only">{moment(entry.removedMs)}</td>
+              <td class="nowrap wide-only">{entry.expiresMs ? moment(entry.expiresMs) : 'when purged'}</td>
               <td class="nowrap">
                 <button onClick={() => restore(entry)}>Restore</button> <button onClick={() => purge(entry)}>Purge</button>
               </td>

@@ -18,7 +18,10 @@ import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import io.millrace.admin.plan.Risk;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -86,13 +89,14 @@ public record TrashCalls(NodeView node, boolean masked) {
     TrashEntry entry = plan.entry();
     List<Plan.Row> rows = new ArrayList<>();
     plan.partitions().stream()
+.sorted(Comparator.comparing(Risk.Range::partition, Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition)))
         .limit(MAX_ROWS)
         .forEach(it ->
             rows.add(new Plan.Row(it.partition().toString(), null, plan.describe(it), null, null)));
     plan.settings().forEach((key, value) -> rows.add(new Plan.Row(key, null, value, null, null)));
     plan.groups()
         .forEach(group ->
-            rows.add(new Plan.Row("group " + group, null, null, "Gets its offsets", null)));
+            rows.add(new Plan.Row("group " + group, null, null, "Its offsets are restored", null)));
     if (!plan.notes().isEmpty()) {
       rows.add(new Plan.Row(entry.resource(), null, null, String.join(" ", plan.notes()), null));
     }
