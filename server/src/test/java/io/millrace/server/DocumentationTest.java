@@ -43,6 +43,19 @@ class DocumentationTest {
     assertThat(broken).isEmpty();
   }
 
+  @Test
+  void theIndexListsEveryPage() throws IOException {
+    Path docs = ROOT.resolve("docs");
+    List<String> links =
+        files(".md").stream()
+            .filter(page -> page.startsWith(docs) && !page.startsWith(docs.resolve("decisions")))
+            .filter(page -> !page.endsWith("README.md"))
+            .map(page -> "(" + docs.relativize(page) + ")")
+            .toList();
+
+    assertThat(Files.readString(docs.resolve("README.md"))).contains(links);
+  }
+
   /// The distribution has the manual without the sources.
   private static boolean isPackaged(Path file) {
     return file.startsWith(ROOT.resolve("docs")) || file.equals(ROOT.resolve("README.md"));

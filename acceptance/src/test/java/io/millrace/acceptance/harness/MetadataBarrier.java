@@ -14,13 +14,13 @@ import org.apache.kafka.common.requests.RequestHeader;
 
 /// When a change returns, only the broker that responded is certain to have applied it. The next
 /// request can reach another one.
-final class MetadataBarrier {
+public final class MetadataBarrier {
   private static final int TIMEOUT_MS = 10_000;
 
   private MetadataBarrier() {}
 
   /// Waits until each running broker has applied the metadata that any of them has applied now.
-  static void await(List<Integer> ports) {
+  public static void await(List<Integer> ports) {
     LongSummaryStatistics now = offsets(ports);
     if (now.getMin() < now.getMax()) {
       Await.until(

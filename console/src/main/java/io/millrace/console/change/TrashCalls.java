@@ -7,6 +7,7 @@ import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
+import io.millrace.admin.plan.Risk;
 import io.millrace.admin.text.ShellCommand;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations;
@@ -20,10 +21,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.apache.kafka.common.TopicPartition;
-import io.millrace.admin.plan.Risk;
 import java.util.Map;
 import java.util.UUID;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -89,7 +89,11 @@ public record TrashCalls(NodeView node, boolean masked) {
     TrashEntry entry = plan.entry();
     List<Plan.Row> rows = new ArrayList<>();
     plan.partitions().stream()
-.sorted(Comparator.comparing(Risk.Range::partition, Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition)))
+        .sorted(
+            Comparator.comparing(
+                Risk.Range::partition,
+                Comparator.comparing(TopicPartition::topic)
+                    .thenComparingInt(TopicPartition::partition)))
         .limit(MAX_ROWS)
         .forEach(it ->
             rows.add(new Plan.Row(it.partition().toString(), null, plan.describe(it), null, null)));

@@ -231,7 +231,7 @@ public final class DiskSupervisor implements FeatureInstance {
       out.family(
           "millrace_log_directory_impaired",
           MetricSink.Kind.GAUGE,
-          "Whether it hangs, is slow or is full, so that other replicas take over.");
+          "1 if the directory hangs, is slow or is full, so that other replicas take over.");
       watches
           .keySet()
           .forEach(it -> out.sample(it.isImpaired() ? 1 : 0, "directory", it.path().toString()));
