@@ -121,7 +121,10 @@ final class Comparison {
         attempt(row, List.of(seat), () -> row.prepare(trial(seat.broker())));
       }
       if (row.warms() && !seat.hasFailed()) {
-        attempt(row, List.of(seat), () -> row.run(trial(seat.broker())));
+        attempt(
+            row,
+            List.of(seat),
+            () -> new WarmUp(options.maxWarmUpSeconds()).run(row, () -> trial(seat.broker())));
       }
     }
     // One run of a long row cannot tell two builds apart.

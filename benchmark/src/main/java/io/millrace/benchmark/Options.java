@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 public final class Options {
   private static final int FULL_RUNS = 3;
   private static final int QUICK_RUNS = 2;
+  private static final int MAX_WARM_UP_SECONDS = 150;
 
   /// How the outcome is printed.
   public enum Format {
@@ -40,6 +41,13 @@ public final class Options {
 
   @Option(names = "--quick", description = "Use small loads, for a rough estimate.")
   boolean quick;
+
+  @Option(
+      names = "--max-warm-up",
+      paramLabel = "SECONDS",
+      description =
+          "Longest wait for JIT compilation to settle (default: 150, with --quick one run).")
+  @Nullable Integer maxWarmUp;
 
   @Option(
       names = "--against",
@@ -121,6 +129,10 @@ public final class Options {
 
   int runs() {
     return runs != null ? runs : quick ? QUICK_RUNS : FULL_RUNS;
+  }
+
+  int maxWarmUpSeconds() {
+    return maxWarmUp != null ? maxWarmUp : quick ? 0 : MAX_WARM_UP_SECONDS;
   }
 
   Format format() {

@@ -18,6 +18,11 @@ import io.millrace.benchmark.failover.SlowDiskRow;
 import io.millrace.benchmark.failover.TakeoverRow;
 import io.millrace.benchmark.hostile.GreedyProducer;
 import io.millrace.benchmark.hostile.HostileNeighbours;
+import io.millrace.benchmark.keyed.ColdStartRow;
+import io.millrace.benchmark.keyed.KeyedLoad;
+import io.millrace.benchmark.keyed.KeyedRow;
+import io.millrace.benchmark.keyed.LoopBalanceRow;
+import io.millrace.benchmark.keyed.ProductionRow;
 import io.millrace.benchmark.link.LinkCpuRow;
 import io.millrace.benchmark.link.LinkFailoverRow;
 import io.millrace.benchmark.link.LinkMemoryRow;
@@ -198,6 +203,11 @@ public final class Rows {
         new IdleRow(),
         new RestartRow(),
         new CommitsRow(),
+        new ProductionRow(),
+        new ColdStartRow(),
+        new KeyedRow("keyed-2k", KeyedLoad.plain(2_000)),
+        new KeyedRow("keyed-20k", KeyedLoad.plain(20_000)),
+        new LoopBalanceRow(),
         new ReplicatedRow(ReplicatedRow.Pace.BULK),
         new ReplicatedRow(ReplicatedRow.Pace.LATENCY),
         new SmallBatchesRow(false),

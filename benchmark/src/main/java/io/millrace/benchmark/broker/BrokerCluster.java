@@ -1,16 +1,57 @@
 package io.millrace.benchmark.broker;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.utils.Utils;
 
 /// Several nodes of one make, processes of this machine; node i is the one with `node.id` i. Used
 /// by one thread.
 public final class BrokerCluster implements AutoCloseable {
   private final List<BrokerUnderTest> nodes;
+  private final Map<String, Object> clientSecurity;
 
   BrokerCluster(List<BrokerUnderTest> nodes) {
+    this(nodes, Map.of());
+  }
+
+  private BrokerCluster(List<BrokerUnderTest> nodes, Map<String, Object> clientSecurity) {
     this.nodes = List.copyOf(nodes);
+    this.clientSecurity = clientSecurity;
+  }
+
+  BrokerCluster withClientSecurity(Map<String, Object> settings) {
+    return new BrokerCluster(nodes, settings);
+  }
+
+  /// A new, mutable map of the settings that a Java client needs to connect.
+  public Map<String, Object> clientSettings() {
+    Map<String, Object> settings = new HashMap<>(clientSecurity);
+    settings.put("bootstrap.servers", bootstrap());
+    settings.put("enable.metrics.push", "false");
+    return settings;
+  }
+
+  /// Makes the nodes size their thread pools for this many cores, from their next start.
+  public void setApparentCores(int cores) {
+    nodes.forEach(node ->
+        node.addEnvironment(Map.of("JDK_JAVA_OPTIONS", "-XX:ActiveProcessorCount=" + cores)));
+  }
+
+  /// Waits until the previous run's topics are deleted and its data is written back.
+  public void settle() throws IOException {
+    for (BrokerUnderTest node : nodes) {
+      node.settle();
+    }
+  }
+
+  /// Frees the disk space of a closed cluster.
+  public void deleteData() throws IOException {
+    for (BrokerUnderTest node : nodes) {
+      Utils.delete(node.logDirectory().toFile());
+    }
   }
 
   /// Begins all nodes; returns at once.

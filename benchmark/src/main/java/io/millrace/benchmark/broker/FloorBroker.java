@@ -8,6 +8,8 @@ import java.util.Map;
 
 /// The [Floor], in a process of its own as the brokers are.
 public final class FloorBroker {
+  public static final String NAME = "floor";
+
   private FloorBroker() {}
 
   public static BrokerUnderTest prepare(Path directory) throws IOException {
@@ -23,7 +25,7 @@ public final class FloorBroker {
             Integer.toString(node.port()),
             node.logs().toString());
     return new BrokerUnderTest(
-        "floor",
+        NAME,
         "a trivial program that moves the same bytes",
         new Launch(command, directory, Map.of(), node.output(), node.address(), node.logs(), 0),
         (_, _, _) -> {

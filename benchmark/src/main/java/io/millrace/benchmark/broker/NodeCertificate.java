@@ -3,6 +3,7 @@ package io.millrace.benchmark.broker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /// A new certificate for nodes on the loopback interface, signed with its own key, and the one
 /// cipher suite that both makes use.
@@ -48,6 +49,19 @@ final class NodeCertificate {
   /// Lines that let a node believe whoever shows it, and nobody else.
   String trusted() {
     return store("truststore");
+  }
+
+  /// The settings of a Java client that trusts it.
+  Map<String, Object> clientSettings() {
+    return Map.of(
+        "security.protocol",
+        "SSL",
+        "ssl.truststore.type",
+        "PKCS12",
+        "ssl.truststore.location",
+        store.toString(),
+        "ssl.truststore.password",
+        PASSWORD);
   }
 
   private String store(String use) {

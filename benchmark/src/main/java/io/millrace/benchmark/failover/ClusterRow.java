@@ -37,8 +37,16 @@ public abstract class ClusterRow implements Row {
 
   /// Begins to measure a broker's cluster. Another build's cluster may run beside it.
   protected final ClusterMeter meter(BrokerCluster cluster) {
-    List<Long> all = clusters.values().stream().flatMap(each -> each.pids().stream()).toList();
-    return ClusterMeter.start(cluster.pids(), all);
+    return ClusterMeter.start(cluster.pids(), allPids());
+  }
+
+  /// The same without attaching to the JVMs, which takes about a second.
+  protected final ClusterMeter meterWithoutAllocation(BrokerCluster cluster) {
+    return ClusterMeter.withoutAllocation(cluster.pids(), allPids());
+  }
+
+  private List<Long> allPids() {
+    return clusters.values().stream().flatMap(each -> each.pids().stream()).toList();
   }
 
   /// What a row keeps for a broker since [#prepare].
@@ -57,6 +65,7 @@ public abstract class ClusterRow implements Row {
       try (cluster) {
         cluster.requireSound();
       }
+      cluster.deleteData();
     }
   }
 

@@ -41,18 +41,22 @@ public final class Topology implements AutoCloseable {
   public record State(int leader, List<Integer> isr) {}
 
   public Topology(String bootstrap, String topic) {
+    this(Map.of("bootstrap.servers", bootstrap), topic);
+  }
+
+  public Topology(Map<String, Object> clientSettings, String topic) {
     this.topic = topic;
-    this.admin =
-        Admin.create(
-            Map.of(
-                "bootstrap.servers", bootstrap,
-                "client.id", "failover-watch",
-                "request.timeout.ms", "1000",
-                "default.api.timeout.ms", "5000",
-                "retry.backoff.ms", "20",
-                "reconnect.backoff.ms", "20",
-                "reconnect.backoff.max.ms", "100",
-                "enable.metrics.push", "false"));
+    Map<String, Object> settings = new HashMap<>(clientSettings);
+    settings.putAll(
+        Map.of(
+            "client.id", "failover-watch",
+            "request.timeout.ms", "1000",
+            "default.api.timeout.ms", "5000",
+            "retry.backoff.ms", "20",
+            "reconnect.backoff.ms", "20",
+            "reconnect.backoff.max.ms", "100",
+            "enable.metrics.push", "false"));
+    this.admin = Admin.create(settings);
   }
 
   public void awaitNodes(int nodes) {
@@ -75,7 +79,7 @@ public final class Topology implements AutoCloseable {
 
   public void createTopic(Map<Integer, List<Integer>> replicas, Map<String, String> settings) {
     Map<String, String> configs = new HashMap<>(settings);
-    configs.put("min.insync.replicas", "2");
+    configs.putIfAbsent("min.insync.replicas", "2");
     NewTopic wanted = new NewTopic(topic, replicas).configs(configs);
     await(
         "the topic",
@@ -181,6 +185,14 @@ public final class Topology implements AutoCloseable {
         .stream()
         .map(Topology::state)
         .toList();
+  }
+
+  /// Waits until each leader serves its partition, which can be later than the metadata shows it.
+  ///
+  /// Otherwise Kafka can reject an idempotent producer's first batch and accept the second. The
+  /// first is then out of sequence, and is retried until it expires.
+  public void awaitServing() {
+    await("the leaders", () -> !endOffsets().isEmpty());
   }
 
   /// Where each partition ends.

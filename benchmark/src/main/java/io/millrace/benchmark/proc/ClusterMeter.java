@@ -9,6 +9,7 @@ public final class ClusterMeter {
   private final List<Long> known;
   private final List<Long> allocatedBefore;
   private final List<ProcessSnapshot> before;
+  private final ThreadCpu threadsBefore;
   private final long clientBefore;
   private final OtherWork otherWork;
   private final long nanosBefore;
@@ -20,6 +21,7 @@ public final class ClusterMeter {
         this.brokers.stream()
             .map(pid -> withHeap ? HeapAllocation.of(pid) : HeapAllocation.UNKNOWN)
             .toList();
+    this.threadsBefore = ThreadCpu.of(brokers);
     this.before = this.brokers.stream().map(ProcessSnapshot::of).toList();
     this.clientBefore = ProcessSnapshot.cpuTicks(self());
     this.otherWork = OtherWork.since(this.known);
@@ -36,7 +38,11 @@ public final class ClusterMeter {
 
   /// Does not attach to the JVMs, which costs them memory and fails on a frozen one.
   public static ClusterMeter withoutAllocation(List<Long> processes) {
-    return new ClusterMeter(processes, processes, false);
+    return withoutAllocation(processes, processes);
+  }
+
+  public static ClusterMeter withoutAllocation(List<Long> brokers, List<Long> known) {
+    return new ClusterMeter(brokers, known, false);
   }
 
   /// What was spent since the start: CPU, switches and allocation of all brokers together, memory
@@ -56,6 +62,7 @@ public final class ClusterMeter {
       peakRssKb = Math.max(peakRssKb, after.peakRssKb());
       rssKb = Math.max(rssKb, after.rssKb());
     }
+    ThreadCpu threads = ThreadCpu.of(brokers).since(threadsBefore);
     return new Usage(
         seconds,
         ticks / (double) ProcStat.TICKS_PER_SECOND,
@@ -64,7 +71,8 @@ public final class ClusterMeter {
         peakRssKb,
         rssKb,
         foreign,
-        allocated());
+        allocated(),
+        threads);
   }
 
   /// Asked last, so that the asking is not measured.

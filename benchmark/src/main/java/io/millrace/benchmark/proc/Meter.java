@@ -16,13 +16,20 @@ public final class Meter {
 
   private final List<Long> known;
   private final ProcessSnapshot brokerBefore;
+  private final ThreadCpu threadsBefore;
+  private final ThreadCpu kernelBefore = ThreadCpu.ofKernel();
   private final long clientBefore;
   private final long knownBefore;
   private final long busyBefore;
   private final long nanosBefore;
   private final long allocatedBefore;
 
-  private Meter(long allocatedBefore, ProcessSnapshot brokerBefore, List<Long> known) {
+  private Meter(
+      long allocatedBefore,
+      ProcessSnapshot brokerBefore,
+      ThreadCpu threadsBefore,
+      List<Long> known) {
+    this.threadsBefore = threadsBefore;
     this.allocatedBefore = allocatedBefore;
     this.known = known;
     this.brokerBefore = brokerBefore;
@@ -37,12 +44,13 @@ public final class Meter {
   public static Meter start(long broker, List<Long> others) {
     forgetPeak(broker);
     long allocated = HeapAllocation.of(broker);
-    return new Meter(allocated, ProcessSnapshot.of(broker), List.copyOf(others));
+    return new Meter(
+        allocated, ProcessSnapshot.of(broker), ThreadCpu.of(List.of(broker)), List.copyOf(others));
   }
 
   /// Begins to measure a broker that does not run yet: all that it will have spent counts.
   public static Meter startUnborn(List<Long> others) {
-    return new Meter(HeapAllocation.UNKNOWN, UNBORN, List.copyOf(others));
+    return new Meter(HeapAllocation.UNKNOWN, UNBORN, ThreadCpu.NONE, List.copyOf(others));
   }
 
   /// What was spent since the start by the process that the broker is now.
@@ -54,6 +62,8 @@ public final class Meter {
     long brokerTicks = after.cpuTicks() - brokerBefore.cpuTicks();
     long clientTicks = ProcessSnapshot.cpuTicks(self()) - clientBefore;
     long foreignTicks = busy - brokerTicks - clientTicks - (ticks(known) - knownBefore);
+    foreignTicks -= ThreadCpu.ofKernel().since(kernelBefore).ticks();
+    ThreadCpu threads = ThreadCpu.of(List.of(broker)).since(threadsBefore);
     double seconds = nanos / 1e9;
     return new Usage(
         seconds,
@@ -66,7 +76,8 @@ public final class Meter {
             / (double) ProcStat.TICKS_PER_SECOND
             / (seconds * ProcStat.processors(machine)),
         // Asked last, so that the asking is not measured.
-        HeapAllocation.since(broker, allocatedBefore));
+        HeapAllocation.since(broker, allocatedBefore),
+        threads);
   }
 
   /// Sets `VmHWM` back (proc(5), clear_refs); where that is not allowed the peak stays an older

@@ -8,11 +8,13 @@ import java.util.List;
 
 /// How much of the machine went to anybody but this process and its children while children came
 /// and went. A child that is alive is asked; one that has ended was added to this process's account
-/// by the kernel when it was waited for.
+/// by the kernel when it was waited for. Kernel threads are not other work: they write back the
+/// brokers' data.
 public final class OtherWork {
   private static final Path MACHINE = Path.of("/proc/stat");
   private static final Path SELF = Path.of("/proc/self/stat");
 
+  private final ThreadCpu kernelBefore = ThreadCpu.ofKernel();
   private final long nanosBefore = System.nanoTime();
   private final long ticksBefore;
 
@@ -32,7 +34,8 @@ public final class OtherWork {
   /// @param children process ids of the children that are alive now
   public double share(List<Long> children) {
     double seconds = (System.nanoTime() - nanosBefore) / 1e9;
-    long ticks = foreignTicks(children) - ticksBefore;
+    long ticks =
+        foreignTicks(children) - ticksBefore - ThreadCpu.ofKernel().since(kernelBefore).ticks();
     return Math.max(0, ticks)
         / (double) ProcStat.TICKS_PER_SECOND
         / (seconds * ProcStat.processors(read(MACHINE)));

@@ -11,6 +11,7 @@ package io.millrace.benchmark.proc;
 /// @param foreign share of the whole machine (0 to 1) that went to other work, the host's included
 /// @param allocatedBytes what the broker's threads allocated on the heap, [#NOT_KNOWN] where they
 ///   could not be asked
+/// @param threads the CPU time of each broker thread
 public record Usage(
     double seconds,
     double brokerCpuSeconds,
@@ -19,7 +20,8 @@ public record Usage(
     long peakRssKb,
     long rssKb,
     double foreign,
-    long allocatedBytes) {
+    long allocatedBytes,
+    ThreadCpu threads) {
 
   /// No figure for the heap.
   public static final long NOT_KNOWN = -1;
@@ -34,6 +36,18 @@ public record Usage(
         peakRssKb,
         rssKb,
         foreign,
-        allocatedBytes);
+        allocatedBytes,
+        threads);
+  }
+
+  /// The JIT compilers' share of the broker's CPU time.
+  public double compilerPercent() {
+    return brokerCpuSeconds == 0 ? 0 : 100 * threads.compilerSeconds() / brokerCpuSeconds;
+  }
+
+  /// The cores that the brokers, the load generator and other programs left unused.
+  public double idleCores() {
+    double available = Runtime.getRuntime().availableProcessors() * (1 - foreign);
+    return Math.max(0, available - (brokerCpuSeconds + clientCpuSeconds) / seconds);
   }
 }

@@ -12,6 +12,7 @@ import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.LoadRow;
 import io.millrace.benchmark.row.Scale;
 import io.millrace.benchmark.row.Trial;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,8 +64,9 @@ public final class ReplicatedRow extends ClusterRow implements LoadRow {
   }
 
   @Override
-  public Load open(Trial trial) {
+  public Load open(Trial trial) throws IOException {
     BrokerCluster cluster = cluster(trial);
+    cluster.settle();
     String topic = name() + "-" + trial.number();
     try (Topology topology = new Topology(cluster.bootstrap(), topic)) {
       topology.awaitNodes(NODES);
@@ -80,6 +82,7 @@ public final class ReplicatedRow extends ClusterRow implements LoadRow {
   static void awaitWhole(Topology topology) {
     topology.awaitEach(
         "replicas in sync", state -> state.leader() > 0 && state.isr().size() == NODES);
+    topology.awaitServing();
   }
 
   static Map<Integer, List<Integer>> replicas() {
@@ -155,7 +158,11 @@ public final class ReplicatedRow extends ClusterRow implements LoadRow {
       try (Topology topology = new Topology(cluster.bootstrap(), topic)) {
         topology.deleteTopic();
       }
-      return new Measurement(values, usage.foreign(), checked(read));
+      return new Measurement(
+          values,
+          usage.foreign(),
+          checked(read),
+          Trial.threadCosts(usage, outcome.requests() * Flow.RECORD_BYTES));
     }
 
     @Override

@@ -52,6 +52,7 @@ public final class SmallBatchesRow extends ClusterRow {
   @Override
   public Measurement run(Trial trial) throws IOException {
     BrokerCluster cluster = cluster(trial);
+    cluster.settle();
     String name = name() + "-" + trial.number();
     try (Topology topology = new Topology(cluster.bootstrap(), name)) {
       topology.awaitNodes(NODES);

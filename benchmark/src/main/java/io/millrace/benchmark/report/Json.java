@@ -35,6 +35,10 @@ public final class Json {
     for (Metric metric : row.metrics()) {
       log.figure(metric).ifPresent(value -> medians.put(key(metric), value));
     }
+    if (!log.threadCosts().isEmpty()) {
+      ObjectNode threads = node.putObject("cpu_seconds_per_gb_by_thread");
+      log.threadCosts().forEach(threads::put);
+    }
     node.put("quiet_runs", log.quiet().size());
     ArrayNode runs = node.putArray("runs");
     for (Measurement run : log.runs()) {

@@ -2,16 +2,36 @@ package io.millrace.benchmark.report;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 
 /// The outcome of one run of one row on one broker.
 ///
 /// @param values what was measured
 /// @param foreign share of the machine (0 to 1) that other work took during the run
 /// @param checked what the run read back to believe its own figures, in words
-public record Measurement(Map<Metric, Double> values, double foreign, String checked) {
+/// @param threadCosts CPU seconds per GB by thread pool, if the row reports them
+public record Measurement(
+    Map<Metric, Double> values, double foreign, String checked, Map<String, Double> threadCosts) {
+  /// The JIT compilers' largest share of the broker's CPU time in a warm run.
+  public static final double WARM_JIT_PERCENT = 5;
+
+  public Measurement(Map<Metric, Double> values, double foreign, String checked) {
+    this(values, foreign, checked, Map.of());
+  }
 
   public Measurement {
     values = new EnumMap<>(values);
+  }
+
+  /// The value of a metric that the row is known to report.
+  public double value(Metric metric) {
+    return Objects.requireNonNull(values.get(metric), metric.name());
+  }
+
+  public Measurement with(Map<Metric, Double> more) {
+    Map<Metric, Double> all = new EnumMap<>(values);
+    all.putAll(more);
+    return new Measurement(all, foreign, checked, threadCosts);
   }
 
   /// Whether other work took more than `limit` (0 to 1) of the machine, so that the run is not a

@@ -1,9 +1,12 @@
 package io.millrace.benchmark.report;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.TreeMap;
 import java.util.stream.DoubleStream;
 
 /// The runs of one row on one broker, and their medians or other percentiles.
@@ -49,9 +52,9 @@ public final class RunLog {
 
   /// The median, or where the metric is about another percentile (nearest rank), that.
   public OptionalDouble figure(Metric metric) {
-    List<Measurement> counted = quiet().isEmpty() ? runs : quiet();
+
     double[] sorted =
-        counted.stream()
+        counted().stream()
             .map(run -> Optional.ofNullable(run.values().get(metric)))
             .flatMap(Optional::stream)
             .mapToDouble(Double::doubleValue)
@@ -65,6 +68,30 @@ public final class RunLog {
       return OptionalDouble.of(sorted[rank - 1]);
     }
     return median(sorted);
+  }
+
+  /// The mean CPU seconds per GB of each thread pool, the most expensive first.
+  Map<String, Double> threadCosts() {
+    List<Measurement> counted = counted();
+    Map<String, Double> means = new TreeMap<>();
+    for (Measurement run : counted) {
+      run.threadCosts()
+          .forEach((pool, cost) -> means.merge(pool, cost / counted.size(), Double::sum));
+    }
+    Map<String, Double> sorted = new LinkedHashMap<>();
+    means.entrySet().stream()
+        .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+        .forEachOrdered(pool -> sorted.put(pool.getKey(), pool.getValue()));
+    return sorted;
+  }
+
+  /// Whether the JIT compilers were still busy in the measured runs.
+  boolean includesCompilation() {
+    return figure(Metric.JIT_PERCENT).orElse(0) > Measurement.WARM_JIT_PERCENT;
+  }
+
+  private List<Measurement> counted() {
+    return quiet().isEmpty() ? runs : quiet();
   }
 
   /// The median ratio of each quiet run to the other broker's run of the same round. The machine

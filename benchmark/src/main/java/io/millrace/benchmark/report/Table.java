@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.stream.Collectors;
 
 /// The one table of medians: a line a metric, a column a broker, and the ratio of the first broker
 /// to the second. What is no result is marked with `~` and explained below.
@@ -152,6 +153,22 @@ public final class Table {
 
   private static void note(String bullet, String broker, RunLog log, StringBuilder out) {
     out.append("  ").append(bullet).append(broker).append(": ").append(verdict(log)).append('\n');
+    if (!log.threadCosts().isEmpty()) {
+      out.append("    ")
+          .append(bullet)
+          .append("CPU s/GB by thread: ")
+          .append(threadCosts(log))
+          .append('\n');
+    }
+  }
+
+  /// The thread pools with at least 1 % of the CPU time.
+  static String threadCosts(RunLog log) {
+    double least = log.figure(Metric.CPU_SECONDS_PER_GB).orElse(0) / 100;
+    return log.threadCosts().entrySet().stream()
+        .filter(pool -> pool.getValue() >= least)
+        .map(pool -> String.format(Locale.ROOT, "%s %.2f", pool.getKey(), pool.getValue()))
+        .collect(Collectors.joining(", "));
   }
 
   /// How far the runs can be believed.
@@ -163,6 +180,9 @@ public final class Table {
     text.append(", other work at most %.0f %% of the machine".formatted(100 * log.worstForeign()));
     if (runs > 0) {
       text.append("; ").append(log.runs().getLast().checked());
+    }
+    if (log.includesCompilation()) {
+      text.append("; JIT compilation had not settled");
     }
     if (quiet == 0 && runs > 0) {
       text.append("; NOISY, not a result");

@@ -47,7 +47,12 @@ public interface LoadRow extends Row {
 
   @Override
   default Measurement run(Trial trial) throws IOException {
-    try (Load load = open(trial)) {
+    return measure(open(trial), trial);
+  }
+
+  /// Measures one run of a load, and closes it.
+  static Measurement measure(Load load, Trial trial) throws IOException {
+    try (load) {
       load.warm(trial.scale().warmSeconds());
       Supplier<Usage> meter = load.meter(trial);
       Outcome outcome = load.run(load.limit());

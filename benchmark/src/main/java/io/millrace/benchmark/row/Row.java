@@ -30,7 +30,7 @@ public interface Row {
     return false;
   }
 
-  /// Whether the first run on a broker only warms it up.
+  /// Whether [#warmUp] precedes the measured runs.
   default boolean warms() {
     return !alone();
   }
@@ -57,6 +57,11 @@ public interface Row {
   /// Measures once, and checks that what was acknowledged is there. Throws
   /// [io.millrace.benchmark.load.LoadException] or [IOException] where the run is no result.
   Measurement run(Trial trial) throws IOException;
+
+  /// A run that does not count. It is repeated until JIT compilation has settled.
+  default Measurement warmUp(Trial trial) throws IOException {
+    return run(trial);
+  }
 
   /// Once a broker, after its last run.
   default void finish(Trial trial) throws IOException {}

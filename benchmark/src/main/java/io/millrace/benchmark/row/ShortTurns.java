@@ -42,7 +42,7 @@ public final class ShortTurns {
       // A run counts for all or for none.
       double foreign = measurements.stream().mapToDouble(Measurement::foreign).max().orElse(0);
       return measurements.stream()
-          .map(run -> new Measurement(run.values(), foreign, run.checked()))
+          .map(run -> new Measurement(run.values(), foreign, run.checked(), run.threadCosts()))
           .toList();
     } finally {
       loads.forEach(LoadRow.Load::close);

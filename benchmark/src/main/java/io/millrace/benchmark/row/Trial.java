@@ -48,9 +48,17 @@ public record Trial(
     if (payloadBytes > 0) {
       values.put(Metric.CPU_SECONDS_PER_GB, usage.brokerCpuSeconds() / (payloadBytes / GB));
     }
+    values.put(Metric.JIT_PERCENT, usage.compilerPercent());
     values.put(Metric.PEAK_RSS_MB, usage.peakRssKb() / KIB_PER_MB);
     values.put(Metric.CLIENT_CPU_PERCENT, 100 * usage.clientCpuSeconds() / usage.seconds());
     return values;
+  }
+
+  /// CPU seconds per GB of payload, by thread pool.
+  public static Map<String, Double> threadCosts(Usage usage, long payloadBytes) {
+    Map<String, Double> pools = usage.threads().secondsByPool();
+    pools.replaceAll((_, seconds) -> seconds / (payloadBytes / GB));
+    return pools;
   }
 
   public static double megabytes(long bytes) {

@@ -1,0 +1,88 @@
+package io.millrace.benchmark.keyed;
+
+import io.millrace.benchmark.broker.BrokerCluster;
+import io.millrace.benchmark.failover.Topology;
+import io.millrace.benchmark.load.Ledger;
+import io.millrace.benchmark.load.Outcome;
+import io.millrace.benchmark.proc.Usage;
+import io.millrace.benchmark.report.Measurement;
+import io.millrace.benchmark.report.Metric;
+import io.millrace.benchmark.row.Trial;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+
+/// The topic and clients of a [KeyedLoad]. They last for all runs on a cluster, because new
+/// partitions and connections would restart JIT compilation.
+final class KeyedClients implements AutoCloseable {
+  private static final String TOPIC = "orders";
+
+  private final KeyedLoad load;
+  private final KeyedProducers producers;
+  private final List<ConsumerGroup> groups = new ArrayList<>();
+  private final Recorder latencies = new Recorder(3);
+
+  /// @param hasCoordinator false for the floor, whose consumers join no group
+  KeyedClients(BrokerCluster cluster, KeyedLoad load, boolean hasCoordinator) {
+    this.load = load;
+    try (var topology = new Topology(cluster.clientSettings(), TOPIC)) {
+      topology.awaitNodes(cluster.size());
+      topology.createTopic(
+          load.assignment(),
+          Map.of("min.insync.replicas", Integer.toString(Math.min(2, load.replicas()))));
+      topology.awaitEach("replicas in sync", state -> state.isr().size() == load.replicas());
+      topology.awaitServing();
+    }
+    producers = new KeyedProducers(cluster, TOPIC, load);
+    for (int i = 0; i < load.groups(); i++) {
+      Map<String, Object> settings = cluster.clientSettings();
+      settings.put("auto.offset.reset", "earliest");
+      if (hasCoordinator) {
+        settings.put("group.id", "group-" + i);
+      }
+      groups.add(new ConsumerGroup(settings, TOPIC, load, latencies));
+    }
+  }
+
+  void awaitAssignment() {
+    groups.forEach(ConsumerGroup::awaitAssignment);
+  }
+
+  /// Sends for `seconds`, and waits until every group has read every record.
+  Outcome run(double rate, double seconds) {
+    long start = System.nanoTime();
+    long count = Math.round(rate * seconds);
+    Ledger acknowledged = producers.send(count, rate);
+    groups.forEach(group -> group.awaitAll(acknowledged));
+    Histogram interval = new Histogram(3);
+    interval.add(latencies.getIntervalHistogram());
+    return new Outcome(count, (System.nanoTime() - start) / 1e9, interval);
+  }
+
+  Measurement measurement(Outcome outcome, Usage usage) {
+    long bytes = outcome.requests() * load.recordBytes();
+    Map<Metric, Double> values = Trial.costs(usage, 0, bytes);
+    values.put(Metric.RECORDS_PER_SECOND, outcome.requests() / outcome.seconds());
+    values.put(Metric.RECORDS_PER_REQUEST, producers.recordsPerRequest());
+    values.put(Metric.RECORDS_PER_BATCH, producers.recordsPerBatch());
+    values.put(Metric.CPU_PERCENT, 100 * usage.brokerCpuSeconds() / usage.seconds());
+    values.put(Metric.IDLE_CORES, usage.idleCores());
+    values.put(Metric.SWITCHES_PER_SECOND, usage.switches() / usage.seconds());
+    values.put(Metric.P50_MS, outcome.millis(50));
+    values.put(Metric.P99_MS, outcome.millis(99));
+    values.put(Metric.P999_MS, outcome.millis(99.9));
+    return new Measurement(
+        values,
+        usage.foreign(),
+        "%,d records read once by each group".formatted(outcome.requests()),
+        Trial.threadCosts(usage, bytes));
+  }
+
+  @Override
+  public void close() {
+    producers.close();
+    groups.forEach(ConsumerGroup::close);
+  }
+}
