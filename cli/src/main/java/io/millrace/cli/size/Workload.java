@@ -17,6 +17,12 @@ final class Workload {
   @Option(names = "--batch-bytes", paramLabel = "BYTES", description = "Per produce request.")
   double batchBytes = 16_384;
 
+  @Option(
+      names = "--partitions-per-request",
+      paramLabel = "N",
+      description = "Batches in a produce request. With keys, nearly one per message.")
+  int partitionsPerRequest = 1;
+
   @Option(names = "--readers", paramLabel = "N", description = "Groups that read every message.")
   int readers = 2;
 
@@ -48,7 +54,12 @@ final class Workload {
     return messagesPerSecond * messageBytes;
   }
 
-  double batchesPerSecond() {
+  /// A batch has at least one message.
+  double batchesPerRequest() {
+    return Math.clamp(batchBytes / messageBytes, 1, partitionsPerRequest);
+  }
+
+  double requestsPerSecond() {
     return bytesPerSecond() / Math.max(batchBytes, messageBytes);
   }
 

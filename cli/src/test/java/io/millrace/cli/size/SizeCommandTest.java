@@ -53,6 +53,15 @@ class SizeCommandTest {
   }
 
   @Test
+  void eachFurtherBatchOfARequestCostsCpuOnEveryReplica() throws IOException {
+    double onOneReplica = cores(1, 5) - cores(1, 1);
+
+    assertThat(onOneReplica).isPositive();
+    assertThat(cores(3, 9) - cores(3, 1)).isCloseTo(3 * 2 * onOneReplica, withinPercentage(0.01));
+    assertThat(cores(3, 200)).as("a request has 16.4 messages").isEqualTo(cores(3, 17));
+  }
+
+  @Test
   void twoZonesDoNotSurviveTheLossOfOne() {
     assertThat(size("--zones 2").out()).contains("a lost zone can stop writes");
   }
@@ -77,6 +86,12 @@ class SizeCommandTest {
   @Test
   void theManualShowsTheCurrentOutput() throws IOException {
     assertThat(Files.readString(Path.of("../docs/scaling.md"))).contains(size("--tls").out());
+  }
+
+  private static double cores(int replicas, int partitionsPerRequest) throws IOException {
+    return untiered("--replicas " + replicas + " --partitions-per-request " + partitionsPerRequest)
+        .at("/resources/cpu/total")
+        .asDouble();
   }
 
   private static JsonNode untiered(String options) throws IOException {

@@ -1,0 +1,47 @@
+package io.millrace.admin.sizing;
+
+import java.util.Arrays;
+import java.util.function.ToDoubleFunction;
+
+/// The properties of a workload that determine its CPU cost.
+///
+/// @param requestsPerSecond produce requests
+/// @param batchesPerRequest a request has one batch for each partition that it writes to
+/// @param replicas online replicas per partition, on average
+/// @param readers groups that read every record
+public record CpuLoad(
+    double gbPerSecond,
+    double requestsPerSecond,
+    double batchesPerRequest,
+    double replicas,
+    int readers,
+    boolean tls) {
+  /// The units of a term that the whole cluster handles per second.
+  public double quantity(CpuTerm term) {
+    double followers = replicas - 1;
+    double fetchers = followers + readers;
+    return switch (term) {
+      // At worst each request's records are fetched alone. A follower's fetch costs CPU at both
+      // ends.
+      case REQUEST -> requestsPerSecond * (1 + fetchers + followers);
+      case FURTHER_BATCH -> requestsPerSecond * (batchesPerRequest - 1) * replicas;
+      case GB_WRITTEN -> gbPerSecond * replicas;
+      case GB_SENT -> gbPerSecond * fetchers;
+      case GB_OF_TLS -> tls ? gbPerSecond * (1 + fetchers) : 0;
+      case GB_OF_FOLLOWER_TLS -> tls ? gbPerSecond * followers : 0;
+    };
+  }
+
+  /// The cores that the whole cluster needs, margin included.
+  public double cores() {
+    return cores(CpuTerm::cpuSeconds, CpuTerm.MARGIN);
+  }
+
+  /// The same with other constants.
+  public double cores(ToDoubleFunction<CpuTerm> cpuSeconds, double margin) {
+    return Arrays.stream(CpuTerm.values())
+        .mapToDouble(term ->
+            quantity(term) * cpuSeconds.applyAsDouble(term) * (term.hasMargin() ? margin : 1))
+        .sum();
+  }
+}
