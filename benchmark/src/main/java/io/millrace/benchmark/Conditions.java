@@ -4,6 +4,7 @@ import io.millrace.benchmark.broker.BrokerUnderTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,28 @@ import java.util.Map;
 final class Conditions {
   private static final double KIB_PER_GIB = 1024.0 * 1024;
 
+  private static final List<String> JVM_VARIABLES =
+      List.of(
+          "MILLRACE_OPTS",
+          "MILLRACE_AOT",
+          "KAFKA_OPTS",
+          "KAFKA_HEAP_OPTS",
+          "KAFKA_JVM_PERFORMANCE_OPTS",
+          "JAVA_TOOL_OPTIONS",
+          "JDK_JAVA_OPTIONS",
+          "_JAVA_OPTIONS");
+
   private Conditions() {}
+
+  /// The variables and options that make a broker's JVM differ from the shipped one.
+  static List<String> overrides(Options options, Map<String, String> environment) {
+    List<String> overrides = new ArrayList<>(JVM_VARIABLES);
+    overrides.removeIf(name -> environment.getOrDefault(name, "").isBlank());
+    if (!options.jvmOptions.isEmpty()) {
+      overrides.add("--jvm-opts");
+    }
+    return overrides;
+  }
 
   static Map<String, String> of(List<BrokerUnderTest> brokers, Options options, int runs) {
     Map<String, String> conditions = new LinkedHashMap<>();
@@ -27,7 +49,16 @@ final class Conditions {
     conditions.put("java", Runtime.version().toString());
     for (BrokerUnderTest broker : brokers) {
       conditions.put(broker.name(), broker.version());
+      conditions.put(broker.name() + "_jvm", String.join(" ", broker.heapAndCollector()));
     }
+    List<String> overrides = overrides(options, System.getenv());
+    conditions.put(
+        "defaults",
+        overrides.isEmpty() ? "as shipped" : "changed by " + String.join(", ", overrides));
+    conditions.put(
+        "warm_up",
+        "until JIT compilation settles, with no new run after %d s"
+            .formatted(options.maxWarmUpSeconds()));
     conditions.put(
         "runs",
         "%d quiet ones each, in turns; other work at most %.0f %% of the machine%s"

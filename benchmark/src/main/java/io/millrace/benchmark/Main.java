@@ -5,9 +5,11 @@ import io.millrace.admin.text.Unit;
 import io.millrace.benchmark.report.HtmlReport;
 import io.millrace.benchmark.report.Json;
 import io.millrace.benchmark.report.KnownRatios;
+import io.millrace.benchmark.report.Publication;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.Table;
 import io.millrace.benchmark.row.Row;
+import io.millrace.benchmark.sizing.SizingReport;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -82,12 +84,18 @@ public final class Main implements Callable<Integer> {
     if (known != null) {
       options.rows.addAll(known.rows());
     }
+    if (options.publish != null && options.rows.isEmpty() && options.sets.isEmpty()) {
+      options.sets.add(RowSet.PUBLISHED);
+    }
     List<Row> rows = chosen();
     if (options.list) {
       rows.forEach(row -> System.out.printf("%-14s %s%n", row.name(), row.title()));
       return 0;
     }
     checkPage();
+    if (options.publish != null) {
+      checkPublication(options.publish);
+    }
     Report report;
     try (Field field = Field.prepare(options)) {
       report = new Comparison(field, options).run(rows);
@@ -98,6 +106,11 @@ public final class Main implements Callable<Integer> {
           case MARKDOWN -> new Table(report).markdown();
           case JSON -> new Json().of(report);
         });
+    (options.format() == Options.Format.JSON ? System.err : System.out)
+        .print(SizingReport.of(report));
+    if (options.publish != null) {
+      new Publication(report).write(options.publish);
+    }
     if (options.html != null) {
       HtmlReport.of(report).write(options.html);
     }
@@ -132,6 +145,20 @@ public final class Main implements Callable<Integer> {
     }
   }
 
+  private void checkPublication(Path directory) {
+    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+      throw new ParameterException(
+          spec.commandLine(), "--publish " + directory + ": not a writable directory");
+    }
+    List<String> overrides = Conditions.overrides(options, System.getenv());
+    if (!overrides.isEmpty() && !options.quick) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--publish measures the shipped defaults: run it without "
+              + String.join(", ", overrides));
+    }
+  }
+
   private List<Row> chosen() {
     List<Row> all = Rows.all();
     for (String name : options.rows) {
@@ -144,7 +171,10 @@ public final class Main implements Callable<Integer> {
   }
 
   private boolean isChosen(Row row) {
-    return options.rows.isEmpty()
+    if (options.sets.stream().anyMatch(set -> set.rowNames().contains(row.name()))) {
+      return true;
+    }
+    return options.rows.isEmpty() && options.sets.isEmpty()
         ? options.list || !row.onlyByName()
         : options.rows.stream().anyMatch(name -> row.name().startsWith(name));
   }

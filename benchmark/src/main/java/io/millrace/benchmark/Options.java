@@ -29,6 +29,13 @@ public final class Options {
       description = "Only these rows, by name or prefix (see --list; default: all but failover).")
   List<String> rows = new ArrayList<>();
 
+  @Option(
+      names = "--set",
+      split = ",",
+      paramLabel = "SET",
+      description = "A set of rows: published, targets or sizing.")
+  List<RowSet> sets = new ArrayList<>();
+
   @Option(names = "--list", description = "List the rows and exit.")
   boolean list;
 
@@ -120,6 +127,12 @@ public final class Options {
       paramLabel = "FILE",
       description = "Also write a self-contained HTML page with plots.")
   @Nullable Path html;
+
+  @Option(
+      names = "--publish",
+      paramLabel = "DIR",
+      description = "Also write the published rows to DIR/benchmark-results.md, .svg and .json.")
+  @Nullable Path publish;
 
   @Option(names = "--json", description = "As --format json.")
   boolean json;

@@ -41,6 +41,7 @@ import io.millrace.benchmark.row.FirstStartRow;
 import io.millrace.benchmark.row.GroupsRow;
 import io.millrace.benchmark.row.IdleRow;
 import io.millrace.benchmark.row.NeighboursRow;
+import io.millrace.benchmark.row.PacedProduceRow;
 import io.millrace.benchmark.row.PacedRow;
 import io.millrace.benchmark.row.PartitionsRow;
 import io.millrace.benchmark.row.ProduceRow;
@@ -51,6 +52,7 @@ import io.millrace.benchmark.secure.AclsRow;
 import io.millrace.benchmark.secure.ComingRow;
 import io.millrace.benchmark.secure.EncryptedRow;
 import io.millrace.benchmark.secure.IdleConnectionsRow;
+import io.millrace.benchmark.sizing.SizingLoad;
 import io.millrace.benchmark.tier.BacklogRow;
 import io.millrace.benchmark.tier.CatalogRow;
 import io.millrace.benchmark.tier.ColdScanRow;
@@ -58,6 +60,7 @@ import io.millrace.benchmark.tier.NewReplicaRow;
 import io.millrace.benchmark.tier.UploadRow;
 import io.millrace.benchmark.wire.Payload;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 
 /// All rows, in the order of the table.
@@ -73,6 +76,12 @@ public final class Rows {
   private Rows() {}
 
   public static List<Row> all() {
+    return Stream.concat(
+            comparisons().stream(), Stream.of(SizingLoad.values()).map(SizingLoad::row))
+        .toList();
+  }
+
+  private static List<Row> comparisons() {
     Payload small = Payload.random(100, 1);
     return List.of(
         new ProduceRow(
@@ -121,6 +130,7 @@ public final class Rows {
             "flush.messages=1: one record of 100 B a request, one connection",
             small,
             1),
+        new PacedProduceRow(),
         new FetchRow(),
         new GroupsRow(),
         new PacedRow(

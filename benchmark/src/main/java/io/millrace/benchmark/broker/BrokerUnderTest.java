@@ -60,6 +60,13 @@ public final class BrokerUnderTest implements AutoCloseable {
     return version;
   }
 
+  /// The JVM options that set the heap size and the garbage collector.
+  public List<String> heapAndCollector() {
+    return launch.command().stream()
+        .filter(word -> word.matches("-Xm[sx].*|-XX:\\+Use\\w+GC"))
+        .toList();
+  }
+
   public InetSocketAddress address() {
     return launch.address();
   }

@@ -25,6 +25,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// What clients may know of a cluster, and what they may ask of it: who leads a topic's partitions,
 /// who is in sync, which controller is active. A question that fails because nodes are down is
@@ -114,7 +115,15 @@ public final class Topology implements AutoCloseable {
     await(
         "the end of the topic",
         () -> {
-          get(admin.deleteTopics(List.of(topic)).all());
+          try {
+            get(admin.deleteTopics(List.of(topic)).all());
+          } catch (IntermittentException e) {
+            // After a timeout, the retry finds the topic deleted.
+            if (!(e.getCause() instanceof ExecutionException failed
+                && failed.getCause() instanceof UnknownTopicOrPartitionException)) {
+              throw e;
+            }
+          }
           return true;
         });
   }
@@ -190,7 +199,7 @@ public final class Topology implements AutoCloseable {
   /// Waits until each leader serves its partition, which can be later than the metadata shows it.
   ///
   /// Otherwise Kafka can reject an idempotent producer's first batch and accept the second. The
-  /// first is then out of sequence, and is retried until it expires.
+  /// first is then out of sequence, and is retried until it expires (KAFKA-15591).
   public void awaitServing() {
     await("the leaders", () -> !endOffsets().isEmpty());
   }

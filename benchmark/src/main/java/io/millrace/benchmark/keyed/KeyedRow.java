@@ -39,6 +39,11 @@ public class KeyedRow extends ClusterRow implements LoadRow {
   }
 
   @Override
+  public boolean hasFloor() {
+    return load.replicas() == NODES && load.clients() == 1;
+  }
+
+  @Override
   protected BrokerCluster form(BrokerUnderTest broker) throws IOException {
     return load.tls() ? TlsCluster.of(broker, name, NODES) : super.form(broker);
   }

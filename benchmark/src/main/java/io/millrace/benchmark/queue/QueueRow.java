@@ -70,7 +70,7 @@ public final class QueueRow extends ClusterRow {
 
   @Override
   public String title() {
-    return mode.title;
+    return mode.title + ", fetch.max.bytes of 1 MiB";
   }
 
   @Override
@@ -193,8 +193,9 @@ public final class QueueRow extends ClusterRow {
                 Metric.CPU_MICROS_PER_RECORD,
                 usage.brokerCpuSeconds() * 1e6 / counted);
     return new Measurement(
-        values,
-        usage.foreign(),
-        "%,d records accepted, and compared with the lag".formatted(accepted.get()));
+            values,
+            usage.foreign(),
+            "%,d records accepted, and compared with the lag".formatted(accepted.get()))
+        .with(Map.of(Metric.JIT_PERCENT, usage.compilerPercent()));
   }
 }

@@ -12,7 +12,6 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -31,6 +30,9 @@ import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 final class WireWorker implements AutoCloseable {
   /// The Java client's default.
   private static final int MAX_WAIT_MS = 500;
+
+  /// `fetch.max.bytes`. At the default of 50 MiB, Kafka scans that much of the log for each fetch.
+  private static final int MAX_BYTES = 1 << 20;
 
   private final Socket socket;
   private final DataInputStream in;
@@ -92,7 +94,7 @@ final class WireWorker implements AutoCloseable {
             .setShareSessionEpoch(sessionEpoch++)
             .setMaxWaitMs(MAX_WAIT_MS)
             .setMinBytes(1)
-            .setMaxBytes(ConsumerConfig.DEFAULT_FETCH_MAX_BYTES)
+            .setMaxBytes(MAX_BYTES)
             .setMaxRecords(maxRecords)
             .setBatchSize(maxRecords)
             .setShareAcquireMode((byte) (maxRecords == 1 ? 1 : 0));

@@ -64,6 +64,11 @@ public final class ReplicatedRow extends ClusterRow implements LoadRow {
   }
 
   @Override
+  public boolean hasFloor() {
+    return pace == Pace.BULK;
+  }
+
+  @Override
   public Load open(Trial trial) throws IOException {
     BrokerCluster cluster = cluster(trial);
     cluster.settle();

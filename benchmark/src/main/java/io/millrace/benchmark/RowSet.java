@@ -1,0 +1,29 @@
+package io.millrace.benchmark;
+
+import io.millrace.benchmark.report.PublishedRow;
+import io.millrace.benchmark.sizing.SizingLoad;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// A named selection of rows, for `--set`.
+enum RowSet {
+  PUBLISHED,
+  /// The rows that have a performance target and are not published.
+  TARGETS,
+  SIZING;
+
+  List<String> rowNames() {
+    return switch (this) {
+      case PUBLISHED -> Stream.of(PublishedRow.values()).map(PublishedRow::rowName).toList();
+      case TARGETS ->
+          List.of(
+              "keyed-20k",
+              "loop-balance",
+              "replicated-small",
+              "replicated-durable",
+              "link-memory",
+              "queue-waiting");
+      case SIZING -> Stream.of(SizingLoad.values()).map(SizingLoad::rowName).toList();
+    };
+  }
+}

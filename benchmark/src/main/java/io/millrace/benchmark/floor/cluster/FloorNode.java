@@ -1,0 +1,151 @@
+package io.millrace.benchmark.floor.cluster;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.File;
+import java.io.IOException;
+import java.io.StringReader;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/// The program of one node: its listeners, and its connections to the other nodes.
+public final class FloorNode {
+  private static final InetAddress HOST = InetAddress.getLoopbackAddress();
+  private static final int RECONNECT_MS = 50;
+  private static final int MAX_READ_BYTES = 1 << 20;
+
+  private final EventLoopGroup loop =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("loop"), NioIoHandler.newFactory());
+  private @Nullable SslContext serverTls;
+  private @Nullable SslContext clientTls;
+
+  private FloorNode() {}
+
+  /// @param args the path of a file made from `floor.properties`
+  public static void main(String[] args)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    var settings = new Properties();
+    settings.load(new StringReader(Files.readString(Path.of(args[0]))));
+    var node = new FloorNode();
+    if (settings.getProperty("ssl.keystore.location") instanceof String store) {
+      node.enableTls(new File(store), settings.getProperty("ssl.keystore.password").toCharArray());
+    }
+    node.start(
+        Integer.parseInt(settings.getProperty("node.id")) - 1,
+        ports(settings.getProperty("client.ports")),
+        ports(settings.getProperty("peer.ports")),
+        Path.of(settings.getProperty("log.dirs")));
+  }
+
+  private static List<Integer> ports(String list) {
+    return Stream.of(list.split(",")).map(Integer::valueOf).toList();
+  }
+
+  private void enableTls(File file, char[] password) throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance(file, password);
+    var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(store, password);
+    serverTls = SslContextBuilder.forServer(keys).sslProvider(SslProvider.OPENSSL).build();
+    clientTls =
+        SslContextBuilder.forClient()
+            .sslProvider(SslProvider.OPENSSL)
+            .trustManager((X509Certificate) store.getCertificate(store.aliases().nextElement()))
+            .endpointIdentificationAlgorithm("")
+            .build();
+  }
+
+  /// Clients can connect only when all other nodes are connected.
+  private void start(int self, List<Integer> clientPorts, List<Integer> peerPorts, Path directory)
+      throws InterruptedException {
+    var state = new NodeState(directory, clientPorts);
+    listen(peerPorts.get(self), () -> new LeaderConnection(state));
+    List<FollowerConnection> followers = new ArrayList<>();
+    for (int i = 0; i < peerPorts.size(); i++) {
+      if (i != self) {
+        followers.add(connect(peerPorts.get(i)));
+      }
+    }
+    List<ClientConnection> clients = new ArrayList<>();
+    listen(clientPorts.get(self), () -> new ClientConnection(state, followers, clients));
+  }
+
+  private void listen(int port, Supplier<ChannelHandler> handler) throws InterruptedException {
+    new ServerBootstrap()
+        .group(loop)
+        .channel(NioServerSocketChannel.class)
+        .childOption(
+            ChannelOption.RECVBUF_ALLOCATOR,
+            new AdaptiveRecvByteBufAllocator(64 << 10, 64 << 10, MAX_READ_BYTES))
+        .childHandler(
+            initializer(
+                serverTls,
+                channel ->
+                    channel
+                        .pipeline()
+                        .addLast(
+                            new LengthFieldBasedFrameDecoder(Integer.MAX_VALUE, 0, Integer.BYTES),
+                            handler.get())))
+        .bind(HOST, port)
+        .sync();
+  }
+
+  private FollowerConnection connect(int port) throws InterruptedException {
+    Bootstrap bootstrap =
+        new Bootstrap()
+            .group(loop)
+            .channel(NioSocketChannel.class)
+            .handler(
+                initializer(
+                    clientTls,
+                    channel -> channel.pipeline().addLast(new FollowerConnection(channel))));
+    while (true) {
+      ChannelFuture attempt = bootstrap.connect(HOST, port).await();
+      if (attempt.isSuccess()) {
+        return attempt.channel().pipeline().get(FollowerConnection.class);
+      }
+      Thread.sleep(RECONNECT_MS);
+    }
+  }
+
+  private static ChannelHandler initializer(
+      @Nullable SslContext tls, Consumer<Channel> addHandlers) {
+    return new ChannelInitializer<>() {
+      @Override
+      protected void initChannel(Channel channel) {
+        if (tls != null) {
+          channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+        }
+        addHandlers.accept(channel);
+      }
+    };
+  }
+}

@@ -1,0 +1,31 @@
+package io.millrace.benchmark.floor.cluster;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import java.io.IOException;
+
+/// The follower's end of a connection: applies each forwarded request, and acknowledges it.
+final class LeaderConnection extends SimpleChannelInboundHandler<ByteBuf> {
+  private final NodeState state;
+  private int applied;
+
+  LeaderConnection(NodeState state) {
+    this.state = state;
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
+    state.apply(Request.decode(frame).body());
+    applied++;
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    if (applied > 0) {
+      context.writeAndFlush(
+          context.alloc().directBuffer(applied).writeZero(applied), context.voidPromise());
+      applied = 0;
+    }
+  }
+}

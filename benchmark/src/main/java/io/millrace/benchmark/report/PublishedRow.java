@@ -1,0 +1,35 @@
+package io.millrace.benchmark.report;
+
+import java.util.List;
+import java.util.Locale;
+
+/// The rows of the published table, in its order, and the metrics that it shows of each.
+public enum PublishedRow {
+  PRODUCTION(
+      Metric.CPU_SECONDS_PER_GB,
+      Metric.P99_MS,
+      Metric.UNSATURATED_RECORDS_PER_SECOND,
+      Metric.UNSATURATED_P99_MS),
+  COLD_START(Metric.CPU_SECONDS_PER_GB, Metric.P99_MS),
+  REPLICATED_BULK(Metric.CPU_SECONDS_PER_GB, Metric.MEGABYTES_PER_SECOND),
+  TRANSACTIONS_SMALL(Metric.REQUESTS_PER_SECOND, Metric.P50_MS),
+  FAILOVER_BROKER(Metric.GAP_P50_MS),
+  PRODUCE_1K(Metric.CPU_SECONDS_PER_GB, Metric.MEGABYTES_PER_SECOND),
+  PACED_1K(Metric.P99_MS),
+  SMALL_1(Metric.CPU_MICROS_PER_REQUEST, Metric.REQUESTS_PER_SECOND),
+  FETCH(Metric.CPU_SECONDS_PER_GB, Metric.MEGABYTES_PER_SECOND),
+  QUEUE_WORK(Metric.CPU_MICROS_PER_RECORD),
+  QUEUE_SINGLE(Metric.RECORDS_PER_SECOND),
+  FIRST_START(Metric.SECONDS, Metric.RSS_MB);
+
+  /// The plot shows the first.
+  final List<Metric> metrics;
+
+  PublishedRow(Metric... metrics) {
+    this.metrics = List.of(metrics);
+  }
+
+  public String rowName() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,19 @@
+package io.millrace.benchmark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.benchmark.row.Row;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RowSetTest {
+  @Test
+  void everySetNamesAtMost25ExistingRows() {
+    List<String> all = Rows.all().stream().map(Row::name).toList();
+
+    assertThat(all).doesNotHaveDuplicates();
+    for (RowSet set : RowSet.values()) {
+      assertThat(set.rowNames()).isSubsetOf(all).hasSizeBetween(1, 25);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.millrace.benchmark.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PublicationTest {
+  @Test
+  void tableAndPlotShowTheSameFiguresAndMarkCompilation() {
+    Publication publication = publication(log(10, 1, 0), log(20, 30, 0), log(4, 1, 0));
+
+    assertThat(publication.markdown())
+        .contains(
+            "| `production` | broker CPU, s/GB | 10.000 | 20.000 † | 4.000 |",
+            "millrace, CPU s/GB by thread: loop 10.00");
+    assertThat(publication.svg())
+        .containsSubsequence(
+            "width='185'",
+            "millrace: 10.000",
+            "width='370'",
+            "kafka: 20.000 †",
+            "width='74'",
+            "floor: 4.000");
+  }
+
+  @Test
+  void noisyAndFailedRunsGiveNoFigure() {
+    RunLog failed = log(77, 1, 0);
+    failed.fail("a record is missing");
+    Publication publication = publication(log(10, 1, 0), log(77, 1, 0.5), failed);
+
+    assertThat(publication.markdown())
+        .contains("| 10.000 | no result | no result |")
+        .doesNotContain("77.0");
+    assertThat(publication.svg()).contains("kafka: no result").doesNotContain("77.0");
+  }
+
+  private static Publication publication(RunLog millrace, RunLog kafka, RunLog floor) {
+    var row = new Report.Row("production", "a load", List.of(millrace, kafka), floor);
+    return new Publication(new Report(Map.of(), List.of("millrace", "kafka"), List.of(row)));
+  }
+
+  private static RunLog log(double cpu, double jitPercent, double foreign) {
+    var log = new RunLog(0.1);
+    log.add(
+        new Measurement(
+            Map.of(Metric.CPU_SECONDS_PER_GB, cpu, Metric.JIT_PERCENT, jitPercent),
+            foreign,
+            "",
+            Map.of("loop", cpu)));
+    return log;
+  }
+}
