@@ -48,7 +48,10 @@ final class Conditions {
                 System.getProperty("os.version")));
     conditions.put("java", Runtime.version().toString());
     for (BrokerUnderTest broker : brokers) {
-      conditions.put(broker.name(), broker.version());
+      // A published report omits the local path of the command.
+      String version = broker.version();
+      conditions.put(
+          broker.name(), options.publish == null ? version : version.replaceFirst(", .*", ""));
       conditions.put(broker.name() + "_jvm", String.join(" ", broker.heapAndCollector()));
     }
     List<String> overrides = overrides(options, System.getenv());

@@ -33,6 +33,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class Topology implements AutoCloseable {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(90);
   private static final int ANSWER_MS = 5_000;
+  private static final long START_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final int LOOK_MS = 20;
 
   private final Admin admin;
@@ -47,21 +48,25 @@ public final class Topology implements AutoCloseable {
 
   public Topology(Map<String, Object> clientSettings, String topic) {
     this.topic = topic;
-    Map<String, Object> settings = new HashMap<>(clientSettings);
-    settings.putAll(
-        Map.of(
-            "client.id", "failover-watch",
-            "request.timeout.ms", "1000",
-            "default.api.timeout.ms", "5000",
-            "retry.backoff.ms", "20",
-            "reconnect.backoff.ms", "20",
-            "reconnect.backoff.max.ms", "100",
-            "enable.metrics.push", "false"));
+    Map<String, Object> settings =
+        new HashMap<>(
+            Map.of(
+                "client.id", "failover-watch",
+                "request.timeout.ms", "1000",
+                "default.api.timeout.ms", "5000",
+                "retry.backoff.ms", "20",
+                "reconnect.backoff.ms", "20",
+                "reconnect.backoff.max.ms", "100",
+                "enable.metrics.push", "false"));
+    settings.putAll(clientSettings);
     this.admin = Admin.create(settings);
   }
 
   public void awaitNodes(int nodes) {
-    await("%d nodes".formatted(nodes), () -> get(admin.describeCluster().nodes()).size() == nodes);
+    await(
+        "%d nodes".formatted(nodes),
+        START_NANOS,
+        () -> get(admin.describeCluster().nodes()).size() == nodes);
   }
 
   /// Makes the topic: as many partitions as nodes, as many replicas, partition i led by node i + 1.
@@ -224,7 +229,11 @@ public final class Topology implements AutoCloseable {
 
   /// Asks again and again, patiently.
   static void await(String what, Question question) {
-    long deadline = System.nanoTime() + PATIENCE_NANOS;
+    await(what, PATIENCE_NANOS, question);
+  }
+
+  private static void await(String what, long timeoutNanos, Question question) {
+    long deadline = System.nanoTime() + timeoutNanos;
     Exception last = null;
     while (System.nanoTime() - deadline < 0) {
       try {

@@ -27,7 +27,10 @@ final class KeyedClients implements AutoCloseable {
   /// @param hasCoordinator false for the floor, whose consumers join no group
   KeyedClients(BrokerCluster cluster, KeyedLoad load, boolean hasCoordinator) {
     this.load = load;
-    try (var topology = new Topology(cluster.clientSettings(), TOPIC)) {
+    // Each timeout closes a connection, and so costs a starting node another TLS handshake.
+    Map<String, Object> admin = cluster.clientSettings();
+    admin.put("request.timeout.ms", 5_000);
+    try (var topology = new Topology(admin, TOPIC)) {
       topology.awaitNodes(cluster.size());
       topology.createTopic(
           load.assignment(),
