@@ -72,7 +72,8 @@ final class FolderRemoval {
     removeFiles(directory, List.of(marked), delayMs);
   }
 
-  /// Frees a folder's space before it returns. A full disk may refuse even the rename. Nothing is synced, because the caller may hold a partition's guard.
+  /// Frees a folder's space before it returns. A full disk may refuse even the rename. Nothing is
+  /// synced, because the caller may hold a partition's guard.
   void removeAtOnce(LogDirectory directory, Path folder, TopicPartition partition)
       throws IOException {
     try {
@@ -92,14 +93,17 @@ final class FolderRemoval {
   private Path rename(LogDirectory directory, Path folder, TopicPartition partition, String suffix)
       throws IOException {
     Path marked = renameUnsynced(directory, folder, partition, suffix);
-world.disk().syncDirectory(directory.path());
-return marked; }
+    world.disk().syncDirectory(directory.path());
+    return marked;
+  }
 
-private Path renameUnsynced(LogDirectory directory, Path folder, TopicPartition partition, String suffix) throws IOException {
-String name = DirectoryLoad.markedName(partition, world.entropy().uuid(), suffix);
-Path marked = directory.path().resolve(name);
-world.disk().rename(folder, marked);
-return marked;
+  private Path renameUnsynced(
+      LogDirectory directory, Path folder, TopicPartition partition, String suffix)
+      throws IOException {
+    String name = DirectoryLoad.markedName(partition, world.entropy().uuid(), suffix);
+    Path marked = directory.path().resolve(name);
+    world.disk().rename(folder, marked);
+    return marked;
   }
 
   /// Removes a folder or a file behind what is due already.

@@ -29,7 +29,7 @@ final class PairCoverage {
   private final Map<List<String>, Integer> attempts = new HashMap<>();
 
   /// Selects the effects of the next program: one missing pair, and then greedily each effect that
-  /// adds the most.
+  /// gives the most missing pairs for the cost.
   ///
   /// @return nothing if every pair has taken effect or has had all its attempts
   Optional<Effects> select(long seed) {

@@ -20,7 +20,8 @@ import org.apache.kafka.metadata.Replicas;
 ///   fault does not affect.
 /// - Each of those leaders commits all that it had appended at the start of that period.
 /// - The metadata advances on every healthy node.
-/// - A node with one faulty data directory is not fenced, so its other directories serve.
+/// - A node with one faulty data directory is not fenced, so its other directories serve. Only a
+///   start waits for all directories, as in Kafka.
 ///
 /// A partition may stay offline only if its last eligible replica is on the faulty node, and a
 /// healthy node has restarted too: an unclean registration ends eligibility (KIP-966).
@@ -69,7 +70,8 @@ final class MajorityProgresses {
               && running.image() instanceof MetadataImage image)) {
         return restartPeriod(node + " does not serve");
       }
-      if (faulty.spareableDirectories().contains(affected)
+      if (faulty.isReady()
+          && faulty.spareableDirectories().contains(affected)
           && image.cluster().broker(faulty.id()).fenced()) {
         return restartPeriod("its healthy directories do not serve");
       }

@@ -56,6 +56,7 @@ public record Effects(Set<String> names) {
           List.of("voter", "add-raft-voter", "remove-raft-voter");
       case "offset-commit", "offset-delete", "delete-groups" -> List.of("consumer");
       case "alter-share-group-offsets", "delete-share-group-offsets" -> List.of("share-consumer");
+      case "bit-flip" -> List.of("consumer", "restart");
       case "full-transaction-log" -> List.of("transactional");
       case "regions",
           "elect-leaders",
@@ -121,10 +122,14 @@ public record Effects(Set<String> names) {
 
   /// The first topology that allows them all.
   Optional<Topology> topology() {
-    long finalFaults = faults().stream().filter(Effects::isFinal).count();
+    List<FaultKind> faults = faults();
+    long minClusters =
+        Math.max(
+            faults.stream().filter(Effects::isFinal).count(),
+            faults.stream().filter(Effects::addsBrokers).count());
     return Stream.of(Topology.values())
         .filter(it ->
-            it.clusters().size() >= finalFaults
+            it.clusters().size() >= minClusters
                 && names.stream().allMatch(name -> allows(it, name)))
         .findFirst();
   }
@@ -141,6 +146,11 @@ public record Effects(Set<String> names) {
   /// A cluster has one such fault at a time.
   static boolean isSerial(FaultKind kind) {
     return kind.isIncident() || isFinal(kind);
+  }
+
+  /// A cluster has at most one such fault, and no `lost-quorum` after it.
+  static boolean addsBrokers(FaultKind kind) {
+    return kind == FaultKind.LOST_REPLICAS || kind == FaultKind.RESTORE_FILES;
   }
 
   /// No incident can follow such a fault in its cluster.

@@ -15,9 +15,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /// Draws steps that are likely to have the given [Effects]. Commands get valid arguments and the
-/// steps that must precede them. They overlap with ordinary faults and a cluster's first incident.
+/// steps that must precede them. They overlap with ordinary faults, and sometimes with a cluster's
+/// first incident.
 final class TargetedSteps {
-  private static final int SWITCH_MS = 6_000;
+  private static final int SWITCH_MS = 5_000;
   private static final int DEFAULT_TIMERS_MS = 40_000;
 
   private final Program program;
@@ -53,7 +54,7 @@ final class TargetedSteps {
         .forEach(it -> steps.add(time(), Topology.ORIGIN, it, "for=1.5"));
     effects.faults().stream()
         .filter(it -> !Effects.isSerial(it))
-        .forEach(it -> addFault(time(), Topology.ORIGIN, it));
+        .forEach(it -> addFault(it.isLong() ? 0 : time(), Topology.ORIGIN, it));
     addSerialFaults();
     return steps.added();
   }
@@ -80,7 +81,7 @@ final class TargetedSteps {
       periodMs = Math.max(periodMs, atMs);
       if (switches.contains(command) && !prefixed) {
         primaries.put(atMs + 1_000, mirror);
-        atMs += SWITCH_MS;
+        atMs += program.topology() == Topology.LEASE ? 2 * SWITCH_MS : SWITCH_MS;
       }
     }
   }
@@ -141,10 +142,13 @@ final class TargetedSteps {
 
   private String arguments(Command command) {
     return switch (command.name()) {
-      case "alter-configs", "incremental-alter-configs" -> steps.arguments(command, random);
+      case "alter-configs" ->
+          "topic=events set="
+              + (effects.has("tiering") ? "remote.storage.enable=true" : "segment.ms=200");
+      case "incremental-alter-configs" -> steps.arguments(command, random);
       case "change" ->
           "topic=events set=change.consent.required="
-              + random.oneIn(3)
+              + random.oneIn(8)
               + " accept=weakens-guarantee";
       case "elect-leaders" -> "topic=events partition=1 type=preferred";
       default ->
@@ -163,10 +167,10 @@ final class TargetedSteps {
   private void addSerialFaults() {
     List<FaultKind> kinds =
         random.shuffled(effects.faults().stream().filter(Effects::isSerial).toList());
-    kinds.sort(Comparator.comparing(Effects::isFinal));
+    kinds.sort(Comparator.comparing(Effects::isFinal).thenComparing(Effects::addsBrokers));
     List<String> clusters = random.shuffled(program.topology().clusters());
     for (int first = 0; first < clusters.size(); first++) {
-      int atMs = random.between(periodMs * 2 / 3, periodMs + 4_000);
+      int atMs = kinds.size() > clusters.size() && random.oneIn(4) ? time() : periodMs + 2_000;
       for (int i = first; i < kinds.size(); i += clusters.size()) {
         addFault(atMs, clusters.get(first), kinds.get(i));
         atMs += 1_000 * Effects.usualSeconds(kinds.get(i));
@@ -176,10 +180,7 @@ final class TargetedSteps {
 
   private void addFault(int atMs, String cluster, FaultKind kind) {
     int node = random.between(1, program.scenario().nodes());
-    steps.add(
-        atMs,
-        cluster,
-        Words.of(kind),
+    String options =
         "for="
             + Step.seconds(random.between(100, 2_000) * Step.MS)
             + " node="
@@ -187,6 +188,11 @@ final class TargetedSteps {
             + " other="
             + (node + 1)
             + " detail="
-            + random.between(0, 999_999));
+            + random.between(0, 999_999);
+    if (kind == FaultKind.BIT_FLIP) {
+      // Only batches below a checkpoint are damaged, and a clean stop writes one.
+      steps.add(Math.max(3_000, atMs / 2), cluster, Words.of(FaultKind.RESTART), options);
+    }
+    steps.add(atMs, cluster, Words.of(kind), options);
   }
 }

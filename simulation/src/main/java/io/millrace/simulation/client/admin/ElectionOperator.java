@@ -44,7 +44,9 @@ public final class ElectionOperator {
     for (TopicImage topic : new TreeMap<>(image.topics().topicsByName()).values()) {
       new TreeMap<>(topic.partitions())
           .forEach((index, partition) -> {
-            if (!busy && (isStranded(partition, image) || (restored && hasNoLog(partition)))) {
+            if (!busy
+                && (isStranded(partition, image)
+                    || (restored && hasNoLog(partition) && !hasUnlistedLog(topic)))) {
               elect(topic, index);
             }
           });
@@ -53,6 +55,11 @@ public final class ElectionOperator {
 
   public boolean hasAskedFor(Uuid topic, int partition) {
     return asked.contains(new TopicIdPartition(topic, partition));
+  }
+
+  /// The incident that restored the metadata recovers its own topic from another broker's folder.
+  private static boolean hasUnlistedLog(TopicImage topic) {
+    return topic.name().startsWith("restored-");
   }
 
   private static boolean hasNoLog(PartitionRegistration partition) {
