@@ -2,17 +2,16 @@ package io.millrace.acceptance.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.requests.RequestHeader;
-import java.nio.ByteBuffer;
 import io.millrace.acceptance.harness.Broker;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.wire.Connection;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -20,13 +19,15 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// `millrace txn` on a transaction that no coordinator knows. Brokers refuse such records today;
 /// with the check switched off they come as they did from old clients.
 class TxnCommandTest {
-  private static final short LAST_THAT_ADDS_NO_PARTITION = 11; private static final String INTERNAL = "__share_group_state";
+  private static final short LAST_THAT_ADDS_NO_PARTITION = 11;
+  private static final String INTERNAL = "__share_group_state";
 
   @RegisterExtension
   static final Broker BROKER =
@@ -50,15 +51,22 @@ class TxnCommandTest {
   }
 
   /// Offset commits are always verified, so this writes to another internal topic.
-@Test void internalTopicsAreSearchedToo() throws Exception {
-BROKER.clients().admin().createTopics(List.of(new NewTopic(INTERNAL, 1, (short) 1))).all().get();
-assertThat(BROKER.clients().readAll(INTERNAL)).isEmpty();
-sendWithoutCoordinator(INTERNAL);
+  @Test
+  void internalTopicsAreSearchedToo() throws Exception {
+    BROKER
+        .clients()
+        .admin()
+        .createTopics(List.of(new NewTopic(INTERNAL, 1, (short) 1)))
+        .all()
+        .get();
+    assertThat(BROKER.clients().readAll(INTERNAL)).isEmpty();
+    sendWithoutCoordinator(INTERNAL);
 
-assertThat(run("txn", "abort", "--hanging", "--execute").out()).startsWith("aborted  " + INTERNAL);
-}
+    assertThat(run("txn", "abort", "--hanging", "--execute").out())
+        .startsWith("aborted  " + INTERNAL);
+  }
 
-private static void sendWithoutCoordinator(String topic) throws IOException {
+  private static void sendWithoutCoordinator(String topic) throws IOException {
     MemoryRecords records =
         MemoryRecords.withTransactionalRecords(
             Compression.NONE,
@@ -81,8 +89,11 @@ private static void sendWithoutCoordinator(String topic) throws IOException {
     ProduceRequest request = ProduceRequest.builder(body).build(LAST_THAT_ADDS_NO_PARTITION);
     try (Connection connection = new Connection(BROKER.bootstrap())) {
       // Only this client id may write to internal topics.
-ByteBuffer frame = request.serializeWithHeader(new RequestHeader(request.apiKey(), request.version(), "__admin_client", 1));
-connection.sendBytes(ByteBuffer.allocate(4 + frame.remaining()).putInt(frame.remaining()).put(frame).array());
+      ByteBuffer frame =
+          request.serializeWithHeader(
+              new RequestHeader(request.apiKey(), request.version(), "__admin_client", 1));
+      connection.sendBytes(
+          ByteBuffer.allocate(4 + frame.remaining()).putInt(frame.remaining()).put(frame).array());
       assertThat(connection.receive(request.apiKey(), request.version(), 1).errorCounts().keySet())
           .containsExactly(Errors.NONE);
     }

@@ -10,6 +10,7 @@ import io.millrace.simulation.scenario.Fault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// Stops a node, changes its files and restarts it. In half of the cases the other nodes go down
 /// with it, and return after it.
@@ -98,11 +99,23 @@ abstract class NodeDamage extends Incident {
       PartitionLog log = partition.hosted().log();
       if (!log.config().compact()
           && !stored.covers(
-              partition.topicPartition(), log.localStartOffset(), partition.highWatermark())) {
+              partition.topicPartition(),
+              Math.max(log.localStartOffset(), compactedBelow(partition)),
+              partition.highWatermark())) {
         return true;
       }
     }
     return false;
+  }
+
+  /// On any replica: a topic keeps its holes after its cleanup policy has changed.
+  private long compactedBelow(Partition partition) {
+    return cluster.nodes().stream()
+        .flatMap(node -> Stream.ofNullable(node.assembly()))
+        .flatMap(node -> Stream.ofNullable(node.hosted().partition(partition.topicPartition())))
+        .mapToLong(replica -> replica.hosted().log().compactable().compactedBelow())
+        .max()
+        .orElse(0);
   }
 
   @Override

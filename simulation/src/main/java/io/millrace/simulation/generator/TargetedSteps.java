@@ -95,7 +95,7 @@ final class TargetedSteps {
     for (String line : script(command)) {
       String[] words = line.split(" ", 2);
       boolean stops = words[0].equals(Step.STOP_CLIENT);
-      int sessionSeconds = program.scenario().hasDefaultTimers() ? 50 : 4;
+      int sessionSeconds = program.scenario().hasDefaultTimers() ? 50 : 6;
       steps.add(
           atMs,
           primaryAt(atMs),
