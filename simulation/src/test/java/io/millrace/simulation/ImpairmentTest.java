@@ -69,14 +69,14 @@ class ImpairmentTest {
 
   /// The next controller fences the silent broker before it learns of the impairment.
   @Test
-  void aFormerControllerLeadsAgainAfterThePeriodicElection() {
+  void aFormerControllerLeadsAgainWhenItsDiskRecovers() {
     start(2);
     hang(3);
     stage.await("leadership moves", () -> cluster.leads(target) == 0);
     assertThat(quorumEpoch()).as("the controller changes").isEqualTo(2);
     assertThat(cluster.fenced()).containsExactly(target.id());
-    stage.world.node(SimulatedCluster.CLIENTS).kill();
-    run(300);
+    run(15);
+    assertThat(cluster.leads(target)).isPositive();
     assertThat(leaderChangesUntilReturn()).isEqualTo(2);
   }
 

@@ -5,6 +5,7 @@ import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.impairment.DirectoryCondition;
+import io.millrace.metadata.impairment.LeadershipClaims;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.apache.kafka.image.loader.LoaderManifest;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.metadata.VersionRange;
+import org.apache.kafka.server.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,6 +99,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private List<Uuid> cordonedDirs;
   private boolean cordonsSupported;
   private List<DirectoryCondition> conditions = List.of();
+  private List<TopicIdPartition> claims = List.of();
   private Consumer<List<DirectoryCondition>> onDecision = _ -> {};
   private volatile BrokerState state = BrokerState.NOT_RUNNING;
   private volatile long brokerEpoch = -1;
@@ -256,6 +259,11 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
         communicateAfter(0);
       }
     });
+  }
+
+  /// Sets the [LeadershipClaims] that heartbeats carry.
+  public void claimLeaderships(List<TopicIdPartition> partitions) {
+    loop.execute(() -> claims = partitions);
   }
 
   /// Replaces the set of directories that take no new replicas.
@@ -457,6 +465,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
             .setWantShutDown(state == BrokerState.PENDING_CONTROLLED_SHUTDOWN)
             .setOfflineLogDirs(new ArrayList<>(failedDirs.keySet()));
     DirectoryCondition.attach(conditions, request);
+    LeadershipClaims.attach(claims, request);
     // Null leaves the cordons as they are; an empty list lifts them.
     if (caughtUp && cordonsSupported) {
       request.setCordonedLogDirs(cordonedDirs);

@@ -10,6 +10,7 @@ import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.impairment.ClusterConditions;
 import io.millrace.metadata.impairment.DirectoryCondition;
+import io.millrace.metadata.impairment.LeadershipClaims;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
@@ -370,7 +371,10 @@ public final class ControllerHost implements AutoCloseable {
                     .filter(peer -> !peer.fenced() && peer.id() != broker)
                     .map(BrokerRegistration::id)
                     .toList());
-    impaired.onHeartbeat(broker, decided.stream().anyMatch(DirectoryCondition::isImpaired));
+    impaired.onHeartbeat(
+        broker,
+        decided.stream().anyMatch(DirectoryCondition::isImpaired),
+        LeadershipClaims.in(request));
     var response = toResponse(reply);
     DirectoryCondition.attach(decided, response);
     return response;

@@ -12,7 +12,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -35,9 +34,6 @@ public final class ImpairedReplicas {
   private final ClusterConditions conditions;
   private final Map<String, ?> staticProperties;
 
-  /// The leaderships that each broker has lost. The sets belong to the controller's thread.
-  private final Map<Integer, Set<TopicIdPartition>> displaced = new ConcurrentHashMap<>();
-
   public ImpairedReplicas(
       QuorumController controller, ClusterConditions conditions, Map<String, ?> staticProperties) {
     this.controller = controller;
@@ -46,28 +42,25 @@ public final class ImpairedReplicas {
   }
 
   /// The next heartbeat repeats a change that fails. Any thread.
-  public void onHeartbeat(int broker, boolean impaired) {
-    if (impaired || displaced.containsKey(broker)) {
+  ///
+  /// @param claims the partitions that the broker led before an impairment
+  public void onHeartbeat(int broker, boolean impaired, Set<TopicIdPartition> claims) {
+    if (impaired || !claims.isEmpty()) {
       var _ =
           controller.appendWriteEvent(
               "moveImpairedReplicas",
               OptionalLong.empty(),
-              () -> ControllerResult.of(decide(broker), null));
+              () -> ControllerResult.of(decide(broker, claims), null));
     }
   }
 
-  private List<ApiMessageAndVersion> decide(int broker) {
+  private List<ApiMessageAndVersion> decide(int broker, Set<TopicIdPartition> claims) {
     ReplicationControlManager replication = controller.replicationControl();
-    Set<TopicIdPartition> lost = displaced.computeIfAbsent(broker, _ -> new TreeSet<>(ORDER));
     Set<TopicIdPartition> partitions = new TreeSet<>(ORDER);
-    partitions.addAll(lost);
     replication.brokersToIsrs().partitionsWithBrokerInIsr(broker).forEachRemaining(partitions::add);
     List<ApiMessageAndVersion> records = new ArrayList<>();
     for (TopicIdPartition id : partitions) {
       PartitionRegistration now = replication.getPartition(id.topicId(), id.partitionId());
-      if (now == null || now.preferredReplica() != broker || now.leader == broker) {
-        lost.remove(id);
-      }
       if (now == null
           || !now.hasLeader()
           || !Replicas.contains(now.isr, broker)
@@ -78,18 +71,15 @@ public final class ImpairedReplicas {
           new PartitionChangeRecord().setTopicId(id.topicId()).setPartitionId(id.partitionId());
       if (conditions.isImpaired(broker, now.directory(broker))) {
         withdraw(broker, now, change);
-        if (now.leader == broker) {
-          lost.add(id);
-        }
-      } else if (lost.contains(id) && canTakeOver(broker, now)) {
+      } else if (claims.contains(id)
+          && now.leader != broker
+          && now.preferredReplica() == broker
+          && canTakeOver(broker, now)) {
         change.setLeader(broker);
       }
       if (!PartitionChangeBuilder.changeRecordIsNoOp(change)) {
         records.add(new ApiMessageAndVersion(change, (short) 0));
       }
-    }
-    if (lost.isEmpty()) {
-      displaced.remove(broker);
     }
     return records;
   }

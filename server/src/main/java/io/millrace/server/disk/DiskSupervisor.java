@@ -25,6 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.loader.LoaderManifest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +41,11 @@ public final class DiskSupervisor implements FeatureInstance {
   /// A single broker has nothing to hand over, and wakes up less often.
   private static final long SINGLE_BROKER_TICK_NANOS = 1_000 * MS;
 
+  /// The metadata may show a loss of leadership this long after its cause has ended.
+  private static final long LOSS_DELAY_NANOS = 15_000 * MS;
+
   private final BrokerContext broker;
+  private final LostLeaderships lost;
   private final Clock clock;
   private final EventLoop loop;
   private final Map<LogDirectory, DiskWatch> watches = new LinkedHashMap<>();
@@ -48,12 +55,15 @@ public final class DiskSupervisor implements FeatureInstance {
   private List<DirectoryCondition> reported = List.of();
   private boolean bypassing;
   private volatile List<ImpairedDisk> findings = List.of();
+  private volatile long impairedUntilNanos;
   private volatile boolean stopped;
 
   public DiskSupervisor(BrokerContext broker, Path metadataDirectory, DiskMonitor metadataMonitor) {
     World world = broker.world();
     this.broker = broker;
     this.clock = world.clock();
+    this.lost = new LostLeaderships(broker.nodeId());
+    this.impairedUntilNanos = clock.nanos();
     this.loop = world.dedicatedLoop("disk-supervisor");
     this.metadataDirectory = metadataDirectory;
     DiskWatch shared = null;
@@ -99,6 +109,14 @@ public final class DiskSupervisor implements FeatureInstance {
   @Override
   public void stop() {
     stopped = true;
+  }
+
+  @Override
+  public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+    if (delta.topicsDelta() != null
+        && lost.onChange(delta.topicsDelta(), clock.nanos() - impairedUntilNanos < 0)) {
+      broker.quorum().lifecycle().claimLeaderships(lost.claims());
+    }
   }
 
   private void scheduleTick() {
@@ -184,6 +202,12 @@ public final class DiskSupervisor implements FeatureInstance {
       found.add(stalled(metadataDirectory, metadataWatch));
     }
     findings = found;
+    // A controller whose metadata disk hangs may be replaced and fenced before the hang is
+    // confirmed.
+    if (metadataWatch.recentNanos() >= 2 * TICK_NANOS
+        || conditions.stream().anyMatch(it -> it.isImpaired() || it.sustainedMs() > 0)) {
+      impairedUntilNanos = clock.nanos() + LOSS_DELAY_NANOS;
+    }
     if (urgent || !conditions.equals(reported)) {
       reported = conditions;
       broker.quorum().lifecycle().report(conditions, urgent, this::onDecision);

@@ -1,0 +1,43 @@
+package io.millrace.metadata.impairment;
+
+import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.server.common.TopicIdPartition;
+
+/// The partitions that a broker led before an impairment and wants to lead again, in a tagged field
+/// of BrokerHeartbeat. Kafka and earlier releases ignore it.
+public final class LeadershipClaims {
+  private static final int TAG = 10_009;
+  private static final int BYTES = 20;
+
+  private LeadershipClaims() {}
+
+  public static void attach(List<TopicIdPartition> partitions, ApiMessage message) {
+    if (partitions.isEmpty()) {
+      return;
+    }
+    ByteBuffer out = ByteBuffer.allocate(BYTES * partitions.size());
+    for (TopicIdPartition id : partitions) {
+      out.putLong(id.topicId().getMostSignificantBits())
+          .putLong(id.topicId().getLeastSignificantBits())
+          .putInt(id.partitionId());
+    }
+    message.unknownTaggedFields().add(new RawTaggedField(TAG, out.array()));
+  }
+
+  public static Set<TopicIdPartition> in(ApiMessage message) {
+    Set<TopicIdPartition> partitions = new LinkedHashSet<>();
+    for (RawTaggedField field : message.unknownTaggedFields()) {
+      ByteBuffer in = ByteBuffer.wrap(field.data());
+      while (field.tag() == TAG && in.remaining() >= BYTES) {
+        partitions.add(new TopicIdPartition(new Uuid(in.getLong(), in.getLong()), in.getInt()));
+      }
+    }
+    return partitions;
+  }
+}
