@@ -29,6 +29,10 @@ final class LogScrub {
   /// Whether somebody suspects what lies at `fromOffset`.
   private final boolean suspected;
 
+  /// The log end at the first step. Producers may write faster than the scrub reads.
+  private long endOffset = Long.MAX_VALUE;
+
+  private boolean includesUnflushed;
   private boolean begun;
   private long bytesRead;
   private long segment;
@@ -63,6 +67,11 @@ final class LogScrub {
     return new LogScrub(target, offset, false, figures, listener, memory);
   }
 
+  /// An operator expects a requested pass to cover all records that consumers can read.
+  void includeUnflushed() {
+    includesUnflushed = true;
+  }
+
   /// The base offset of the segment in progress.
   long segment() {
     return segment;
@@ -80,6 +89,14 @@ final class LogScrub {
       ScrubListener listener,
       ScanMemory memory) {
     return new LogScrub(target, offset, true, figures, listener, memory);
+  }
+
+  /// Reads about `bytes`, and at least up to the suspected offset. Blocks.
+  void check(int bytes) throws IOException {
+    int read;
+    do {
+      read = step(bytes);
+    } while (read > 0 && next <= fromOffset);
   }
 
   /// Reads about `bytes`. Blocks.
@@ -102,8 +119,10 @@ final class LogScrub {
 
   private @Nullable ScrubView view() throws IOException {
     ScrubView[] taken = new ScrubView[1];
-    target.guarded(
-        log -> taken[0] = log.repairs().scrubView(Math.max(segment, log.firstSegmentOffset())));
+    target.guarded(log -> {
+      endOffset = Math.min(endOffset, log.logEndOffset());
+      taken[0] = log.repairs().scrubView(Math.max(segment, log.firstSegmentOffset()));
+    });
     return taken[0];
   }
 
@@ -115,16 +134,25 @@ final class LogScrub {
     next = segment;
     epoch = view.epochBefore();
     if (suspected) {
-      target.guarded(log -> position = log.indexedBefore(fromOffset));
-      if (isSoundAt(view, position)) {
-        epoch = -1;
-      } else {
-        // The batch before tells where the corrupt range begins.
-        position = 0;
-      }
+      seekSoundBatch(view);
     } else {
       mendIndexes(view);
     }
+  }
+
+  /// Only a sound batch before it tells where a corrupt range begins. Steps back until one is
+  /// indexed.
+  private void seekSoundBatch(ScrubView view) throws IOException {
+    for (long back = 0; fromOffset - back > segment; back = 2 * back + 1) {
+      long offset = fromOffset - back;
+      int tried = position;
+      target.guarded(log -> position = log.indexedBefore(offset));
+      if (position > 0 && position != tried && isSoundAt(view, position)) {
+        epoch = -1;
+        return;
+      }
+    }
+    position = 0;
   }
 
   /// The active segment's indexes are in use, and errors in them are met there.
@@ -142,7 +170,10 @@ final class LogScrub {
   }
 
   private int read(ScrubView view, int bytes, ByteBuffer buffer) throws IOException {
-    long end = Math.min(view.flushedOffset(), target.owner().highWatermark());
+    long end =
+        Math.min(
+            includesUnflushed ? Math.max(endOffset, view.flushedOffset()) : view.flushedOffset(),
+            target.owner().highWatermark());
     int from = position;
     int limit = (int) Math.min(view.size(), (long) from + bytes);
     SegmentScrub scrub = new SegmentScrub(view, from, next, epoch, buffer);
@@ -166,7 +197,7 @@ final class LogScrub {
     position = scrub.position();
     next = scrub.next();
     epoch = scrub.epoch();
-    if (next >= end || (scrub.atEnd() && !view.sealed())) {
+    if (next >= Math.min(end, endOffset) || (scrub.atEnd() && !view.sealed())) {
       return -1;
     }
     int read = position - from;

@@ -24,12 +24,14 @@ final class ScrubPasses {
   /// A pass that is late, as after downtime, reads at most this many times faster than planned.
   private static final int MAX_SPEEDUP = 4;
 
+  private record Planned(TopicPartition partition, long bytes) {}
+
   private final Scrubber scrubber;
   private final World world;
   private final ScrubSettings settings;
   private final LogDirectory directory;
   private final Workers serial;
-  private final ArrayDeque<TopicPartition> remaining = new ArrayDeque<>();
+  private final ArrayDeque<Planned> remaining = new ArrayDeque<>();
   private final AtomicLong remainingBytes = new AtomicLong();
   private final AtomicLong completed = new AtomicLong();
   private volatile ScrubCheckpoint position = ScrubCheckpoint.NONE;
@@ -141,14 +143,20 @@ final class ScrubPasses {
         .logsOf(directory)
         .forEach(log -> byFolder.put(log.hosted().partition().toString(), log));
     byFolder.forEach((folder, target) -> {
-      long before = totalBytes;
-      scrubber.attempt(directory, () -> target.guarded(log -> totalBytes += log.size()));
+      long bytes = sizeOf(target);
+      totalBytes += bytes;
       if (folder.compareTo(position.folder()) >= 0) {
-        remaining.add(target.hosted().partition());
-        remainingBytes.addAndGet(totalBytes - before);
+        remaining.add(new Planned(target.hosted().partition(), bytes));
+        remainingBytes.addAndGet(bytes);
       }
     });
     next(0, this::step);
+  }
+
+  private long sizeOf(OwnedLog target) {
+    long[] bytes = new long[1];
+    scrubber.attempt(directory, () -> target.guarded(log -> bytes[0] = log.size()));
+    return bytes[0];
   }
 
   private void step() {
@@ -172,13 +180,21 @@ final class ScrubPasses {
   }
 
   private @Nullable LogScrub nextLog() {
-    for (TopicPartition next = remaining.poll(); next != null; next = remaining.poll()) {
-      OwnedLog log = scrubber.logIn(directory, next);
+    for (Planned next = remaining.poll(); next != null; next = remaining.poll()) {
+      OwnedLog log = scrubber.logIn(directory, next.partition);
+      // The plan may be days old.
+      long growth = (log == null ? 0 : sizeOf(log)) - next.bytes;
+      totalBytes += growth;
+      remainingBytes.addAndGet(growth);
       if (log != null) {
-        if (!next.toString().equals(position.folder())) {
-          position = position.at(next.toString(), 0);
+        if (!next.partition.toString().equals(position.folder())) {
+          position = position.at(next.partition.toString(), 0);
         }
-        return scrubber.scrubFrom(log, position.segment());
+        LogScrub scrub = scrubber.scrubFrom(log, position.segment());
+        if (position.requested()) {
+          scrub.includeUnflushed();
+        }
+        return scrub;
       }
     }
     return null;

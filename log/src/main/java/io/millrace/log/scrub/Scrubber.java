@@ -140,7 +140,7 @@ public final class Scrubber {
       return 0;
     }
     LogScrub scrub = LogScrub.suspected(log, check.offset(), figures, listener, memory);
-    attempt(directory, () -> scrub.step(SUSPECTED_BYTES));
+    attempt(directory, () -> scrub.check(SUSPECTED_BYTES));
     return scrub.bytesRead();
   }
 

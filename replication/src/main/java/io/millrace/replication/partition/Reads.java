@@ -94,14 +94,17 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   }
 
   /// Ignores the unflushed tail, where all consumers of a partition fetch the same offsets.
-  private boolean isRepeated(long offset) {
+  private void suspectIfRepeated(long offset) {
     if (offset >= replica.log.checkpointOffset() || offset < replica.log.localStartOffset()) {
-      return false;
+      return;
     }
     if (repeats == null) {
       repeats = new RepeatedFetches();
     }
-    return repeats.onFetch(offset, replica.host.nanos());
+    long suspect = repeats.suspectAfter(offset, replica.host.nanos());
+    if (suspect >= 0) {
+      replica.effects.suspect(suspect);
+    }
   }
 
   private Errors check(ReadRequest request) {
@@ -230,8 +233,9 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
     if (answer.slice != null && request.countsTraffic) {
       replica.traffic.onRead(request.replicaId, answer.bytes());
     }
-    if (answer.slice != null
-        && (request.replicaId < 0 ? isRepeated(request.fetchOffset) : isUseless(request))) {
+    if (answer.slice != null && request.replicaId < 0) {
+      suspectIfRepeated(request.fetchOffset);
+    } else if (answer.slice != null && isUseless(request)) {
       replica.effects.suspect(request.fetchOffset);
     }
     answer.atEnd = isAtEnd(request, limit);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class RepeatedFetchesTest {
@@ -19,5 +20,16 @@ class RepeatedFetchesTest {
       }
     }
     assertThat(checks).containsExactly(2, 12);
+  }
+
+  @Test
+  void aConsumerThatRestartsFromTheBeginningCausesACheckWhereItFails() {
+    var fetches = new RepeatedFetches();
+    long[] checks =
+        LongStream.range(0, 400)
+            .map(i -> fetches.suspectAfter(i % 100, 0))
+            .filter(offset -> offset >= 0)
+            .toArray();
+    assertThat(checks).containsExactly(98);
   }
 }
