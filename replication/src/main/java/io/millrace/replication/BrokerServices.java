@@ -20,8 +20,11 @@ import io.millrace.replication.report.ControllerReports;
 import io.millrace.replication.state.Reachability;
 import io.millrace.replication.state.RoleChange;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import java.io.IOException;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Endpoint;
@@ -51,6 +54,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   private final LogStarts logStarts;
   private final RegionLinks links;
   private final RoleLog roles = new RoleLog();
+  private final Queue<Partition> ticking = new ConcurrentLinkedQueue<>();
   private volatile ClusterImage cluster = ClusterImage.EMPTY;
   private volatile TopicsImage topics = TopicsImage.EMPTY;
   private volatile @Nullable Function<Partition, RemoteLog> remoteLogs;
@@ -123,6 +127,26 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   public @Nullable RemoteLog remoteLog(Partition partition) {
     Function<Partition, RemoteLog> logs = remoteLogs;
     return logs == null ? null : logs.apply(partition);
+  }
+
+  @Override
+  public void requestTick(Partition partition) {
+    ticking.add(partition);
+  }
+
+  /// Skips the leaders that are settled. For one periodic caller.
+  void tickLeaders() {
+    for (int due = ticking.size(); due > 0; due--) {
+      Partition partition = ticking.remove();
+      if (partition.onTick()) {
+        ticking.add(partition);
+      }
+    }
+  }
+
+  @Override
+  public Workers slowAppends(Partition partition) {
+    return partition.slowAppends(directories);
   }
 
   RegionLinks links() {

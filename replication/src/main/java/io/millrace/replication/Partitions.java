@@ -8,6 +8,7 @@ import io.millrace.log.hosted.LogDirectory;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.link.LinkConstraints;
+import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
@@ -32,8 +33,10 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -464,7 +467,7 @@ public final class Partitions implements ImageListener {
     if (all) {
       services.quotas().follow(image, brokerId);
     }
-    for (HostedTopic topic : table.topics()) {
+    for (HostedTopic topic : all ? table.topics() : possiblyAffected(configs)) {
       if (all
           || LinkedTopic.differs(before, image, topic.name())
           || LinkConstraints.differs(before, image, topic.name())
@@ -474,6 +477,14 @@ public final class Partitions implements ImageListener {
         reconfigure(topic, settings.of(image, topic.name()));
       }
     }
+  }
+
+  private Collection<HostedTopic> possiblyAffected(ConfigurationsDelta configs) {
+    List<String> names =
+        configs.changes().keySet().stream().map(ConfigResource::name).distinct().sorted().toList();
+    return names.stream().anyMatch(LinkStore::isStoredName)
+        ? table.topics()
+        : names.stream().map(table::topic).filter(Objects::nonNull).toList();
   }
 
   private void reconfigure(HostedTopic topic, TopicSettings topicSettings) {
@@ -542,7 +553,7 @@ public final class Partitions implements ImageListener {
         settings().lagTimeMaxNanos() / 2,
         () -> {
           if (!stopped) {
-            table.partitions().forEach(Partition::onTick);
+            services.tickLeaders();
             scheduleTick();
           }
         });

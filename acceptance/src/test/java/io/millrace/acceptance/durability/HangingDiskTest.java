@@ -16,13 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.ElectionType;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -113,6 +110,24 @@ class HangingDiskTest {
     survives("rename", 3, "b", Map.of("retention.ms", "1"));
   }
 
+  @Test
+  void followersThatTheIsrNeedsContinueOnASlowDisk() throws IOException {
+    String topic = topic(List.of(1, 2), Map.of("min.insync.replicas", "2"));
+    try (var producer = clients.producer()) {
+      write(producer, "before", topic);
+      Files.writeString(FAULT, "write 10000 " + HOME.resolve("2b"));
+      for (int i = 0; i < 30; i++) {
+        write(producer, "during", topic);
+      }
+    }
+    Path segment =
+        Path.of(topic + "-" + partitionIn(HOME.resolve("2b"), topic), "0".repeat(20) + ".log");
+    Path leader = HOME.resolve(Files.exists(HOME.resolve("1a").resolve(segment)) ? "1a" : "1b");
+    assertThat(HOME.resolve("2b").resolve(segment))
+        .isNotEmptyFile()
+        .hasSameBinaryContentAs(leader.resolve(segment));
+  }
+
   private void survives(String call, int broker, String disk, Map<String, String> settings)
       throws IOException {
     Path directory = HOME.resolve(broker + disk);
@@ -145,9 +160,6 @@ class HangingDiskTest {
       assertThat(state(single, partitionIn(directory, single)).leader().id()).isEqualTo(broker);
 
       repair();
-      if (disk.equals("a")) {
-        electPreferredLeader(led, partitionIn(directory, led));
-      }
       Await.until(
           "the replica leads again",
           () -> state(led, partitionIn(directory, led)),
@@ -160,15 +172,6 @@ class HangingDiskTest {
           .containsExactly(
               "before", "first", "during", "after", "before", "first", "during", "after");
     }
-  }
-
-  /// The next controller may fence the former one's broker before it learns of the impairment.
-  /// Leadership then returns with a preferred election. `ImpairmentTest` covers the periodic one.
-  private static void electPreferredLeader(String topic, int partition) {
-    Await.until(
-        "the replica rejoins the ISR", () -> state(topic, partition), it -> it.isr().size() == 3);
-    var partitions = Set.of(new TopicPartition(topic, partition));
-    get(clients.admin().electLeaders(ElectionType.PREFERRED, partitions).partitions());
   }
 
   /// Each broker puts one of its two partitions on each disk.

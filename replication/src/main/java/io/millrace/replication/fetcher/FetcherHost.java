@@ -5,7 +5,9 @@ import io.millrace.metadata.peer.PeerObserver;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
+import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,11 @@ public interface FetcherHost {
   ReplicationSettings settings();
 
   ReplicationQuotas quotas();
+
+  /// Runs the appends of a partition whose disk is slow.
+  default Workers slowAppends(Partition partition) {
+    return world().workers();
+  }
 
   int brokerId();
 

@@ -6,6 +6,7 @@ import io.millrace.metadata.peer.PeerFailure;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.replication.follower.CutPoint;
+import io.millrace.replication.follower.FetchedOutcome;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
 import io.millrace.replication.limits.ReplicationSettings;
@@ -69,6 +70,7 @@ final class ReplicaFetcher {
   private final DiskWaits diskWaits = new DiskWaits(this::holdFor);
   private final FetchWindow window = new FetchWindow();
   private final SyncWatch syncs;
+  private final SlowDiskAppends slowAppends;
 
   private @Nullable PeerConnection connection;
   private FetcherHost.@Nullable Address connectedTo;
@@ -89,6 +91,7 @@ final class ReplicaFetcher {
     this.source = source;
     this.loop = loop;
     this.settings = host.settings();
+    this.slowAppends = new SlowDiskAppends(host, loop);
     this.session = new FetcherSession(settings, host.brokerId());
     this.syncs = new SyncWatch(new Mailbox(loop, () -> {}));
   }
@@ -434,7 +437,43 @@ final class ReplicaFetcher {
 
   private void append(FollowedPartition one, FetchedPartition fetched, ByteBuffer response) {
     long offset = fetched.readOffset >= 0 ? fetched.readOffset : one.sentOffset;
-    switch (one.partition.onFetched(one.leaderEpoch, offset, fetched, response)) {
+    if (fetched.recordsLength > 0 && one.partition.disk().isSlow()) {
+      appendOnWorker(one, offset, fetched, response);
+    } else {
+      onOutcome(
+          one,
+          offset,
+          one.partition.onFetched(one.leaderEpoch, offset, fetched, response),
+          fetched,
+          response);
+    }
+  }
+
+  private void appendOnWorker(
+      FollowedPartition one, long offset, FetchedPartition fetched, ByteBuffer response) {
+    SlowDiskAppends.Completion resume =
+        (outcome, copy, records) -> {
+          if (isCurrent(one)) {
+            one.held = false;
+            dirty.add(one);
+            onOutcome(one, offset, outcome, copy, records);
+            fetch(true);
+          }
+        };
+    if (slowAppends.submit(one, offset, fetched, response, resume)) {
+      hold(one);
+    } else {
+      retryLater(one);
+    }
+  }
+
+  private void onOutcome(
+      FollowedPartition one,
+      long offset,
+      FetchedOutcome outcome,
+      FetchedPartition fetched,
+      ByteBuffer response) {
+    switch (outcome) {
       case TAKEN -> onAppended(one, fetched);
       case STALE -> restart(one);
       case SPANS_START -> cut(one, CutPoint.Within.firstOf(offset, fetched, response));

@@ -5,6 +5,7 @@ import io.millrace.log.format.BatchHeader;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// One partition of a fetch response: the fields, and where the records lie in the response's
 /// bytes. Filled by [io.millrace.replication.fetcher.FetchResponseReader] for one partition after
@@ -31,6 +32,22 @@ public final class FetchedPartition {
   public int recordsAt;
 
   public int recordsLength;
+
+  /// The thread that appends the records, if the disk is too slow for a loop.
+  public @Nullable Thread worker;
+
+  /// A copy of a successful response, for records that were copied to the start of another buffer.
+  public FetchedPartition detached() {
+    var copy = new FetchedPartition();
+    copy.topicId = topicId;
+    copy.index = index;
+    copy.highWatermark = highWatermark;
+    copy.logStartOffset = logStartOffset;
+    copy.readOffset = readOffset;
+    copy.nextOffset = nextOffset;
+    copy.recordsLength = recordsLength;
+    return copy;
+  }
 
   /// Whether compaction has removed any record between this offset and the last one fetched.
   public boolean hasGapFrom(long offset, ByteBuffer response) {

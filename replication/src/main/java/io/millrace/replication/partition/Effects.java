@@ -42,6 +42,7 @@ final class Effects {
   private List<AckQueue.Entry> failed = List.of();
   private Errors failure = Errors.NONE;
   private boolean proposes;
+  private boolean requestsTick;
   private boolean storesLogStart;
   private long suspected = NONE;
   private List<CorruptRange> corrupt = List.of();
@@ -61,6 +62,7 @@ final class Effects {
     failed = List.of();
     failure = Errors.NONE;
     proposes = false;
+    requestsTick = false;
     storesLogStart = false;
     suspected = NONE;
     corrupt = List.of();
@@ -76,6 +78,11 @@ final class Effects {
       repeatProposal();
     }
     proposedBefore = null;
+    if (!replica.ticking && replica.isLeading()) {
+      replica.ticking = true;
+      asked = true;
+      requestsTick = true;
+    }
     if (diskFailure == null) {
       replica.checkInvariants();
     }
@@ -178,6 +185,9 @@ final class Effects {
     AckQueue.finish(failed, failure);
     if (proposes) {
       host.onProposal(partition);
+    }
+    if (requestsTick) {
+      host.requestTick(partition);
     }
     if (storesLogStart) {
       host.storeLogStart(partition);

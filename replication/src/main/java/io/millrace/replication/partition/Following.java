@@ -144,7 +144,9 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       return fit.sound() ? FetchedOutcome.UNLIKE : FetchedOutcome.REFUSED;
     }
     replica.traffic.replicationBytesIn += fetched.recordsLength;
+    replica.appender = fetched.worker;
     AppendOutcome appended = follower.append(fetched, bytes);
+    replica.appender = null;
     FetchedOutcome outcome = appended.match(this, replica.effects);
     if (outcome != FetchedOutcome.REFUSED) {
       return outcome;

@@ -406,4 +406,19 @@ final class LeaderReplica implements ReplicaRole {
             !inMaximalIsr(follower.brokerId())
                 || follower.logEndOffset() == replica.log.logEndOffset());
   }
+
+  /// Whether the passage of time alone gives this leader nothing to do.
+  boolean isSettled() {
+    return replica.isUsable()
+        && pending == null
+        && !replica.state.recovering()
+        && replica.stableOffset() == replica.log.logEndOffset()
+        && followersAreAtEnd()
+        && Arrays.stream(followers)
+            .map(FollowerProgress::brokerId)
+            .filter(replica.state::isInSync)
+            .allMatch(broker ->
+                host.reachability(broker) == Reachability.REACHABLE
+                    && !host.isDirectoryOffline(replica.id, broker));
+  }
 }

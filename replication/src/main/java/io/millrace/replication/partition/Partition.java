@@ -193,8 +193,15 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   }
 
   /// Time has passed: a leader looks after its followers, and says again what it proposes.
-  public void onTick() {
+  ///
+  /// @return false if it needs no more ticks until it calls [ReplicaHost#requestTick]
+  public boolean onTick() {
     transitions.lookAfterFollowers(true);
+    synchronized (replica) {
+      replica.ticking =
+          replica.leaderEvenIfStalled() instanceof LeaderReplica leader && !leader.isSettled();
+      return replica.ticking;
+    }
   }
 
   /// Brokers have come or gone: a leader looks after its followers.

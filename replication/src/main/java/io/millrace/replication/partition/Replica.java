@@ -54,6 +54,9 @@ final class Replica {
   /// The last partition epoch in which this broker led, and proposed to go on without a follower.
   int laggedInEpoch = -1;
 
+  /// Whether the host has been asked for a [Partition#onTick].
+  boolean ticking;
+
   /// The log directory is lost.
   boolean offline;
 
@@ -75,7 +78,7 @@ final class Replica {
   /// Those of them whose call hangs.
   int stalledSteps;
 
-  /// The worker that is appending for a client, because the disk is too slow for a loop.
+  /// The worker that is appending, because the disk is too slow for a loop.
   @Nullable Thread appender;
 
   /// While the log changes its directory, nothing behind this offset is acknowledged.

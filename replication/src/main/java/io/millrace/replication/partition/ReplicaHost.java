@@ -68,6 +68,9 @@ public interface ReplicaHost {
     throw new UnsupportedOperationException("this host has no monitored disk");
   }
 
+  /// A leader has changed, and needs periodic calls of [Partition#onTick].
+  default void requestTick(Partition partition) {}
+
   /// `flush.messages` is reached.
   void requestFlush(Partition partition);
 

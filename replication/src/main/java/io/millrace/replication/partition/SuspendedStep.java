@@ -5,8 +5,8 @@ import io.millrace.runtime.DiskMonitor;
 /// A worker's step that releases the partition's guard during a disk call, so that no loop waits
 /// for the disk. Meanwhile nothing else changes the log, and metadata is postponed.
 ///
-/// A client's append keeps the log readable during its calls, so fetches and acknowledgements
-/// continue. Once a call hangs, the partition refuses all requests.
+/// An append keeps the log readable during its calls, so fetches and acknowledgements continue.
+/// Once a call hangs, the partition refuses all requests.
 final class SuspendedStep implements DiskMonitor.Guard {
   private final Partition partition;
   private final Replica replica;

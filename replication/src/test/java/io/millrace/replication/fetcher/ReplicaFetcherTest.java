@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.peer.Peers;
+import io.millrace.replication.follower.FetchedOutcome;
+import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.partition.Partition;
@@ -16,9 +18,11 @@ import io.millrace.runtime.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -76,6 +80,35 @@ class ReplicaFetcherTest {
     assertThat(held)
         .containsExactly(
             Map.entry(all.subList(0, 1), 7_000_000L), Map.entry(all.subList(2, 5), 1_800_000L));
+  }
+
+  @Test
+  void aSlowDiskAppendsCopiesLaterAndOnlyUpToALimit() throws IOException {
+    var appends = new SlowDiskAppends(new Host(), fetcher.loop());
+    ByteBuffer response =
+        MemoryRecords.withRecords(
+                0,
+                Compression.NONE,
+                EPOCH,
+                new SimpleRecord(new byte[SlowDiskAppends.MAX_PENDING_BYTES]))
+            .buffer();
+    var fetched = new FetchedPartition();
+    fetched.recordsLength = response.limit();
+    FollowedPartition one = followed(broker.partition());
+    List<FetchedOutcome> outcomes = new ArrayList<>();
+    BooleanSupplier submit =
+        () -> appends.submit(one, 0, fetched, response, (outcome, _, _) -> outcomes.add(outcome));
+
+    run(() -> {
+      assertThat(submit.getAsBoolean()).isTrue();
+      assertThat(submit.getAsBoolean()).isFalse();
+      assertThat(one.partition.logEndOffset()).isZero();
+      Arrays.fill(response.array(), (byte) 0);
+    });
+    run(() -> assertThat(submit.getAsBoolean()).isTrue());
+
+    assertThat(outcomes).containsExactly(FetchedOutcome.TAKEN, FetchedOutcome.STALE);
+    assertThat(one.partition.logEndOffset()).isOne();
   }
 
   /// Its new log start is not on the disk, and will not be.

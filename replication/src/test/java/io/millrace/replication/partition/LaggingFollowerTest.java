@@ -46,4 +46,11 @@ class LaggingFollowerTest {
 
     assertThat(partition.foundLagSince(1)).isFalse();
   }
+
+  @Test
+  void aLeaderNeedsTicksOnlyWhileAnInSyncFollowerIsBehind() {
+    assertThat(partition.onTick()).isTrue();
+    state(2, 1);
+    assertThat(partition.onTick()).isFalse();
+  }
 }
