@@ -42,6 +42,23 @@ public interface Disk {
     return DiskMonitor.NONE;
   }
 
+  /// Whether a monitored call has been holding up a loop or a guard for more than about 100 ms.
+  default boolean isDelayingLoops() {
+    return false;
+  }
+
+  /// Calls that change files, and no state that other threads use.
+  @FunctionalInterface
+  interface Calls<T> {
+    T run() throws IOException;
+  }
+
+  /// Runs several calls in one folder. A worker that holds a guard then needs one handoff to
+  /// another thread, instead of one per call.
+  default <T> T runTogether(Path folder, Calls<T> calls) throws IOException {
+    return calls.run();
+  }
+
   boolean exists(Path path);
 
   boolean isDirectory(Path path);

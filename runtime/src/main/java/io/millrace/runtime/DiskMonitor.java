@@ -1,7 +1,9 @@
 package io.millrace.runtime;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,12 @@ public interface DiskMonitor {
   default boolean runOrDetach(Executor executor, Runnable task, BooleanSupplier detach) {
     task.run();
     return true;
+  }
+
+  /// Acquires a lock that other threads hold during calls on this path. The wait follows the rules
+  /// for a call.
+  default void lock(Lock lock, Path path) throws IOException {
+    lock.lock();
   }
 
   /// The user of the directory.

@@ -53,7 +53,7 @@ final class BrokerMetrics {
             quorum.lifecycle()::state,
             sessions,
             new Fetchers(broker.partitions(), world.clock())),
-        new PartitionFigures(broker.partitions()),
+        new PartitionFigures(broker.partitions(), world.dedicatedWorkers("metrics", 1)),
         new HotPartitionFigures(broker.hotPartitions()),
         new CorruptionFigures(
             logs.scrubber().figures(), broker.partitions().repairs(), logs.trash()),

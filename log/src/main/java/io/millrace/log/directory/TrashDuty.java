@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.trash.TrashHost;
+import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,5 +49,10 @@ record TrashDuty(World world, LogDirectories owner, FolderRemoval removal) imple
   @Override
   public boolean deleteDelayed(LogDirectory directory) throws IOException {
     return removal.removeDelayed(directory);
+  }
+
+  @Override
+  public Workers workers(LogDirectory directory) {
+    return owner.workers(directory);
   }
 }

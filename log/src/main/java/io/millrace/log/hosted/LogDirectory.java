@@ -4,6 +4,8 @@ import io.millrace.runtime.DiskMonitor;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
 
 /// One entry of `log.dirs`. Thread-safe.
@@ -84,5 +86,13 @@ public final class LogDirectory {
 
   public void takeOffline() {
     online = false;
+  }
+
+  /// Runs a task that calls this disk, and waits for it unless the disk hangs.
+  ///
+  /// @return false if the task was skipped or is still running
+  public boolean runUnlessHanging(Executor executor, Runnable task) {
+    BooleanSupplier hangs = () -> has(Impairment.STALLED) || monitor().isBlocked();
+    return !hangs.getAsBoolean() && monitor().runOrDetach(executor, task, hangs);
   }
 }

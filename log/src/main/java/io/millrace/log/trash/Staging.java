@@ -105,7 +105,7 @@ public final class Staging {
   ///   a log, and is copied if it is shared
   private LogExtent linkItem(TrashItem item, Path folder, boolean last) throws IOException {
     Disk disk = trash.disk;
-    synchronized (item) {
+    try (var _ = item.lock()) {
       LogExtent extent = item.note().extent();
       for (String name : disk.list(item.folder()).reversed()) {
         long offset = LogFiles.offsetOf(name);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -51,11 +52,15 @@ public final class Trash {
   /// Records that were deleted early, or never kept, for lack of space.
   public record Eviction(TopicPartition partition, long timeMs) {}
 
+  /// Spares the tasks of each second a visit to all items of a directory.
+  private record Summary(long reclaimableBytes, long maintenanceMs) {}
+
   final World world;
   final Disk disk;
   final TrashHost host;
   private final Map<Uuid, Set<TrashItem>> byTopic = new LinkedHashMap<>();
   private final ArrayDeque<Eviction> evictions = new ArrayDeque<>();
+  private final Map<LogDirectory, Summary> summaries = new LinkedHashMap<>();
   private final Staging staging = new Staging(this);
   private long evictionCount;
   private volatile TrashRules rules = TrashRules.NONE;
@@ -114,16 +119,46 @@ public final class Trash {
   }
 
   public List<TrashItem> conflicts() {
-    return existing(note -> note.cause() == TrashCause.CONFLICT);
+    return items(note -> note.cause() == TrashCause.CONFLICT).stream()
+        .filter(this::mayExist)
+        .toList();
+  }
+
+  private boolean mayExist(TrashItem item) {
+    var exists = new AtomicBoolean(true);
+    item.directory()
+        .runUnlessHanging(host.workers(item.directory()), () -> exists.set(item.exists()));
+    return exists.get();
   }
 
   /// Whether [#maintain] has nothing to do.
   public boolean isIdle() {
-    return items(_ -> true).isEmpty() && staging.isIdle();
+    return isEmpty() && staging.isIdle();
+  }
+
+  private synchronized boolean isEmpty() {
+    return byTopic.isEmpty();
+  }
+
+  private synchronized void onChange(LogDirectory directory) {
+    summaries.remove(directory);
+  }
+
+  private synchronized Summary summary(LogDirectory directory) {
+    return summaries.computeIfAbsent(
+        directory,
+        _ ->
+            new Summary(
+                evictable(directory).stream().mapToLong(TrashItem::bytes).sum(),
+                items(_ -> true).stream()
+                    .filter(item -> item.directory() == directory)
+                    .mapToLong(TrashItem::maintenanceMs)
+                    .reduce(Long.MAX_VALUE, Math::min)));
   }
 
   synchronized TrashItem add(LogDirectory directory, Path folder, TrashNote note) {
-    TrashItem item = new TrashItem(disk, directory, folder, note);
+    TrashItem item = new TrashItem(disk, directory, folder, note, () -> onChange(directory));
+    onChange(directory);
     byTopic.computeIfAbsent(note.partition().topicId(), _ -> new LinkedHashSet<>()).add(item);
     return item;
   }
@@ -210,12 +245,13 @@ public final class Trash {
   /// Takes an item off the list, and leaves its folder to the caller.
   ///
   /// @return false if another thread has taken it
-  boolean take(TrashItem item) {
+  boolean take(TrashItem item) throws IOException {
     boolean taken = item.markRemoved();
     synchronized (this) {
       byTopic.computeIfPresent(
           item.note().partition().topicId(),
           (_, items) -> items.remove(item) && items.isEmpty() ? null : items);
+      onChange(item.directory());
     }
     return taken && disk.exists(item.folder());
   }
@@ -269,7 +305,7 @@ public final class Trash {
   }
 
   public long reclaimableBytes(LogDirectory directory) {
-    return evictable(directory).stream().mapToLong(TrashItem::bytes).sum();
+    return summary(directory).reclaimableBytes;
   }
 
   /// Evicts items until `usableBytes` and a tenth of the volume are free. On a large volume that
@@ -292,8 +328,11 @@ public final class Trash {
       if (disk.usableBytes(directory.path()) >= wanted) {
         break;
       }
-      evict(item);
-      deleted = true;
+      // The caller may hold another log's guard, which a wait for this item would not release.
+      if (!item.isLockedByAnother()) {
+        evict(item);
+        deleted = true;
+      }
     }
     return deleted;
   }
@@ -305,6 +344,9 @@ public final class Trash {
     try {
       reclaim(directory, 0);
       staging.finishAdoptions(directory);
+      if (summary(directory).maintenanceMs >= Math.max(oldestMs, nowMs - STAGED_MS)) {
+        return;
+      }
       for (TrashItem item : items(_ -> true)) {
         if (item.directory() != directory || stopped.getAsBoolean()) {
           continue;

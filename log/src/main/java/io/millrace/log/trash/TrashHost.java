@@ -1,6 +1,7 @@
 package io.millrace.log.trash;
 
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.runtime.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.kafka.common.TopicPartition;
@@ -27,4 +28,6 @@ public interface TrashHost {
   ///
   /// @return whether there were any
   boolean deleteDelayed(LogDirectory directory) throws IOException;
+
+  Workers workers(LogDirectory directory);
 }

@@ -5,12 +5,14 @@ import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 
-/// One folder of the trash. Its monitor guards changes of the folder; any thread may read.
+/// One folder of the trash. A lock guards changes of the folder; any thread may read.
 public final class TrashItem {
   private static final int MAX_NOTE_BYTES = 64 << 10;
 
@@ -23,12 +25,15 @@ public final class TrashItem {
   private final Disk disk;
   private final LogDirectory directory;
   private final Path folder;
+  private final Runnable onChange;
+  private final ReentrantLock lock = new ReentrantLock();
   private volatile TrashNote note;
   private volatile long bytes;
   private volatile boolean removed;
   private volatile boolean dirty = true;
 
-  TrashItem(Disk disk, LogDirectory directory, Path folder, TrashNote note) {
+  TrashItem(Disk disk, LogDirectory directory, Path folder, TrashNote note, Runnable onChange) {
+    this.onChange = onChange;
     this.disk = disk;
     this.directory = directory;
     this.folder = folder;
@@ -66,43 +71,71 @@ public final class TrashItem {
     return !removed && disk.exists(folder);
   }
 
-  synchronized boolean hasSegments() throws IOException {
-    return exists() && disk.list(folder).stream().anyMatch(name -> LogFiles.is(name, LogFiles.LOG));
+  /// The caller may hold a log's guard, which is released if the lock's holder hangs in a disk
+  /// call.
+  Closeable lock() throws IOException {
+    directory.monitor().lock(lock, folder);
+    return lock::unlock;
+  }
+
+  boolean isLockedByAnother() {
+    return lock.isLocked() && !lock.isHeldByCurrentThread();
+  }
+
+  /// The time of its oldest removal, or the lowest value while it needs a sync.
+  long maintenanceMs() {
+    return dirty
+        ? Long.MIN_VALUE
+        : note.cause().isPinned() ? Long.MAX_VALUE : note.removals().firstKey();
+  }
+
+  boolean hasSegments() throws IOException {
+    try (var _ = lock()) {
+      return exists()
+          && disk.list(folder).stream().anyMatch(name -> LogFiles.is(name, LogFiles.LOG));
+    }
   }
 
   /// @return false if it was removed already
-  synchronized boolean markRemoved() {
-    boolean first = !removed;
-    removed = true;
-    return first;
+  boolean markRemoved() throws IOException {
+    try (var _ = lock()) {
+      boolean first = !removed;
+      removed = true;
+      return first;
+    }
   }
 
   /// Does nothing if the item is gone.
-  synchronized void update(Update update) throws IOException {
-    if (exists()) {
-      TrashNote next = update.apply(note);
-      NoteFile.append(disk, folder.resolve(TrashNote.FILE), next.fields());
-      note = next;
-      dirty = true;
-    }
-  }
-
-  /// Drops the records that were removed before this time.
-  synchronized void expireBefore(long timeMs) throws IOException {
-    if (note.since(timeMs).equals(note) || !exists()) {
-      return;
-    }
-    update(current -> current.since(timeMs));
-    List<String> names = disk.list(folder);
-    long first = baseOffsetOf(names, note.extent().start());
-    for (String name : names) {
-      if (LogFiles.offsetOf(name) >= 0 && LogFiles.offsetOf(name) < first) {
-        disk.delete(folder.resolve(name));
+  void update(Update update) throws IOException {
+    try (var _ = lock()) {
+      if (exists()) {
+        TrashNote next = update.apply(note);
+        NoteFile.append(disk, folder.resolve(TrashNote.FILE), next.fields());
+        note = next;
+        dirty = true;
+        onChange.run();
       }
     }
   }
 
-  /// Makes changes durable. Blocks, mostly without the monitor.
+  /// Drops the records that were removed before this time.
+  void expireBefore(long timeMs) throws IOException {
+    try (var _ = lock()) {
+      if (note.since(timeMs).equals(note) || !exists()) {
+        return;
+      }
+      update(current -> current.since(timeMs));
+      List<String> names = disk.list(folder);
+      long first = baseOffsetOf(names, note.extent().start());
+      for (String name : names) {
+        if (LogFiles.offsetOf(name) >= 0 && LogFiles.offsetOf(name) < first) {
+          disk.delete(folder.resolve(name));
+        }
+      }
+    }
+  }
+
+  /// Makes changes durable. Blocks, mostly without the lock.
   void sync() throws IOException {
     if (!dirty) {
       return;
@@ -117,13 +150,17 @@ public final class TrashItem {
       if (exists() && !(e instanceof NoSuchFileException)) {
         throw e;
       }
+    } finally {
+      onChange.run();
     }
   }
 
-  private synchronized void shortenNote() throws IOException {
-    Path file = folder.resolve(TrashNote.FILE);
-    if (SegmentFiles.size(disk, file) > MAX_NOTE_BYTES) {
-      disk.replace(file, NoteFile.content(List.of(note.fields())));
+  private void shortenNote() throws IOException {
+    try (var _ = lock()) {
+      Path file = folder.resolve(TrashNote.FILE);
+      if (SegmentFiles.size(disk, file) > MAX_NOTE_BYTES) {
+        disk.replace(file, NoteFile.content(List.of(note.fields())));
+      }
     }
   }
 

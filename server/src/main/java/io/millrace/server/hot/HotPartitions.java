@@ -51,6 +51,9 @@ public final class HotPartitions implements ImageListener {
   /// Topics that one look or question goes into; the others wait until these are cured.
   private static final int MOST_TOPICS = 20;
 
+  /// One reads at a time, and each hanging disk may keep one.
+  private static final int SAMPLER_THREADS = 8;
+
   private final World world;
   private final int nodeId;
   private final Supplier<TopicTable> hosted;
@@ -87,7 +90,8 @@ public final class HotPartitions implements ImageListener {
     this.lane = lane;
     this.loop = world.loops().getLast();
     this.survey = new LeaderSurvey(peers, loop);
-    this.windows = new TrafficWindows(world.clock().nanos(), world.clock().wallMs());
+    var sampler = new KeySampler(world.dedicatedWorkers("key-sampler", SAMPLER_THREADS));
+    this.windows = new TrafficWindows(sampler, world.clock().nanos(), world.clock().wallMs());
   }
 
   /// Begins to look.

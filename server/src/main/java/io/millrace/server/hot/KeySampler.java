@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,13 @@ final class KeySampler {
 
   private record Sampled(@Nullable RecordKey key, long bytes) {}
 
+  private final Executor readers;
+
+  /// @param readers read the batches, so that a hanging disk does not stop the caller
+  KeySampler(Executor readers) {
+    this.readers = readers;
+  }
+
   /// Samples the records from `from` to `end` into `count`.
   ///
   /// @param marks how many batches to read at most
@@ -42,7 +51,7 @@ final class KeySampler {
     long at = from;
     int read = 0;
     while (at < end && read < marks) {
-      ByteBuffer batch = load(partition, at, end);
+      ByteBuffer batch = loadUnlessHanging(partition, at, end);
       int cost = 1 + (batch == null ? 0 : batch.limit() / BYTES_PER_READ);
       long step = Math.ceilDiv((end - at) * cost, marks - read);
       read += cost;
@@ -55,6 +64,15 @@ final class KeySampler {
       at = next;
     }
     return read;
+  }
+
+  private @Nullable ByteBuffer loadUnlessHanging(Partition partition, long offset, long end) {
+    var batch = new AtomicReference<@Nullable ByteBuffer>();
+    partition
+        .hosted()
+        .directory()
+        .runUnlessHanging(readers, () -> batch.set(load(partition, offset, end)));
+    return batch.get();
   }
 
   /// The batch that holds `offset`, as far as it is read; null where there is none to be read.

@@ -33,7 +33,7 @@ final class TrafficWindows {
   /// A request samples only a topic's busiest partitions, since each needs a sketch.
   private static final int MAX_SAMPLED_PARTITIONS = 32;
 
-  private final KeySampler sampler = new KeySampler();
+  private final KeySampler sampler;
   private Map<TopicIdPartition, PartitionWindow> windows = new LinkedHashMap<>();
 
   /// The number of the newer half, counted from 1970.
@@ -42,7 +42,8 @@ final class TrafficWindows {
   private long budgetAtNanos;
   private double budget = MAX_BUDGET;
 
-  TrafficWindows(long nowNanos, long wallMs) {
+  TrafficWindows(KeySampler sampler, long nowNanos, long wallMs) {
+    this.sampler = sampler;
     half = wallMs / HALF_MS;
     budgetAtNanos = nowNanos;
   }

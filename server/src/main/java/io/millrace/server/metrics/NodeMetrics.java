@@ -14,11 +14,14 @@ public final class NodeMetrics {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeMetrics.class);
 
+  private static final long DELAY_CHECK_NANOS = 50_000_000;
+
   private final World world;
   private final RequestPath path;
   private final List<MetricSource> sources;
   private final RequestTimes times;
   private final ConnectionFigures connections;
+  private volatile LoopFigures latest = LoopFigures.empty();
 
   public NodeMetrics(World world, RequestPath path, List<MetricSource> sources) {
     this.world = world;
@@ -30,15 +33,38 @@ public final class NodeMetrics {
 
   /// Refreshes the sources and copies each loop's counters. The result writes all metrics on the
   /// caller's thread, so that a slow sink blocks no thread of the node.
+  ///
+  /// While a disk call holds up a loop or a guard, the affected metrics keep their previous values.
   public CompletableFuture<MetricSource> collect() {
     CompletableFuture<MetricSource> result = new CompletableFuture<>();
     Refresh.all(
         sources,
-        world.loops().getFirst(),
+        world.controlLoop(),
         () ->
             LoopFigures.gather(
-                path.contexts(), loops -> result.complete(out -> writeAll(out, loops))));
+                path.contexts(),
+                loops -> {
+                  latest = loops;
+                  result.complete(out -> writeAll(out, loops));
+                }));
+    completeIfDelayed(result);
     return result;
+  }
+
+  private void completeIfDelayed(CompletableFuture<MetricSource> result) {
+    if (result.isDone()) {
+      return;
+    }
+    world
+        .controlLoop()
+        .schedule(
+            DELAY_CHECK_NANOS,
+            () -> {
+              if (world.disk().isDelayingLoops()) {
+                result.complete(out -> writeAll(out, latest));
+              }
+              completeIfDelayed(result);
+            });
   }
 
   private void writeAll(MetricSink out, LoopFigures loops) {

@@ -61,10 +61,9 @@ final class CallTimes {
   }
 
   synchronized DiskMonitor.Sample sample(long blockedNanos) {
-    long oldest = blockedNanos;
+    long oldest = Math.max(blockedNanos, oldestPendingNanos());
     long latency = -1;
     for (CallKind kind : List.of(CallKind.READ, CallKind.WRITE, CallKind.ENTRY)) {
-      oldest = Math.max(oldest, pendingNanos(kind));
       latency = Math.max(latency, fastest.getOrDefault(kind, -1L));
     }
     var sample =
@@ -75,6 +74,13 @@ final class CallTimes {
             fastest.getOrDefault(CallKind.SYNC, -1L));
     fastest.clear();
     return sample;
+  }
+
+  /// Without syncs and removals, which also take long on a healthy disk.
+  long oldestPendingNanos() {
+    return Math.max(
+        pendingNanos(CallKind.READ),
+        Math.max(pendingNanos(CallKind.WRITE), pendingNanos(CallKind.ENTRY)));
   }
 
   private long pendingNanos(CallKind kind) {

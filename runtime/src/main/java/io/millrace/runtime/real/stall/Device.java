@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,17 +50,22 @@ final class Device implements DiskMonitor {
     if (loop != null) {
       return callOnLoop(loop, kind, action);
     }
-    DiskAction<T> ordered =
+    return callOnWorker(
+        path,
         () -> {
           awaitUnblocked();
           return times.measure(kind, action);
-        };
+        });
+  }
+
+  /// Releases the caller's guard if the action hangs.
+  <T> T callOnWorker(Path path, DiskAction<T> action) throws IOException {
     int depth = directory.getNameCount();
     DiskMonitor.Guard guard =
         path.getNameCount() > depth ? owner.heldGuard(path.getName(depth).toString()) : null;
     return guard == null
-        ? ordered.run()
-        : GuardedCall.run(watchdog.helpers(), guard, blocked, ordered);
+        ? action.run()
+        : GuardedCall.run(watchdog.helpers(), watchdog.delayedGuards(), guard, blocked, action);
   }
 
   void run(CallKind kind, Path path, DiskAction.Command command) throws IOException {
@@ -189,5 +196,34 @@ final class Device implements DiskMonitor {
   @Override
   public boolean mayWait() {
     return LoopThread.current() == null;
+  }
+
+  @Override
+  public void lock(Lock lock, Path path) throws IOException {
+    while (!lock.tryLock()) {
+      if (!mayWait()) {
+        lockOnLoop(lock);
+        return;
+      }
+      DiskAction.Command awaitRelease =
+          () -> {
+            lock.lock();
+            lock.unlock();
+          };
+      callOnWorker(path, awaitRelease);
+    }
+  }
+
+  /// A timeout must not block the directory, because the holder has further calls to make.
+  private void lockOnLoop(Lock lock) throws DiskStalledException {
+    long remainingNanos = blocked ? 0 : TIMEOUT_NANOS - times.oldestPendingNanos();
+    try {
+      if (lock.tryLock(remainingNanos, TimeUnit.NANOSECONDS)) {
+        return;
+      }
+    } catch (InterruptedException _) {
+      // An interrupt would close the files of the loop's next call.
+    }
+    throw new DiskStalledException(directory);
   }
 }

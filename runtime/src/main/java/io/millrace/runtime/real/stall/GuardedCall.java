@@ -8,14 +8,21 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// A disk call of a worker that holds a guard. A helper thread executes it, so that the worker can
 /// release the guard with [Object#wait] and finish its step later.
 final class GuardedCall {
   private GuardedCall() {}
 
+  /// @param delayed counts the calls that have held their guard for more than a tick
   /// @param blocked whether the disk is already known to hang
-  static <T> T run(Executor helpers, DiskMonitor.Guard guard, boolean blocked, DiskAction<T> action)
+  static <T> T run(
+      Executor helpers,
+      AtomicInteger delayed,
+      DiskMonitor.Guard guard,
+      boolean blocked,
+      DiskAction<T> action)
       throws IOException {
     var outcome = new CompletableFuture<T>();
     helpers.execute(() -> {
@@ -26,8 +33,12 @@ final class GuardedCall {
       }
     });
     long ticksLeft = blocked ? 0 : Watchdog.TIMEOUT_TICKS;
-    while (!guard.admitsReaders() && ticksLeft > 0 && !awaitTick(outcome)) {
-      ticksLeft--;
+    if (!guard.admitsReaders() && ticksLeft > 0 && !awaitTick(outcome)) {
+      delayed.incrementAndGet();
+      do {
+        ticksLeft--;
+      } while (ticksLeft > 0 && !awaitTick(outcome));
+      delayed.decrementAndGet();
     }
     if (!outcome.isDone()) {
       awaitReleased(guard, outcome, ticksLeft);

@@ -103,6 +103,11 @@ final class LoopThread {
     return sequence == observedSequence && (sequence & 1) == 0;
   }
 
+  /// Whether one call was running at both of the last two ticks.
+  boolean isDelayed() {
+    return unchangedTicks > 0 && (observedSequence & 1) == 1;
+  }
+
   void onTick() {
     long sequence = call.sequence();
     unchangedTicks = sequence == observedSequence ? unchangedTicks + 1 : 0;

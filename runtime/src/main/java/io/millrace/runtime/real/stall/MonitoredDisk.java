@@ -41,6 +41,19 @@ public final class MonitoredDisk implements Disk {
     return device;
   }
 
+  @Override
+  public boolean isDelayingLoops() {
+    return watchdog.isDelayingLoops();
+  }
+
+  @Override
+  public <T> T runTogether(Path folder, Calls<T> calls) throws IOException {
+    Device device = deviceOf(folder);
+    return device == null || !device.mayWait()
+        ? calls.run()
+        : device.callOnWorker(folder, calls::run);
+  }
+
   private @Nullable Device deviceOf(Path path) {
     for (Device device : devices) {
       if (path.startsWith(device.directory())) {

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /// Starts the threads of connection loops, and frees them from disk calls that hang. It counts its
@@ -29,6 +30,8 @@ public final class Watchdog implements AutoCloseable {
           (afterClose, _) -> afterClose.run());
   private final Thread thread =
       Thread.ofPlatform().name("disk-watchdog").daemon().unstarted(this::run);
+  private final AtomicInteger delayedGuards = new AtomicInteger();
+  private volatile boolean loopDelayed;
   private volatile long coarseNanos = System.nanoTime();
   private volatile boolean idle;
   private volatile boolean closed;
@@ -49,6 +52,14 @@ public final class Watchdog implements AutoCloseable {
     return helpers;
   }
 
+  AtomicInteger delayedGuards() {
+    return delayedGuards;
+  }
+
+  boolean isDelayingLoops() {
+    return loopDelayed || delayedGuards.get() > 0;
+  }
+
   /// The time of the last tick.
   long coarseNanos() {
     return coarseNanos;
@@ -66,9 +77,10 @@ public final class Watchdog implements AutoCloseable {
     while (!closed) {
       coarseNanos = System.nanoTime();
       loops.forEach(LoopThread::onTick);
+      loopDelayed = loops.stream().anyMatch(LoopThread::isDelayed);
       LockSupport.parkNanos(TICK_NANOS);
       idle = true;
-      if (!closed && loops.stream().allMatch(LoopThread::isIdle)) {
+      if (!closed && !loopDelayed && loops.stream().allMatch(LoopThread::isIdle)) {
         LockSupport.parkNanos(IDLE_NANOS);
       }
       idle = false;

@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -143,6 +144,34 @@ class MonitoredDiskTest implements DiskMonitor.Owner, DiskMonitor.Guard {
     repaired.countDown();
     assertThat(step.get()).containsExactly("renamed");
     assertThat(events).containsExactly("suspend", "resume");
+  }
+
+  @Test
+  void theHolderOfAFolderLockStopsNeitherAGuardNorALoop() throws Exception {
+    var lock = new ReentrantLock();
+    lock.lock();
+    var step =
+        new FutureTask<>(() -> {
+          synchronized (guard) {
+            monitor.lock(lock, file.path());
+            return lock.isHeldByCurrentThread();
+          }
+        });
+    watchdog.helpers().execute(step);
+    onLoop(
+        true,
+        () ->
+            assertThatThrownBy(() -> monitor.lock(lock, file.path()))
+                .isInstanceOf(DiskStalledException.class));
+    stalled.await();
+    synchronized (guard) {
+      assertThat(events).containsExactly("suspend");
+    }
+    assertThat(monitor.isBlocked()).isFalse();
+
+    lock.unlock();
+
+    assertThat(step.get()).isTrue();
   }
 
   private void onLoop(boolean virtual, DiskAction.Command work) throws Exception {

@@ -1,6 +1,5 @@
 package io.millrace.server.api.data;
 
-import io.millrace.log.hosted.Impairment;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
@@ -17,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -129,12 +127,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
             measured.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
           }
         };
-    BooleanSupplier hangs =
-        () -> directory.has(Impairment.STALLED) || directory.monitor().isBlocked();
-    return !hangs.getAsBoolean()
-            && directory
-                .monitor()
-                .runOrDetach(partitions.directories().workers(directory), measure, hangs)
+    return directory.runUnlessHanging(partitions.directories().workers(directory), measure)
         ? measured
         : new DescribeLogDirsResult();
   }

@@ -2,27 +2,51 @@ package io.millrace.server.metrics.source;
 
 import io.millrace.replication.Partitions;
 import io.millrace.replication.state.PartitionStatus;
+import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.runtime.metrics.Names;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// How the partitions of this broker are, and what they have done: Kafka's `ReplicaManager`,
 /// `Partition`, `Log` and [TopicFigures].
 public final class PartitionFigures implements MetricSource {
 
-  private final Partitions partitions;
+  private record Snapshot(PartitionRows rows, TrafficBook.Reading traffic) {}
 
-  public PartitionFigures(Partitions partitions) {
+  private final Partitions partitions;
+  private final Executor reader;
+  private volatile @Nullable Snapshot latest;
+
+  /// @param reader a serial executor that takes the partitions' guards in place of the scraper
+  public PartitionFigures(Partitions partitions, Executor reader) {
     this.partitions = partitions;
+    this.reader = reader;
+  }
+
+  @Override
+  public void refresh(Runnable then) {
+    reader.execute(() -> {
+      latest = read();
+      then.run();
+    });
+  }
+
+  private Snapshot read() {
+    return new Snapshot(
+        PartitionRows.of(partitions.table().partitions()), partitions.traffic().read());
   }
 
   @Override
   public void write(MetricSink out) {
-    PartitionRows all = PartitionRows.of(partitions.table().partitions());
-    TopicFigures.write(out, partitions.traffic().read());
+    if (!(latest instanceof Snapshot(PartitionRows all, TrafficBook.Reading traffic))) {
+      return;
+    }
+    TopicFigures.write(out, traffic);
     replicas(out, all);
     logs(out, all);
     followers(out, all);
