@@ -166,9 +166,14 @@ public final class Compactable {
       return null;
     }
     Path folder = log.dir.resolve(workshop.folder);
-    log.disk.deleteTree(folder);
-    log.disk.createDirectories(folder);
-    return Segment.create(log.disk, folder, baseOffset, log.nowMs(), 0, log.environment.lookups());
+    return log.disk.runTogether(
+        log.dir,
+        () -> {
+          log.disk.deleteTree(folder);
+          log.disk.createDirectories(folder);
+          return Segment.create(
+              log.disk, folder, baseOffset, log.nowMs(), 0, log.environment.lookups());
+        });
   }
 
   /// Lets go of a segment that is not going to be exchanged.
@@ -194,12 +199,9 @@ public final class Compactable {
       return null;
     }
     log.removals.beforeRewrite(old.getLast().limitOffset());
-    // What retention goes by where batches have no timestamps.
-    Segment last = log.segments.get(index + old.size() - 1);
-    long modifiedMs = log.disk.lastModifiedMs(last.path(LogFiles.LOG));
-    log.disk.setLastModifiedMs(shorter.path(LogFiles.LOG), modifiedMs);
+    Path last = log.segments.get(index + old.size() - 1).path(LogFiles.LOG);
     log.inventory.invalidate();
-    publish(shorter);
+    List<String> suffixes = log.disk.runTogether(log.dir, () -> publish(shorter, last));
     List<Path> files = new ArrayList<>();
     for (Segment segment : log.segments.replace(index, old.size(), shorter)) {
       log.journaled.onReplacing(log.disk, segment.baseOffset());
@@ -210,7 +212,7 @@ public final class Compactable {
         log.snapshots.delete(segment.baseOffset());
       }
     }
-    for (String suffix : suffixes(shorter.baseOffset(), LogFiles.SWAP)) {
+    for (String suffix : suffixes) {
       rename(shorter.baseOffset(), suffix + LogFiles.SWAP, suffix);
     }
     shorter.moved(log.dir);
@@ -240,7 +242,12 @@ public final class Compactable {
 
   /// Gives the new files the names under which a start takes them for the log's. The batches come
   /// first and go on last: as long as their name is not `.swap`, all of it is removed.
-  private void publish(Segment segment) throws IOException {
+  ///
+  /// @param last the last file that it replaces
+  /// @return the suffixes of the new files
+  private List<String> publish(Segment segment, Path last) throws IOException {
+    // Retention uses this time if the batches have no timestamps.
+    log.disk.setLastModifiedMs(segment.path(LogFiles.LOG), log.disk.lastModifiedMs(last));
     long base = segment.baseOffset();
     List<String> suffixes = new ArrayList<>(List.of(LogFiles.LOG));
     for (String index : INDEXES) {
@@ -255,16 +262,7 @@ public final class Compactable {
     for (String suffix : suffixes.reversed()) {
       rename(base, suffix + LogFiles.CLEANED, suffix + LogFiles.SWAP);
     }
-  }
-
-  private List<String> suffixes(long base, String mark) {
-    List<String> there = new ArrayList<>(List.of(LogFiles.LOG));
-    for (String index : INDEXES) {
-      if (log.disk.exists(LogFiles.file(log.dir, base, index + mark))) {
-        there.add(index);
-      }
-    }
-    return there;
+    return suffixes;
   }
 
   private void rename(long base, String from, String to) throws IOException {

@@ -219,6 +219,13 @@ final class DirectoryCheckpoints {
     }
   }
 
+  /// Saves [#forget] a write for each compacted partition of a deleted topic. Blocks.
+  void forgetCompaction(LogDirectory directory, String topic) throws IOException {
+    synchronized (of(directory).startsRound) {
+      drop(directory, List.of(OffsetCheckpoint.COMPACTED), each -> each.topic().equals(topic));
+    }
+  }
+
   /// A log is about to begin in the directory. The files name partitions without their topic ids,
   /// so they must lose what they say of an earlier log of that name. All of the topic's partitions
   /// that are gone go at once: it may have thousands. Blocks.

@@ -42,6 +42,10 @@ final class DirectoryDuties {
 
   private static final int AUDITS_PER_ROTATION = 60;
 
+  /// An idle directory skips so many periodic checkpoints in a row. The next repeats a failed
+  /// write.
+  private static final int MAX_SKIPPED_CHECKPOINTS = 4;
+
   private final World world;
   private final LogDirectories owner;
   private final LogDirectory directory;
@@ -50,6 +54,7 @@ final class DirectoryDuties {
   private final FlushQueue flushes;
   private final ActiveLogs active = new ActiveLogs();
   private final Supplier<List<LogEntry>> changedSinceWatermarks = active.subscribe();
+  private final Supplier<List<LogEntry>> changedSinceCheckpoint = active.subscribe();
   private final List<PeriodicTask> tasks = new ArrayList<>();
   private final PeriodicTask dueFlush;
   private final PeriodicTask backgroundFlush;
@@ -57,6 +62,7 @@ final class DirectoryDuties {
   private final PeriodicTask measurement;
   private List<LogEntry> rotation = List.of();
   private int audited;
+  private int skippedCheckpoints;
 
   DirectoryDuties(
       World world,
@@ -86,7 +92,7 @@ final class DirectoryDuties {
             this::retain);
     every(
         () -> Math.min(config.checkpointIntervalMs(), config.startOffsetCheckpointIntervalMs()),
-        this::checkpoint);
+        this::checkpointIfChanged);
     every(
         config::highWatermarkCheckpointIntervalMs,
         done -> onDirectory(this::checkpointHighWatermarks, done));
@@ -230,6 +236,15 @@ final class DirectoryDuties {
           }
         };
     each(logs, check, () -> new FlushRound(world, owner, directory, behind, true, finish).run());
+  }
+
+  private void checkpointIfChanged(Runnable done) {
+    if (changedSinceCheckpoint.get().isEmpty() && skippedCheckpoints++ < MAX_SKIPPED_CHECKPOINTS) {
+      done.run();
+    } else {
+      skippedCheckpoints = 0;
+      checkpoint(done);
+    }
   }
 
   private void checkpoint(Runnable done) {

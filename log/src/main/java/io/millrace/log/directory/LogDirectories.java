@@ -480,6 +480,9 @@ public final class LogDirectories {
       }
     }
     inventory.onChange();
+    if (reason instanceof DeletionReason.TopicDeleted) {
+      checkpoints.forgetCompaction(entry.hosted.directory(), partition.topic());
+    }
     checkpoints.forget(entry.hosted.directory(), partition);
   }
 

@@ -12,13 +12,15 @@ public final class HostedTopic {
 
   private final String name;
   private final Uuid id;
+  private final long ordinal;
   private final byte[] nameBytes;
   private final boolean internal;
   private final @Nullable Partition[] partitions;
 
-  HostedTopic(String name, Uuid id, @Nullable Partition[] partitions) {
+  HostedTopic(String name, Uuid id, long ordinal, @Nullable Partition[] partitions) {
     this.name = name;
     this.id = id;
+    this.ordinal = ordinal;
     this.nameBytes = name.getBytes(StandardCharsets.UTF_8);
     this.internal = Topic.isInternal(name);
     this.partitions = partitions;
@@ -52,10 +54,15 @@ public final class HostedTopic {
     return partitions.length;
   }
 
+  /// Its position in [TopicTable#topics].
+  long ordinal() {
+    return ordinal;
+  }
+
   HostedTopic with(int index, @Nullable Partition partition) {
     @Nullable Partition[] copy = Arrays.copyOf(partitions, Math.max(partitions.length, index + 1));
     copy[index] = partition;
-    return new HostedTopic(name, id, copy);
+    return new HostedTopic(name, id, ordinal, copy);
   }
 
   boolean isEmpty() {

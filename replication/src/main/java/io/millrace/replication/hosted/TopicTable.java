@@ -3,26 +3,35 @@ package io.millrace.replication.hosted;
 import io.millrace.replication.partition.Partition;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.immutable.ImmutableMap;
 import org.jspecify.annotations.Nullable;
 
 /// The topics that this broker hosts, as of one metadata image. Immutable, published whole; whoever
 /// caches what it found here compares tables by identity to see whether it is still current.
+///
+/// Successive tables share their unchanged parts, so a change takes logarithmic time.
 public final class TopicTable {
 
   public static final TopicTable EMPTY =
-      new TopicTable(new LinkedHashMap<>(), new LinkedHashMap<>());
+      new TopicTable(ImmutableMap.empty(), ImmutableMap.empty(), 0);
 
-  private final Map<String, HostedTopic> byName;
-  private final Map<Uuid, HostedTopic> byId;
+  private final ImmutableMap<String, HostedTopic> byName;
+  private final ImmutableMap<Uuid, HostedTopic> byId;
+  private final long nextOrdinal;
 
-  private TopicTable(Map<String, HostedTopic> byName, Map<Uuid, HostedTopic> byId) {
+  private TopicTable(
+      ImmutableMap<String, HostedTopic> byName,
+      ImmutableMap<Uuid, HostedTopic> byId,
+      long nextOrdinal) {
     this.byName = byName;
     this.byId = byId;
+    this.nextOrdinal = nextOrdinal;
   }
 
   public @Nullable HostedTopic topic(String name) {
@@ -38,14 +47,15 @@ public final class TopicTable {
     return topic == null ? null : topic.partition(id.partition());
   }
 
+  /// In the order in which they were added.
   public Collection<HostedTopic> topics() {
-    return byName.values();
+    return byName.values().stream().sorted(Comparator.comparingLong(HostedTopic::ordinal)).toList();
   }
 
   /// Every partition of this broker.
   public List<Partition> partitions() {
     List<Partition> all = new ArrayList<>();
-    for (HostedTopic topic : byName.values()) {
+    for (HostedTopic topic : topics()) {
       for (int i = 0; i < topic.bound(); i++) {
         Partition partition = topic.partition(i);
         if (partition != null) {
@@ -63,14 +73,16 @@ public final class TopicTable {
   /// A copy that is still being changed; belongs to who made it.
   public static final class Draft {
 
-    private final Map<String, HostedTopic> byName;
-    private final Map<Uuid, HostedTopic> byId;
+    private ImmutableMap<String, HostedTopic> byName;
+    private ImmutableMap<Uuid, HostedTopic> byId;
+    private long nextOrdinal;
     private final Map<Uuid, List<Partition>> added = new LinkedHashMap<>();
     private final Map<Uuid, String> names = new LinkedHashMap<>();
 
     private Draft(TopicTable from) {
-      byName = new LinkedHashMap<>(from.byName);
-      byId = new LinkedHashMap<>(from.byId);
+      byName = from.byName;
+      byId = from.byId;
+      nextOrdinal = from.nextOrdinal;
     }
 
     public @Nullable HostedTopic topic(Uuid id) {
@@ -95,16 +107,18 @@ public final class TopicTable {
       }
       HostedTopic rest = topic.with(index, null);
       if (rest.isEmpty()) {
-        byId.remove(topicId);
-        byName.remove(topic.name(), topic);
+        byId = byId.removed(topicId);
+        if (topic.equals(byName.get(topic.name()))) {
+          byName = byName.removed(topic.name());
+        }
       } else {
         put(rest);
       }
     }
 
     private void put(HostedTopic topic) {
-      byId.put(topic.id(), topic);
-      byName.put(topic.name(), topic);
+      byId = byId.updated(topic.id(), topic);
+      byName = byName.updated(topic.name(), topic);
     }
 
     public TopicTable publish() {
@@ -121,10 +135,11 @@ public final class TopicTable {
         for (Partition partition : partitions) {
           slots[partition.id().partition()] = partition;
         }
-        put(new HostedTopic(names.getOrDefault(topicId, ""), topicId, slots));
+        long ordinal = before == null ? nextOrdinal++ : before.ordinal();
+        put(new HostedTopic(names.getOrDefault(topicId, ""), topicId, ordinal, slots));
       });
       added.clear();
-      return new TopicTable(byName, byId);
+      return new TopicTable(byName, byId, nextOrdinal);
     }
   }
 }

@@ -24,28 +24,18 @@ final class OffsetTrash {
   private final World world;
   private final List<Stored> saved = new ArrayList<>();
   private long characters;
-  final StateFile file;
+  final StateFile<?> file;
 
   /// Blocks.
   OffsetTrash(BrokerContext broker) {
     this.world = broker.world();
     this.file =
-        new StateFile(
+        new StateFile<>(
             broker,
             ".millrace_trash_offsets",
-            () ->
-                stored().stream()
-                    .<Map<String, ?>>map(it ->
-                        Map.of(
-                            "id",
-                            it.id,
-                            "subject",
-                            it.subject,
-                            "time-ms",
-                            it.timeMs,
-                            "json",
-                            it.json))
-                    .toList());
+            this::stored,
+            it ->
+                Map.of("id", it.id, "subject", it.subject, "time-ms", it.timeMs, "json", it.json));
     file.read()
         .forEach(line ->
             add(

@@ -7,11 +7,16 @@ import io.millrace.runtime.Disk;
 import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.Workers;
 import io.millrace.server.feature.BrokerContext;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -19,17 +24,27 @@ import org.slf4j.LoggerFactory;
 
 /// A [NoteFile] in the first online log directory, replaced on a worker after each change.
 /// Thread-safe.
-final class StateFile {
+///
+/// @param <T> the immutable state of one line
+final class StateFile<T> {
   private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
   private final Disk disk;
   private final LogDirectories directories;
   private final Workers writer;
   private final String name;
-  private final Supplier<List<Map<String, ?>>> content;
+  private final Supplier<List<T>> content;
+  private final Function<T, Map<String, ?>> fields;
   private final AtomicBoolean dirty = new AtomicBoolean();
   private volatile boolean closed;
 
-  StateFile(BrokerContext broker, String name, Supplier<List<Map<String, ?>>> content) {
+  /// The lines of the last write, so that only changed ones are encoded. Dropped when changes end.
+  private volatile Map<T, byte[]> encoded = Collections.emptyMap();
+
+  StateFile(
+      BrokerContext broker,
+      String name,
+      Supplier<List<T>> content,
+      Function<T, Map<String, ?>> fields) {
     this.disk = broker.world().disk();
     this.directories = broker.partitions().directories();
     this.writer =
@@ -43,6 +58,7 @@ final class StateFile {
             1);
     this.name = name;
     this.content = content;
+    this.fields = fields;
   }
 
   private Stream<LogDirectory> online() {
@@ -75,6 +91,8 @@ final class StateFile {
   void flush() {
     if (!closed && dirty.get()) {
       writer.execute(this::write);
+    } else {
+      encoded = Collections.emptyMap();
     }
   }
 
@@ -89,11 +107,25 @@ final class StateFile {
       return;
     }
     try {
-      disk.replace(paths.getFirst(), NoteFile.content(content.get()));
+      disk.replace(paths.getFirst(), encode());
     } catch (IOException e) {
       // The log directory reports its own failures.
       LOG.debug("{} is written later: {}", paths.getFirst(), e.getMessage());
       dirty.set(true);
     }
+  }
+
+  private byte[] encode() {
+    var lines = new IdentityHashMap<T, byte[]>(encoded.size());
+    var file = new ByteArrayOutputStream();
+    for (T state : content.get()) {
+      byte[] line =
+          Objects.requireNonNullElseGet(
+              encoded.get(state), () -> NoteFile.content(List.of(fields.apply(state))));
+      lines.put(state, line);
+      file.writeBytes(line);
+    }
+    encoded = lines;
+    return file.toByteArray();
   }
 }

@@ -28,18 +28,17 @@ final class TopicHistory implements TrashRules {
   private final BrokerContext broker;
   private final long retentionMs;
   private final Map<Uuid, TopicState> topics = new TreeMap<>();
-  final StateFile file;
+  final StateFile<TopicState> file;
   private volatile MetadataImage image = MetadataImage.EMPTY;
+
+  /// No state expires at or before this time.
+  private long nextExpiryMs = Long.MIN_VALUE;
 
   /// Blocks.
   TopicHistory(BrokerContext broker, long retentionMs) {
     this.broker = broker;
     this.retentionMs = retentionMs;
-    this.file =
-        new StateFile(
-            broker,
-            ".millrace_trash_topics",
-            () -> states().stream().<Map<String, ?>>map(TopicState::fields).toList());
+    this.file = new StateFile<>(broker, ".millrace_trash_topics", this::states, TopicState::fields);
     if (retentionMs > 0) {
       file.read().stream()
           .map(TopicState::parse)
@@ -150,7 +149,15 @@ final class TopicHistory implements TrashRules {
         .trim();
   }
 
+  private static long expiryMs(TopicState state) {
+    if (state.isDeleted()) {
+      return state.deletedMs() + (state.enabled() ? 0 : REMEMBERED_MS);
+    }
+    return state.former().isEmpty() ? Long.MAX_VALUE : state.changedMs();
+  }
+
   private void put(TopicState state) {
+    nextExpiryMs = Math.min(nextExpiryMs, expiryMs(state));
     if (!state.equals(topics.put(Uuid.fromString(state.id()), state))) {
       file.onChange();
     }
@@ -162,7 +169,7 @@ final class TopicHistory implements TrashRules {
 
   /// Ends the protection of changes and deletions before this time.
   synchronized void expireBefore(long timeMs) {
-    if (image.isEmpty()) {
+    if (image.isEmpty() || timeMs <= nextExpiryMs) {
       return;
     }
     topics.values().stream()
@@ -177,6 +184,10 @@ final class TopicHistory implements TrashRules {
         .removeIf(state -> state.isDeleted() && state.deletedMs() < timeMs - REMEMBERED_MS)) {
       file.onChange();
     }
+    nextExpiryMs =
+        topics.values().stream()
+            .mapToLong(TopicHistory::expiryMs)
+            .reduce(Long.MAX_VALUE, Math::min);
   }
 
   /// @param deletion whether the topic's deletion is purged, or else its changed settings
