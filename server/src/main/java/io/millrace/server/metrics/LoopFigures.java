@@ -20,10 +20,6 @@ final class LoopFigures {
     missing = loops;
   }
 
-  static LoopFigures empty() {
-    return new LoopFigures(0);
-  }
-
   /// Asks every loop for a copy, by message.
   ///
   /// @param then gets the sum, on the loop that answers last

@@ -6,6 +6,7 @@ import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +22,7 @@ public final class NodeMetrics {
   private final List<MetricSource> sources;
   private final RequestTimes times;
   private final ConnectionFigures connections;
-  private volatile LoopFigures latest = LoopFigures.empty();
+  private volatile @Nullable LoopFigures latest;
 
   public NodeMetrics(World world, RequestPath path, List<MetricSource> sources) {
     this.world = world;
@@ -35,6 +36,7 @@ public final class NodeMetrics {
   /// caller's thread, so that a slow sink blocks no thread of the node.
   ///
   /// While a disk call holds up a loop or a guard, the affected metrics keep their previous values.
+  /// The first collection has none, and waits.
   public CompletableFuture<MetricSource> collect() {
     CompletableFuture<MetricSource> result = new CompletableFuture<>();
     Refresh.all(
@@ -60,8 +62,8 @@ public final class NodeMetrics {
         .schedule(
             DELAY_CHECK_NANOS,
             () -> {
-              if (world.disk().isDelayingLoops()) {
-                result.complete(out -> writeAll(out, latest));
+              if (world.disk().isDelayingLoops() && latest instanceof LoopFigures previous) {
+                result.complete(out -> writeAll(out, previous));
               }
               completeIfDelayed(result);
             });

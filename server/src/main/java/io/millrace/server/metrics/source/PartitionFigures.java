@@ -7,6 +7,7 @@ import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.runtime.metrics.Names;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -43,10 +44,9 @@ public final class PartitionFigures implements MetricSource {
 
   @Override
   public void write(MetricSink out) {
-    if (!(latest instanceof Snapshot(PartitionRows all, TrafficBook.Reading traffic))) {
-      return;
-    }
-    TopicFigures.write(out, traffic);
+    Snapshot snapshot = Objects.requireNonNullElseGet(latest, this::read);
+    PartitionRows all = snapshot.rows;
+    TopicFigures.write(out, snapshot.traffic);
     replicas(out, all);
     logs(out, all);
     followers(out, all);
