@@ -18,9 +18,6 @@ class QueueCommandTest {
   private final JobQueue queue =
       JobQueue.create(broker.clients(), "share.record.lock.duration.ms=8000");
 
-  // Kafka's client may fetch one record ahead, which counts as a delivery. So each test leaves no
-  // job behind the one whose count it checks.
-
   @Test
   void execAcceptsOnlyOnSuccess() {
     queue.send("$(exit 9)");
@@ -32,8 +29,9 @@ class QueueCommandTest {
 
   @Test
   void aJobThatOutlastsItsLockIsDeliveredOnce() {
-    queue.send("slow");
-    var run = consume("-n 1 --exec 'sleep 10'");
+    queue.send("slow", "next");
+    var run = consume("-n 2 --exec 'echo $JOB_DELIVERY; [ $JOB_OFFSET = 1 ] || sleep 10'");
+    assertThat(run.lines()).containsExactly("1", "1");
     assertThat(run.expectSuccess().err()).doesNotContain("delivered again");
     queue.awaitLag(0);
   }

@@ -6,13 +6,41 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
 
 /// One call of `consume --share-group`. Polls until a limit is reached.
-record ShareConsumeRun(ShareConsumer<byte[], byte[]> consumer, Extent extent, ConsumeOutput out) {
-  private static final Duration POLL = Duration.ofMillis(200);
+///
+/// Each poll of Kafka's client requests a fetch. If a record is just arriving, that fetch acquires
+/// the next one, whose lock cannot be renewed until the first is finished. So one long poll waits
+/// for each record, and another thread watches the progress and the output.
+final class ShareConsumeRun {
+  private static final long WATCH_INTERVAL_MS = 200;
+  private static final Duration MAX_POLL = Duration.ofDays(1);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(200);
+
+  private final ShareConsumer<byte[], byte[]> consumer;
+  private final Extent extent;
+  private final ConsumeOutput out;
+  private final Deadline deadline = Deadline.current();
+  private volatile boolean polling;
+
+  /// Null until the first fetch has completed.
+  private volatile @Nullable Long idleSinceNs;
+
+  /// On the watching thread.
+  private double fetches;
+
+  ShareConsumeRun(ShareConsumer<byte[], byte[]> consumer, Extent extent, ConsumeOutput out) {
+    this.consumer = consumer;
+    this.extent = extent;
+    this.out = out;
+  }
 
   /// Each record that is acquired and not printed loses a delivery attempt. So a command that may
   /// end at any record acquires them one by one.
@@ -30,51 +58,80 @@ record ShareConsumeRun(ShareConsumer<byte[], byte[]> consumer, Extent extent, Co
   long consume(JobRunner jobs) throws IOException {
     long limit = extent.maxMessages == null ? Long.MAX_VALUE : extent.maxMessages;
     long handled = 0;
-    long activeNs = System.nanoTime();
-    double fetches = 0;
-    while (handled < limit && !out.isBroken(0)) {
-      List<ConsumerRecord<byte[], byte[]>> taken = new ArrayList<>();
-      for (ConsumerRecord<byte[], byte[]> record : poll()) {
-        if (handled < limit) {
-          taken.add(record);
-          handled++;
+    try (var watcher =
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("watch").daemon().factory())) {
+      var _ =
+          watcher.scheduleWithFixedDelay(this::watch, 0, WATCH_INTERVAL_MS, TimeUnit.MILLISECONDS);
+      while (handled < limit && !out.isBroken(0)) {
+        List<ConsumerRecord<byte[], byte[]>> taken = new ArrayList<>();
+        for (ConsumerRecord<byte[], byte[]> record : poll()) {
+          if (handled < limit) {
+            taken.add(record);
+            handled++;
+          }
         }
-      }
-      double fetchesBefore = fetches;
-      fetches = taken.isEmpty() ? completedFetches() : fetches + 1;
-      if (fetches != fetchesBefore) {
-        onProgress();
-      }
-      if (!taken.isEmpty()) {
-        jobs.run(taken);
-      }
-      if (!taken.isEmpty() || fetches == 0) {
-        activeNs = System.nanoTime();
-      } else if (extent.idleSeconds != null
-          && (System.nanoTime() - activeNs) / 1e9 > extent.idleSeconds) {
-        break;
+        if (!taken.isEmpty()) {
+          onProgress();
+          jobs.run(taken);
+          idleSinceNs = System.nanoTime();
+        } else if (idleTimeLeft().isNegative()) {
+          break;
+        }
       }
     }
     return handled;
   }
 
+  private Duration idleTimeLeft() {
+    return extent.idleSeconds == null
+        ? MAX_POLL
+        : Duration.ofMillis((long) (extent.idleSeconds * 1e3))
+            .minusNanos(idleSinceNs instanceof Long since ? System.nanoTime() - since : 0);
+  }
+
+  private void watch() {
+    double before = fetches;
+    fetches = completedFetches();
+    if (fetches != before) {
+      onProgress();
+      if (before == 0) {
+        idleSinceNs = System.nanoTime();
+      }
+    }
+    if (polling && out.isBroken(0)) {
+      polling = false;
+      consumer.wakeup();
+    }
+  }
+
   /// The deadline interrupts this thread. Closing would then log stack traces, and it must not wait
   /// for an unresponsive broker.
   private Iterable<ConsumerRecord<byte[], byte[]>> poll() {
+    polling = true;
     try {
-      return consumer.poll(POLL);
+      return consumer.poll(
+          Duration.ofMillis(
+              Math.clamp(idleTimeLeft().toMillis(), WATCH_INTERVAL_MS, MAX_POLL.toMillis())));
+    } catch (WakeupException e) {
+      if (!out.isBroken(0)) {
+        throw e;
+      }
+      return List.of();
     } catch (InterruptException e) {
       Thread.interrupted();
-      consumer.close(POLL);
+      consumer.close(CLOSE_TIMEOUT);
       throw e;
+    } finally {
+      polling = false;
     }
   }
 
   /// A command without an end outlasts any outage.
   private void onProgress() {
-    Deadline.current().renew();
+    deadline.renew();
     if (extent.maxMessages == null) {
-      Deadline.current().lift();
+      deadline.lift();
     }
   }
 
