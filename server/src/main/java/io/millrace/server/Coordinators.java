@@ -72,9 +72,18 @@ record Coordinators(
     EventLoop loop = world.loops().getFirst();
     ShareCoordinatorHost shares =
         new ShareCoordinatorHost(world, nodeId, () -> configs.current().values(), logs);
+    var latestOffsets =
+        new LatestOffsets(
+            loop,
+            partitions,
+            new BrokerConnections(brokers, loop, "share-lag-" + nodeId, image),
+            image);
     GroupStatePersister shareState =
         new GroupStatePersister(
-            loop, world.clock(), new ShareStateClient(nodeId, loop, shares, brokers, image));
+            loop,
+            world.clock(),
+            new ShareStateClient(nodeId, loop, shares, brokers, image),
+            latestOffsets);
     GroupCoordinatorHost groups =
         new GroupCoordinatorHost(
             world,
@@ -87,11 +96,7 @@ record Coordinators(
                 Invariant.present(known.get(), "verifier")
                     .verify(id, producerId, epoch, asked, adds, then),
             shareState,
-            new LatestOffsets(
-                loop,
-                partitions,
-                new BrokerConnections(brokers, loop, "share-lag-" + nodeId, image),
-                image));
+            latestOffsets);
     RegionRoutes routes = partitions.regionLinks().routes();
     MarkerWriter markers = new MarkerWriter(partitions::table, groups.service(), world.clock());
     TransactionCoordinator transactions =

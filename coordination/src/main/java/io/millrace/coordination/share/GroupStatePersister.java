@@ -32,8 +32,8 @@ import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
 
 /// The group coordinator's access to share state. Replaces Kafka's persister, which has its own
 /// thread and waits a second between attempts. Any thread.
-public record GroupStatePersister(EventLoop loop, Clock clock, ShareStateClient client)
-    implements Persister {
+public record GroupStatePersister(
+    EventLoop loop, Clock clock, ShareStateClient client, LatestOffsets logs) implements Persister {
   private static final long RETRY_NANOS = SECONDS.toNanos(15);
 
   @Override
@@ -71,8 +71,7 @@ public record GroupStatePersister(EventLoop loop, Clock clock, ShareStateClient 
             (key, _) -> StateMessages.summary(key),
             response ->
                 ReadShareGroupStateSummaryResult.from(
-                        ShareLag.withFinishedCounts(
-                            (ReadShareGroupStateSummaryResponseData) response))
+                        (ReadShareGroupStateSummaryResponseData) response)
                     .topicsData())
         .thenApply(
             topics -> new ReadShareGroupStateSummaryResult.Builder().setTopicsData(topics).build());
@@ -119,11 +118,17 @@ public record GroupStatePersister(EventLoop loop, Clock clock, ShareStateClient 
                 (response, _) -> one.complete(response)));
         all =
             all.thenCombine(
-                one,
+                one.thenCompose(this::correct),
                 (_, response) -> results.addAll(parse.apply(response).getFirst().partitions()));
       }
       all = all.thenRun(() -> topics.add(new TopicData<>(topic.topicId(), results)));
     }
     return all.thenApply(_ -> topics);
+  }
+
+  private CompletableFuture<ApiMessage> correct(ApiMessage response) {
+    return response instanceof ReadShareGroupStateSummaryResponseData summary
+        ? ShareLag.withinLog(summary, logs)
+        : CompletableFuture.completedFuture(response);
   }
 }

@@ -6,6 +6,8 @@ import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.utils.Time;
@@ -106,6 +108,24 @@ final class HistoryShard extends ShareShardBridge {
             SharePartitionKey.getInstance(
                 request.groupId(), topic.topicId(), partition.partition()))
         .addTo(partition);
+    return result;
+  }
+
+  @Override
+  public CoordinatorResult<ReadShareGroupStateSummaryResponseData, CoordinatorRecord>
+      readStateSummary(ReadShareGroupStateSummaryRequestData request) {
+    var result = super.readStateSummary(request);
+    var topic = result.response().results().getFirst();
+    var partition = topic.partitions().getFirst();
+    var key =
+        SharePartitionKey.getInstance(request.groupId(), topic.topicId(), partition.partition());
+    if (history(key).logEpoch() >= 0) {
+      long end =
+          finished(state(key).stateBatches()).stream()
+              .mapToLong(SharePosition.Range::end)
+              .reduce(partition.startOffset(), Math::max);
+      history(key).addWithStateEnd(partition, end);
+    }
     return result;
   }
 

@@ -1,5 +1,8 @@
 package io.millrace.coordination.share;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
@@ -12,18 +15,25 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 
 /// Looks up high watermarks, from which the group coordinator computes a share group's lag. Any
@@ -91,6 +101,61 @@ public record LatestOffsets(
         PeerRequest.of(request),
         TIMEOUT_MS,
         ResponseHandler.parsed(ApiKeys.LIST_OFFSETS, onResponse, _ -> failRemaining.run()));
+  }
+
+  /// The end of an earlier leader epoch in the leader's log. -1 for the current epoch, for a
+  /// mirror, and without a leader, in which case the lag is unknown anyway.
+  CompletableFuture<Long> endOfEpoch(Uuid topicId, int index, int epoch) {
+    MetadataImage current = image.get();
+    PartitionRegistration state = current.topics().getPartition(topicId, index);
+    if (epoch < 0 || state == null || state.leaderEpoch <= epoch) {
+      return completedFuture(-1L);
+    }
+    String topic = current.topics().getTopic(topicId).name();
+    if (LinkedTopic.of(current, topic) instanceof LinkedTopic linked && linked.isMirror()) {
+      return completedFuture(-1L);
+    }
+    if (local.table().partition(new TopicPartition(topic, index)) instanceof Partition partition
+        && partition.isLeader()) {
+      AtomicLong found = new AtomicLong(-1);
+      partition.query(
+          state.leaderEpoch, (_, _) -> found.set(partition.endOfEpoch(epoch).endOffset()));
+      return completedFuture(found.get());
+    }
+    return requestEndOfEpoch(state.leader, topic, index, epoch);
+  }
+
+  private CompletableFuture<Long> requestEndOfEpoch(
+      int leader, String topic, int index, int epoch) {
+    var request =
+        new OffsetForLeaderEpochRequestData().setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID);
+    request
+        .topics()
+        .add(
+            new OffsetForLeaderTopic()
+                .setTopic(topic)
+                .setPartitions(
+                    List.of(
+                        new OffsetForLeaderPartition().setPartition(index).setLeaderEpoch(epoch))));
+    CompletableFuture<Long> end = new CompletableFuture<>();
+
+    Consumer<ApiMessage> onResponse =
+        response ->
+            end.complete(
+                ((OffsetForLeaderEpochResponseData) response)
+                    .topics().stream()
+                        .flatMap(it -> it.partitions().stream())
+                        .mapToLong(it -> it.endOffset())
+                        .findFirst()
+                        .orElse(-1));
+    loop.execute(() ->
+        brokers.send(
+            leader,
+            PeerRequest.of(request),
+            TIMEOUT_MS,
+            ResponseHandler.parsed(
+                ApiKeys.OFFSET_FOR_LEADER_EPOCH, onResponse, _ -> end.complete(-1L))));
+    return end;
   }
 
   @Override

@@ -17,6 +17,7 @@ public record ShareHistory(int logEpoch, long deleted, long deletedAtMs) {
 
   private static final int TAG = 10_000;
   private static final int TRUNCATION_TAG = 10_001;
+  private static final int STATE_END_TAG = 10_002;
   private static final int SIZE = Integer.BYTES + 2 * Long.BYTES;
 
   public static ShareHistory of(Message message) {
@@ -35,12 +36,24 @@ public record ShareHistory(int logEpoch, long deleted, long deletedAtMs) {
 
   /// Like [#addTo], for a write that discards the state of all offsets from `offset` on.
   public void addWithTruncation(Message write, long offset) {
-    addTo(write);
-    write
+    addWithOffset(write, TRUNCATION_TAG, offset);
+  }
+
+  /// Like [#addTo], for the summary of a state that has finished no offset from `end` on.
+  void addWithStateEnd(Message summary, long end) {
+    addWithOffset(summary, STATE_END_TAG, end);
+  }
+
+  private void addWithOffset(Message message, int tag, long offset) {
+    addTo(message);
+    message
         .unknownTaggedFields()
-        .add(
-            new RawTaggedField(
-                TRUNCATION_TAG, ByteBuffer.allocate(Long.BYTES).putLong(offset).array()));
+        .add(new RawTaggedField(tag, ByteBuffer.allocate(Long.BYTES).putLong(offset).array()));
+  }
+
+  /// The offset of [#addWithStateEnd], or -1.
+  static long stateEndOf(Message summary) {
+    return field(summary, STATE_END_TAG, Long.BYTES).map(ByteBuffer::getLong).orElse(-1L);
   }
 
   /// The offset of [#addWithTruncation], or -1.

@@ -174,6 +174,7 @@ public final class QueueScenes {
       node.beforeNextStart(disk -> disk.restore(shorter, Path.of("/data", JOBS + "-0")));
       queue.restart();
       queue.produce(5).restart();
+      assertThat(queue.lag()).isEqualTo(firstAccepted == 0 ? 5 : 7);
 
       member = queue.member("b");
       List<Long> offsets = member.fetch(9);
