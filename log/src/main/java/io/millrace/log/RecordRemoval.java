@@ -10,7 +10,9 @@ import java.io.IOException;
 public final class RecordRemoval {
 
   /// @param highWatermark before the truncation
-  public record Truncation(TruncationReason reason, long highWatermark) {}
+  /// @param failoverKeepsBelow the stable offset of a failover's final cut; the maximum if there is
+  ///   none
+  public record Truncation(TruncationReason reason, long highWatermark, long failoverKeepsBelow) {}
 
   private final LogState log;
   private final PartitionLog owner;
@@ -53,7 +55,8 @@ public final class RecordRemoval {
             || switch (truncation.reason) {
               case UNCOMMITTED -> first >= truncation.highWatermark;
               case UNCLEAN_ELECTION, CONFLICT -> log.removals.coversTail(first);
-              case CORRUPTION, LINK -> true;
+              case LINK -> first >= truncation.failoverKeepsBelow;
+              case CORRUPTION -> true;
             };
     Invariant.check(
         permitted, "%s: %s does not permit a truncation to %d", log.dir, truncation, offset);

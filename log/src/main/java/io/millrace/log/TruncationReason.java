@@ -10,7 +10,8 @@ public enum TruncationReason {
   CONFLICT,
   /// The local bytes are corrupt, and are fetched again.
   CORRUPTION,
-  /// A cluster link has moved the records to a side topic, or copies them again.
+  /// A failover removes records beyond its closed cut. No `read_committed` consumer has received
+  /// them, and the leader has saved them in a side topic.
   LINK;
 
   /// Whether the records go to the trash first.

@@ -62,6 +62,22 @@ public enum ProducerCollision {
     return mirrored ? GAP : NONE;
   }
 
+  /// Whether the batch has the sequences of a stored one, but other content.
+  public static boolean isFalseDuplicate(
+      @Nullable ProducerState state, ByteBuffer bytes, int at, Headers stored) throws IOException {
+    if (state == null || state.producerId >= SHARED_IDS || BatchHeader.isTransactional(bytes, at)) {
+      return false;
+    }
+    int duplicate =
+        state.duplicateOf(
+            BatchHeader.producerEpoch(bytes, at),
+            BatchHeader.baseSequence(bytes, at),
+            BatchHeader.lastSequence(bytes, at));
+    return duplicate >= 0
+        && stored.at(state.firstOffsetOf(duplicate)) instanceof ByteBuffer header
+        && !isRetry(header, bytes, at);
+  }
+
   private static boolean isIdle(ProducerState state) {
     return state.epoch >= 0 && state.currentTxnFirstOffset < 0;
   }

@@ -86,8 +86,15 @@ public final class RestoreCheck {
       PartitionRegistration partition =
           image.topics().getPartition(hosted.topicId(), hosted.partition().partition());
       LinkedTopic link = LinkedTopic.of(image, hosted.partition().topic());
-      // A mirror has the epochs and producer ids of its source.
-      if (partition == null || (link != null && link.isMirror())) {
+      if (partition == null) {
+        continue;
+      }
+      // A mirror has the epochs and producer ids of its source, unless the metadata has lost a
+      // switch.
+      if (link != null && link.isMirror()) {
+        if (hosted.log().latestEpoch() > partition.leaderEpoch) {
+          epochs.merge(hosted.topicId(), hosted.log().latestEpoch(), Math::max);
+        }
         continue;
       }
       epochs.merge(hosted.topicId(), hosted.log().latestEpoch(), Math::max);

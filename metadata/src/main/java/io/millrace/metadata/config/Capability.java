@@ -61,6 +61,10 @@ public enum Capability {
     return registration.features().find(feature) != null;
   }
 
+  public boolean isIn(ControllerRegistration registration) {
+    return registration.supportedFeatures().containsKey(feature);
+  }
+
   /// An error message if a node lacks this capability. Fenced brokers count, because they may
   /// return.
   ///
@@ -81,9 +85,7 @@ public enum Capability {
       }
     }
     for (ControllerRegistration controller : image.cluster().controllers().values()) {
-      if (needsControllers
-          && !controller.supportedFeatures().containsKey(feature)
-          && isVoter.test(controller.id())) {
+      if (needsControllers && !isIn(controller) && isVoter.test(controller.id())) {
         lacking.add(controller.id());
       }
     }

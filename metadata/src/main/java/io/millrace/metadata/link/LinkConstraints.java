@@ -11,21 +11,29 @@ import org.jspecify.annotations.Nullable;
 /// @param cuts by partition
 /// @param cutIsFinal whether a failover has chosen this cut
 /// @param lease the lease that writes need; null for none
+/// @param clusterIsLinked whether any topic has been part of a link
 public record LinkConstraints(
-    Map<Integer, PartitionCut> cuts, boolean cutIsFinal, @Nullable String lease) {
+    Map<Integer, PartitionCut> cuts,
+    boolean cutIsFinal,
+    @Nullable String lease,
+    boolean clusterIsLinked) {
 
   /// The key of the lease by topic id.
   public static final String LEASED_TABLE = "leased";
 
-  public static final LinkConstraints NONE = new LinkConstraints(Map.of(), false, null);
+  public static final LinkConstraints NONE = new LinkConstraints(Map.of(), false, null, false);
 
   public static LinkConstraints of(MetadataImage image, String topic) {
     return new LinkConstraints(
-        PartitionCut.parse(cuts(image, topic)), isFinal(image, topic), lease(image, topic));
+        PartitionCut.parse(cuts(image, topic)),
+        isFinal(image, topic),
+        lease(image, topic),
+        isLinked(image));
   }
 
   public static boolean differs(MetadataImage before, MetadataImage after, String topic) {
     return !cuts(before, topic).equals(cuts(after, topic))
+        || isLinked(before) != isLinked(after)
         || isFinal(before, topic) != isFinal(after, topic)
         || !Objects.equals(lease(before, topic), lease(after, topic));
   }
@@ -46,5 +54,9 @@ public record LinkConstraints(
     return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
         && !LongValues.get(image, PartitionCut.TABLE, linked.link() + " " + PartitionCut.FINAL)
             .isEmpty();
+  }
+
+  private static boolean isLinked(MetadataImage image) {
+    return !LinkStore.isEmpty(image, LinkedTopic.TABLE);
   }
 }

@@ -93,6 +93,14 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
       return;
     }
 
+    if (origin.isClient() && replica.linkLimits.mayHaveForeignProducers()) {
+      Errors error = new PromotedProducers(replica).refuseFalseDuplicate(bytes, position, length);
+      if (error != Errors.NONE) {
+        replica.traffic.onProduce(origin, error);
+        answer.refuse(error, null);
+        return;
+      }
+    }
     replica.appender = answer.worker;
     AppendOutcome outcome =
         replica.log.appendAsLeader(

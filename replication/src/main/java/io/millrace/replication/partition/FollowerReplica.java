@@ -146,7 +146,8 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
 
   /// Classifies a truncation to `target`.
   RecordRemoval.Truncation truncation(CutPoint point, long target) {
-    return new RecordRemoval.Truncation(reason(point, target), replica.highWatermark());
+    return new RecordRemoval.Truncation(
+        reason(point, target), replica.highWatermark(), replica.linkLimits.failoverKeepsBelow());
   }
 
   private TruncationReason reason(CutPoint point, long target) {
@@ -159,9 +160,11 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
       return TruncationReason.UNCOMMITTED;
     }
     boolean committed = first < replica.highWatermark();
+    if (first >= replica.linkLimits.failoverKeepsBelow()) {
+      return TruncationReason.LINK;
+    }
     if (replica.isMirror() || mayHaveMissedHealing()) {
-      boolean followsSource = committed && replica.isMirror() && !replica.linkLimits.cutIsFinal();
-      return followsSource ? TruncationReason.UNCLEAN_ELECTION : TruncationReason.LINK;
+      return committed ? TruncationReason.UNCLEAN_ELECTION : TruncationReason.UNCOMMITTED;
     }
     // After a crash the high watermark is outdated, so an unclean election may remove committed
     // records above it.

@@ -54,6 +54,19 @@ final class LinkLimits {
     return constraints.cutIsFinal();
   }
 
+  /// The maximum unless a failover is truncating this mirror.
+  long failoverKeepsBelow() {
+    return replica.isMirror() && cutIsFinal() && cut() instanceof PartitionCut cut
+        ? cut.stableOffset()
+        : Long.MAX_VALUE;
+  }
+
+  /// Whether another cluster's producer with the same id would be taken for a retry. A promoted
+  /// topic resolves that itself.
+  boolean mayHaveForeignProducers() {
+    return constraints.clusterIsLinked() && !replica.isPromoted();
+  }
+
   /// Whether the failover commits the transaction that is open from this offset.
   boolean commits(long producerId, long firstOffset) {
     return cut() instanceof PartitionCut cut

@@ -83,6 +83,24 @@ final class PromotedProducers {
     }
   }
 
+  /// For the other topics of a linked cluster, to which a producer that has moved here may write
+  /// too. After the error, a client starts a new epoch or reports the failure.
+  Errors refuseFalseDuplicate(ByteBuffer bytes, int position, int length) {
+    try {
+      return RefusedProducers.isIdempotent(bytes, position, length)
+              && ProducerCollision.isFalseDuplicate(
+                  replica.log.producers().state(BatchHeader.producerId(bytes, position)),
+                  bytes,
+                  position,
+                  this::header)
+          ? Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
+          : Errors.NONE;
+    } catch (IOException e) {
+      replica.effects.failDisk(e);
+      return Errors.KAFKA_STORAGE_ERROR;
+    }
+  }
+
   private @Nullable ByteBuffer header(long offset) throws IOException {
     if (replica.log.read(offset, 0, replica.log.logEndOffset(), true)
         instanceof LogRead.Data data) {

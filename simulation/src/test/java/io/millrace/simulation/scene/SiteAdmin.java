@@ -21,6 +21,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
+import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -28,6 +30,7 @@ import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.ControllerRegistrationRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
@@ -104,6 +107,20 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
     return Errors.forCode(((BrokerRegistrationResponseData) sendToController(request)).errorCode());
   }
 
+  /// Registers controller 9 without capabilities, and returns the message of the attempt to make it
+  /// a voter.
+  String addKafkaVoter() {
+    sendToController(
+        new ControllerRegistrationRequestData()
+            .setControllerId(9)
+            .setIncarnationId(new Uuid(9, 9)));
+    clusters.await(
+        "the registration", () -> site.cluster.image().cluster().controllers().containsKey(9));
+    return ((AddRaftVoterResponseData)
+            sendToController(new AddRaftVoterRequestData().setVoterId(9)))
+        .errorMessage();
+  }
+
   /// Adds partitions to a mirror, as a request does that races with a demotion.
   void addMirrorPartitions(String topic, int count) {
     sendToController(
@@ -116,7 +133,7 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
         LinkUpdate.of(new LinkUpdate.EpochRaise(id.topic(), id.partition(), epoch)).toRequest());
   }
 
-  private ApiMessage sendToController(ApiMessage request) {
+  ApiMessage sendToController(ApiMessage request) {
     World machine = clusters.world.node(SimulatedCluster.CLIENTS);
     EventLoop loop = machine.loops().getFirst();
     List<ApiMessage> responses = new ArrayList<>();

@@ -127,6 +127,22 @@ public final class SwitchScenes {
         .containsExactly("a", "moved", "east", "east", "west", "west", "after a gap");
   }
 
+  public static void aLinkedClusterRefusesFalseDuplicatesAndVotersWithoutLinks() {
+    var pair = new LinkPair(1);
+    var local = new TopicPartition("local", 0);
+    pair.west.createTopic("local", 1, Map.of("message.timestamp.type", "LogAppendTime"));
+    MemoryRecords retried = idempotent(pair, 7, 0, "west");
+    pair.write(pair.west, local, retried);
+    pair.mirroring(Map.of());
+
+    pair.write(pair.west, local, retried);
+    assertThat(pair.west.produce(local, idempotent(pair, 7, 0, "east")))
+        .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(pair.west.values(local)).containsExactly("west");
+    assertThat(new SiteAdmin(pair.clusters, pair.west).addKafkaVoter())
+        .contains("does not support cluster links");
+  }
+
   private static MemoryRecords idempotent(
       LinkPair pair, long producerId, int sequence, String value) {
     return MemoryRecords.withIdempotentRecords(

@@ -2,6 +2,7 @@ package io.millrace.server.api.controller;
 
 import io.millrace.metadata.controller.LocalController;
 import io.millrace.metadata.controller.Reassignments;
+import io.millrace.metadata.link.LinkSupport;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.network.request.Request;
@@ -21,6 +22,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
+import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -53,6 +56,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterClientQuotasRequest;
 import org.apache.kafka.common.requests.AlterClientQuotasResponse;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
@@ -290,6 +294,15 @@ public final class ControllerCalls {
   private ControllerCall<ApiMessage> askRaft(AclOperation operation) {
     return (request, body, forwarded) -> {
       quorumAuthorization.require(request.caller(), operation);
+      if (body instanceof AddRaftVoterRequestData voter && controller.isActive()) {
+        ApiError error = LinkSupport.checkVoter(facts.get().image(), voter.voterId());
+        if (error.isFailure()) {
+          return CompletableFuture.completedFuture(
+              new AddRaftVoterResponseData()
+                  .setErrorCode(error.error().code())
+                  .setErrorMessage(error.message()));
+        }
+      }
       // The quorum knows nothing of the brokers' listeners.
       ListenerName listener =
           forwarded ? config.listeners().controllerNames().getFirst() : request.listenerName();
