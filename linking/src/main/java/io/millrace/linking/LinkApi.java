@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkPlan;
@@ -27,14 +28,13 @@ import io.millrace.linking.operation.WayBackCheck;
 import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.GroupSurvey;
 import io.millrace.linking.peer.MirrorRegistry;
-import io.millrace.linking.remote.RemoteCluster;
-import io.millrace.linking.remote.RemoteMetadata;
-import io.millrace.linking.remote.Requests;
+import io.millrace.linking.peer.RestoreDetector;
 import io.millrace.linking.state.BrokerOperations;
 import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PartitionChanges;
 import io.millrace.linking.state.PeerOperations;
+import io.millrace.linking.sync.DeadLetterAuthors;
 import io.millrace.linking.sync.OffsetImporter;
 import io.millrace.linking.sync.OffsetRewinder;
 import io.millrace.linking.sync.SyncOperations;
@@ -88,6 +88,7 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
         (context, notice) ->
             host.update(LinkUpdate.of())
                 .thenCompose(_ -> new PeerHandler(host).onNotice(context, notice)));
+    read(RestoreDetector.COMPARE, (_, commit) -> RestoreDetector.handle(host, commit));
     read(PeerOperations.REPORT, new ReportReader(host)::local);
 
     registry.change(LinkOperations.DROP_LEASE, new LeaseRemoval(host));
@@ -114,11 +115,8 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
         (_, request) -> {
           // A new connection, because an open one stays authenticated after its password has
           // changed.
-          RemoteCluster client = host.remote(request.remote()).duplicate(host.broker().world());
-          return client
-              .metadata(Requests.clusterId(), null)
-              .whenComplete((_, _) -> client.close())
-              .thenApply(RemoteMetadata::clusterId);
+          return host.probe(host.remote(request.remote()), null)
+              .thenApply(ClusterIdentity::clusterId);
         });
     read(RpoHistory.OF_BROKER, (_, _) -> completedFuture(host.rpoHistory().read(host.nowMs())));
     read(
@@ -135,6 +133,10 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
   }
 
   private void registerSync(LinkCoordinator coordinator) {
+    read(
+        DeadLetterAuthors.READ,
+        (context, request) ->
+            completedFuture(DeadLetterAuthors.read(host.image(), context, request)));
     read(GroupSurvey.READ, (_, request) -> GroupSurvey.read(host, request));
     read(
         GroupOwners.ADOPT,

@@ -27,6 +27,7 @@ import io.millrace.metadata.link.LinkedTopic.Mode;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.HostedTopic;
+import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.metrics.MetricSource;
@@ -45,6 +46,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.coordinator.transaction.TransactionState;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +64,12 @@ public final class Links {
   private final AtomicBoolean updateRequested = new AtomicBoolean();
   private Map<String, LinkMirror> mirrors = new TreeMap<>();
   private boolean ticking;
+
+  // As of the last update.
+  private @Nullable TopicTable table;
+  private List<Link> links = List.of();
+  private Map<String, List<Partition>> hosted = Map.of();
+  private final Map<String, List<Partition>> led = new TreeMap<>();
 
   /// The links whose topics were fenced at the last tick.
   private Set<String> fenced = Set.of();
@@ -143,9 +151,10 @@ public final class Links {
       return;
     }
     MetadataImage image = host.image();
-    List<Link> links = Link.all(image);
-    Map<String, List<Partition>> hosted = hostedByLink(image);
-    Map<String, List<Partition>> led = new TreeMap<>();
+    table = host.broker().partitions().table();
+    links = Link.all(image);
+    hosted = hostedByLink(image);
+    led.clear();
     hosted.forEach(
         (link, replicas) -> led.put(link, replicas.stream().filter(this::isLed).toList()));
     Map<String, LinkMirror> next = new TreeMap<>();
@@ -154,18 +163,23 @@ public final class Links {
           Objects.requireNonNullElseGet(
               mirrors.remove(link.name()), () -> new LinkMirror(host, link, tails));
       mirror.update(link, led.getOrDefault(link.name(), List.of()));
-      compaction.maybeCheck(link, hosted.getOrDefault(link.name(), List.of()));
+
       next.put(link.name(), mirror);
     }
     mirrors.values().forEach(LinkMirror::close);
     mirrors = next;
     host.brokers().retain(next.keySet());
+    runPeriodicWork();
+  }
+
+  private void runPeriodicWork() {
+    links.forEach(link -> compaction.maybeCheck(link, hosted.getOrDefault(link.name(), List.of())));
     coordinator.update(links);
     leases.update();
-    metrics.publish(next.values().stream().map(this::metricsRow).toList());
-    if (!ticking && isInUse(image)) {
+    metrics.publish(mirrors.values().stream().map(this::metricsRow).toList());
+    if (!ticking && isInUse(host.image())) {
       ticking = true;
-      host.after(TICK_MS, () -> onTick(led));
+      host.after(TICK_MS, this::onTick);
     }
   }
 
@@ -187,22 +201,27 @@ public final class Links {
 
   private Map<String, List<Partition>> hostedByLink(MetadataImage image) {
     Partitions partitions = host.broker().partitions();
-    Map<String, List<Partition>> hosted = new TreeMap<>();
+    Map<String, List<Partition>> byLink = new TreeMap<>();
     for (HostedTopic topic : partitions.table().topics()) {
       if (LinkedTopic.of(image, topic.name()) instanceof LinkedTopic linked) {
         for (int index = 0; index < topic.bound(); index++) {
           if (topic.partition(index) instanceof Partition partition) {
-            hosted.computeIfAbsent(linked.link(), _ -> new ArrayList<>()).add(partition);
+            byLink.computeIfAbsent(linked.link(), _ -> new ArrayList<>()).add(partition);
           }
         }
       }
     }
-    return hosted;
+    return byLink;
   }
 
-  private void onTick(Map<String, List<Partition>> led) {
+  private void onTick() {
     ticking = false;
-    update();
+    if (updateRequested.get() || table != host.broker().partitions().table()) {
+      update();
+    } else {
+      mirrors.values().forEach(LinkMirror::onTick);
+      runPeriodicWork();
+    }
     led.values().forEach(partitions -> partitions.forEach(tails::resume));
     if (!fenced.isEmpty()) {
       abortTransactions(fenced);
@@ -217,13 +236,13 @@ public final class Links {
 
   /// A transaction on a fenced topic has one tick to end. It would delay the switch until its
   /// timeout.
-  private void abortTransactions(Set<String> links) {
+  private void abortTransactions(Set<String> names) {
     TransactionCoordinator transactions = host.broker().transactions();
     Predicate<TopicPartition> isFenced =
         id ->
             LinkedTopic.of(host.image(), id.topic()) instanceof LinkedTopic topic
                 && topic.mode() == Mode.FENCED
-                && links.contains(topic.link());
+                && names.contains(topic.link());
     transactions
         .list(it ->
             it.state() == TransactionState.ONGOING && it.partitions().stream().anyMatch(isFenced))

@@ -187,6 +187,7 @@ final class SharedWork {
               BackgroundKeepsUp.check(
                   model, view, world.clock().wallMs() - clockErrorNanos.getAsLong() / MS));
     }
+    clusters.sites().forEach(site -> model.restores.add(site.name, site.cluster.restores));
     long healedNanos = world.nanos();
     eventually(() -> requireWrites(healedNanos));
     applications.stream().filter(it -> it.kind().isProducer()).forEach(Application::stop);

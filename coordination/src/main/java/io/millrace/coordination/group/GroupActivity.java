@@ -16,8 +16,14 @@ import org.apache.kafka.coordinator.group.StoredOffsetBridge;
 /// @param protocol empty unless the group has had members, or is a share group
 /// @param assignmentEpoch of a share group; 0 for other groups
 /// @param commits the committed offsets that are not copies
+/// @param copies the other offsets; empty unless the group has members
 public record GroupActivity(
-    String id, String protocol, int members, int assignmentEpoch, List<ClientCommit> commits) {
+    String id,
+    String protocol,
+    int members,
+    int assignmentEpoch,
+    List<ClientCommit> commits,
+    List<ClientCommit> copies) {
   public static final String SHARE = "share";
 
   /// @param leaderEpoch -1 if the client sent none, as in a reset
@@ -32,7 +38,8 @@ public record GroupActivity(
         protocol,
         members,
         assignmentEpoch,
-        commits.stream().filter(it -> topics.contains(it.partition.topic())).toList());
+        commits.stream().filter(it -> topics.contains(it.partition.topic())).toList(),
+        copies.stream().filter(it -> topics.contains(it.partition.topic())).toList());
   }
 
   /// On the shard's loop. Includes changes that are not replicated yet.
@@ -41,24 +48,26 @@ public record GroupActivity(
     for (ListedGroup group : shard.listGroups(List.of(), List.of(), Long.MAX_VALUE)) {
       String id = group.groupId();
       boolean share = GroupType.parse(group.groupType()) == GroupType.SHARE;
+      int members = Assignments.of(shard, group, Long.MAX_VALUE).size();
       groups.add(
           new GroupActivity(
               id,
               group.protocolType(),
-              Assignments.of(shard, group, Long.MAX_VALUE).size(),
+              members,
               share
                   ? shard
                       .shareGroupDescribe(List.of(id), Long.MAX_VALUE)
                       .getFirst()
                       .assignmentEpoch()
                   : 0,
-              share ? List.of() : commits(shard, id, copies)));
+              share ? List.of() : commits(shard, id, copies, false),
+              share || members == 0 ? List.of() : commits(shard, id, copies, true)));
     }
     return groups;
   }
 
   private static List<ClientCommit> commits(
-      GroupCoordinatorShard shard, String group, CopiedOffsets copies) {
+      GroupCoordinatorShard shard, String group, CopiedOffsets copies, boolean copied) {
     List<ClientCommit> commits = new ArrayList<>();
     var all = new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
     for (var topic : shard.fetchOffsets(all, Long.MAX_VALUE).topics()) {
@@ -66,7 +75,7 @@ public record GroupActivity(
         var id = new TopicPartition(topic.name(), partition.partitionIndex());
         if (StoredOffsetBridge.get(shard, group, id) instanceof OffsetAndMetadata stored
             && stored.committedOffset >= 0
-            && !copies.isCopy(group, id, stored.committedOffset)) {
+            && copies.isCopy(group, id, stored.committedOffset) == copied) {
           commits.add(
               new ClientCommit(
                   id,

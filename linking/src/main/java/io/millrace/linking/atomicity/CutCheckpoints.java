@@ -59,7 +59,13 @@ final class CutCheckpoints {
             || next.partitions().size() != stored.partitions().size()
             || !next.guarantee().equals(stored.guarantee())
             || !next.groupOffsets().equals(stored.groupOffsets());
-    if (next.equals(stored) || (!urgent && host.nanos() - storedNanos < IDLE_INTERVAL_NANOS)) {
+    if (next.equals(stored)) {
+      // Later snapshots of an idle cut then compare by identity.
+      stored = next;
+      durable = next;
+      return;
+    }
+    if (!urgent && host.nanos() - storedNanos < IDLE_INTERVAL_NANOS) {
       durable = next;
       return;
     }

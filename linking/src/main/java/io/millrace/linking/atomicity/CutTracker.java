@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -169,8 +170,7 @@ public final class CutTracker {
         .thenCompose(logs ->
             authorize()
                 .thenCompose(_ -> {
-                  if (forbidden
-                      || cut.partitions().stream().anyMatch(partition -> isGone(partition, logs))) {
+                  if (forbidden || cut.topics().stream().anyMatch(topic -> isGone(topic, logs))) {
                     restart(
                         forbidden
                             ? "it may not read the source's internal topics"
@@ -203,10 +203,10 @@ public final class CutTracker {
             });
   }
 
-  private boolean isGone(TopicPartition partition, SourceLogs logs) {
-    return !Topic.isInternal(partition.topic())
-        && (!logs.topicIds().containsKey(partition.topic())
-            || (source != null && !source.topicId(partition).equals(logs.topicId(partition))));
+  private boolean isGone(String topic, SourceLogs logs) {
+    Uuid id = logs.topicIds().get(topic);
+    return !Topic.isInternal(topic)
+        && (id == null || (source != null && !id.equals(source.topicIds().get(topic))));
   }
 
   /// A topic that appears later is read from its beginning.

@@ -6,6 +6,7 @@ import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.owner.GroupOwners;
+import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Handovers;
@@ -37,6 +38,9 @@ public final class LinkCoordinator {
   private Map<String, LinkDriver> drivers = new TreeMap<>();
   private CompletableFuture<?> maintenance = completedFuture(null);
 
+  /// The last image that needed no maintenance.
+  private MetadataImage maintained = MetadataImage.EMPTY;
+
   public LinkCoordinator(LinkHost host) {
     this.host = host;
   }
@@ -53,18 +57,23 @@ public final class LinkCoordinator {
                 ? current
                 : new LinkDriver(host, link, current));
       }
-      if (maintenance.isDone()) {
-        maintenance =
-            CompletableFuture.allOf(
-                decideMaintenance(host.image()).stream()
-                    .map(host::update)
-                    .toArray(CompletableFuture<?>[]::new));
-      }
+      maybeMaintain(host.image());
     }
     drivers.values().stream()
         .filter(driver -> !next.containsValue(driver))
         .forEach(LinkDriver::stop);
     drivers = next;
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private void maybeMaintain(MetadataImage image) {
+    // An image shares its unchanged parts with its predecessor.
+    if (maintenance.isDone()
+        && (image.topics() != maintained.topics() || image.configs() != maintained.configs())) {
+      List<LinkUpdate> updates = decideMaintenance(image);
+      maintained = updates.isEmpty() ? image : MetadataImage.EMPTY;
+      maintenance = Requests.forAll(updates, host::update);
+    }
   }
 
   /// Null unless this broker drives the link.

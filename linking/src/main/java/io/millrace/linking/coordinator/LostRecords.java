@@ -10,14 +10,17 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 
 /// Reports mirrored records that the source no longer has. Unlike a failover's tail, no operator
 /// expects them in the side topics.
-record LostRecords(LinkHost host, Link link) {
+public record LostRecords(LinkHost host, Link link) {
+
+  public long count() {
+    return TailSaver.saved(host.image(), link.name()).stream()
+        .filter(this::wasMirrored)
+        .mapToLong(SavedTail::records)
+        .sum();
+  }
 
   CompletableFuture<?> report() {
-    long records =
-        TailSaver.saved(host.image(), link.name()).stream()
-            .filter(this::wasMirrored)
-            .mapToLong(SavedTail::records)
-            .sum();
+    long records = count();
     return records == 0
         ? CompletableFuture.completedFuture(null)
         : CompletableFuture.failedFuture(

@@ -5,6 +5,7 @@ import io.millrace.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,14 @@ public final class ClosedCut {
 
   private final Map<TopicPartition, TrackedLog> logs = new LinkedHashMap<>();
   private final Map<CommittedOffset.Key, CommittedOffset> groupOffsets = new LinkedHashMap<>();
+
+  /// The logs with new events or pending transactions. The cut cannot move in the others.
+  private final Set<TrackedLog> unsettled = new LinkedHashSet<>();
+
+  /// Of the last snapshot; null if the cut may have moved since.
+  private @Nullable Map<TopicPartition, PartitionCut> cuts;
+
+  private final Set<String> topics = new TreeSet<>();
   private final Set<String> untrackedTopics;
   private final MarkerMatcher matcher;
   private boolean established;
@@ -48,6 +57,8 @@ public final class ClosedCut {
     matcher = new MarkerMatcher(from.guarantee().uncertain());
     established = from.guarantee().established();
     logs.values().forEach(log -> log.incomplete = !established);
+    unsettled.addAll(logs.values());
+    logs.keySet().forEach(partition -> topics.add(partition.topic()));
   }
 
   /// Adds a log. The internal topics that exist must be added before the first [#append].
@@ -56,6 +67,8 @@ public final class ClosedCut {
   public void track(TopicPartition partition, long offset) {
     TrackedLog log = new TrackedLog(partition, PartitionCut.at(offset));
     Invariant.check(logs.put(partition, log) == null, "a log is tracked once");
+    unsettled.add(log);
+    topics.add(partition.topic());
     untrackedTopics.remove(partition.topic());
     audit = null;
     if (offset > 0 || !Topic.isInternal(partition.topic())) {
@@ -65,6 +78,10 @@ public final class ClosedCut {
 
   public Set<TopicPartition> partitions() {
     return Collections.unmodifiableSet(logs.keySet());
+  }
+
+  public Set<String> topics() {
+    return Collections.unmodifiableSet(topics);
   }
 
   /// The next offset to read in each log.
@@ -82,6 +99,9 @@ public final class ClosedCut {
   /// Takes the events from a log's position up to `nextOffset`.
   public void append(TopicPartition partition, List<LogEvent> events, long nextOffset, long nowMs) {
     TrackedLog log = Objects.requireNonNull(logs.get(partition));
+    if (!events.isEmpty() || nextOffset > log.position) {
+      unsettled.add(log);
+    }
     for (LogEvent event : events) {
       Invariant.check(event.offset() >= log.position, "an event is read once");
       replay(log, event, nowMs);
@@ -155,7 +175,7 @@ public final class ClosedCut {
 
   /// Moves the cut as far as the events so far allow.
   public void advance() {
-    CutRules.apply(logs, this::applyGroupOffsets);
+    applyRules();
     if (audit != null && audit.isDone()) {
       finish(audit);
       audit = null;
@@ -165,6 +185,15 @@ public final class ClosedCut {
       established = true;
       establishedAt = null;
       logs.values().forEach(log -> log.incomplete = false);
+    }
+  }
+
+  private void applyRules() {
+    if (!unsettled.isEmpty()) {
+      List<TrackedLog> changed = List.copyOf(unsettled);
+      unsettled.removeIf(log -> log.pending() == 0);
+      CutRules.apply(logs, changed, this::applyGroupOffsets);
+      cuts = null;
     }
   }
 
@@ -198,7 +227,7 @@ public final class ClosedCut {
       }
       established = false;
       establishedAt = done.firstEnds;
-      CutRules.apply(logs, this::applyGroupOffsets);
+      applyRules();
     } else if (done.beganEstablished) {
       matcher.confirmIdleProducers();
     } else if (!established && establishedAt == null) {
@@ -208,7 +237,7 @@ public final class ClosedCut {
 
   /// Whether a commit that was read is not in the cut.
   public boolean isBlocked() {
-    return logs.values().stream().anyMatch(log -> log.cut < log.position);
+    return unsettled.stream().anyMatch(log -> log.cut < log.position);
   }
 
   boolean hasPassed(Map<TopicPartition, Long> offsets) {
@@ -217,21 +246,24 @@ public final class ClosedCut {
 
   /// The number of commits and parts in memory.
   public int pending() {
-    return logs.values().stream().mapToInt(TrackedLog::pending).sum();
+    return unsettled.stream().mapToInt(TrackedLog::pending).sum();
   }
 
   /// The longest time for which a marker has been holding back the cut.
   public long blockedMs(long nowMs) {
-    return logs.values().stream().mapToLong(log -> log.blockedMs(nowMs)).max().orElse(0);
+    return unsettled.stream().mapToLong(log -> log.blockedMs(nowMs)).max().orElse(0);
   }
 
   /// Advances the cut and returns it.
   public CutSnapshot snapshot() {
     advance();
-    Map<TopicPartition, PartitionCut> partitions = new LinkedHashMap<>();
-    logs.forEach((partition, log) -> partitions.put(partition, log.snapshot()));
+    if (cuts == null) {
+      Map<TopicPartition, PartitionCut> partitions = new LinkedHashMap<>();
+      logs.forEach((partition, log) -> partitions.put(partition, log.snapshot()));
+      cuts = partitions;
+    }
     return new CutSnapshot(
-        partitions,
+        cuts,
         List.copyOf(groupOffsets.values()),
         new CutSnapshot.Guarantee(established, matcher.uncertain(), List.copyOf(untrackedTopics)));
   }

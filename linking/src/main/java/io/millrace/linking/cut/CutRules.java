@@ -13,10 +13,12 @@ final class CutRules {
 
   private CutRules() {}
 
+  /// @param changed the logs in which the cut may move
   /// @param kept gets the parts that the new cut commits
-  static void apply(Map<TopicPartition, TrackedLog> logs, Consumer<Part> kept) {
-    logs.values().forEach(TrackedLog::placeCut);
-    List<TrackedLog> active = logs.values().stream().filter(log -> log.pending() > 0).toList();
+  static void apply(
+      Map<TopicPartition, TrackedLog> logs, List<TrackedLog> changed, Consumer<Part> kept) {
+    changed.forEach(TrackedLog::placeCut);
+    List<TrackedLog> active = changed.stream().filter(log -> log.pending() > 0).toList();
     Map<TrackedLog, List<Commit>> candidates = new LinkedHashMap<>();
     for (TrackedLog log : active) {
       while (!log.commits.isEmpty() && hasAllMarkers(log.commits.getFirst())) {

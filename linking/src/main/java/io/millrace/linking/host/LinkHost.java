@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 
 /// The environment of all links on one broker. Call it on its loop, where its futures also
 /// complete.
@@ -195,7 +196,19 @@ public final class LinkHost {
     var any = ClusterIdentity.of(link.remoteClusterId());
     return resolve(link, ledger(link).last().remote())
         .exceptionallyCompose(_ -> resolve(link, any))
-        .thenCompose(remote -> remote.metadata(Requests.clusterId(), any))
+        .thenCompose(remote -> probe(remote, any));
+  }
+
+  /// Uses a new connection, because the link closes the shared ones whenever it finds another
+  /// cluster.
+  ///
+  /// @param expected null for any
+  public CompletableFuture<ClusterIdentity> probe(
+      RemoteCluster remote, @Nullable ClusterIdentity expected) {
+    RemoteCluster client = remote.duplicate(broker.world());
+    return client
+        .metadata(Requests.clusterId(), expected)
+        .whenComplete((_, _) -> client.close())
         .thenApply(RemoteMetadata::identity);
   }
 

@@ -163,7 +163,14 @@ public record Ledger(MetadataImage image, Link link) {
   public static List<LinkUpdate> remove(MetadataImage image, String name) {
     Put absent = new Put(Link.TABLE, name, null, null);
     return Stream.of(
-            LAST, HISTORY, SWITCHES, Gaps.TABLE, Gaps.RECOPIES, Gaps.STARTED, SourceFacts.TABLE)
+            LAST,
+            HISTORY,
+            SWITCHES,
+            Gaps.TABLE,
+            Gaps.RECOPIES,
+            Gaps.STARTED,
+            SourceFacts.TABLE,
+            RemoteCommit.TABLE)
         .flatMap(table ->
             rows(image, table, name).keySet().stream()
                 .map(key -> LinkUpdate.of(absent, Put.of(image, table, key, null))))

@@ -1,7 +1,9 @@
 package io.millrace.linking.ledger;
 
 import io.millrace.admin.link.ClusterIdentity;
+import io.millrace.admin.plan.Risk;
 import io.millrace.linking.state.Claim;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An input of [Transitions].
@@ -10,8 +12,8 @@ public sealed interface LinkEvent {
   record Pause() implements LinkEvent {}
 
   /// @param found the cluster behind the link's remote; null if it has not responded
-  /// @param hasGaps whether gaps await acknowledgement
-  record Resume(@Nullable ClusterIdentity found, boolean hasGaps) implements LinkEvent {}
+  /// @param losses the kinds of the losses that await acknowledgement
+  record Resume(@Nullable ClusterIdentity found, List<Risk.Kind> losses) implements LinkEvent {}
 
   record Promote() implements LinkEvent {}
 

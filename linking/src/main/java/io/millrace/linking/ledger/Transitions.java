@@ -130,7 +130,7 @@ public final class Transitions {
       remote = found;
     }
     recordsConsent =
-        event.hasGaps() && inputs.accepted.contains(Risk.Kind.LOSES_RECORDS.toString());
+        event.losses().stream().map(Risk.Kind::toString).anyMatch(inputs.accepted::contains);
     if (state.isSwitching() && inputs.controlsRemote) {
       state = CANCELLING;
       epoch++;

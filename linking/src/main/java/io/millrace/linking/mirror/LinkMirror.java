@@ -1,5 +1,7 @@
 package io.millrace.linking.mirror;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
@@ -21,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +41,9 @@ public final class LinkMirror {
   private final LongAdder fetchedBytes = new LongAdder();
   private final AtomicBoolean refreshing = new AtomicBoolean();
   private List<Partition> led = List.of();
+  private List<Set<MirrorPartition>> shares = List.of();
   private @Nullable RemoteMetadata source;
+  private int leaderChecks;
   private volatile Link link;
   private volatile Map<Partition, MirrorPartition> mirrored = Map.of();
   private volatile String metadataError = "The source has not responded yet.";
@@ -56,7 +61,7 @@ public final class LinkMirror {
     }
   }
 
-  /// Follows the metadata. Also called periodically.
+  /// Follows the metadata.
   public void update(Link current, List<Partition> partitions) {
     if (!current.remoteClusterId().equals(link.remoteClusterId())) {
       source = null;
@@ -75,15 +80,41 @@ public final class LinkMirror {
       }
     }
     mirrored = next;
+    distribute();
+    refresh();
+  }
+
+  public void onTick() {
+    refresh();
+    checkLeaders();
+  }
+
+  /// A source leader that is cut off from its cluster keeps responding without records or errors.
+  /// Only the other brokers know its successor, so they are asked in turn.
+  private void checkLeaders() {
+    if (link.state().fetches()
+        && source instanceof RemoteMetadata known
+        && known.brokers().size() > 1) {
+      List<Node> brokers = List.copyOf(known.brokers().values());
+      completedFuture(brokers.get(Math.floorMod(leaderChecks++, brokers.size())))
+          .thenCompose(broker -> host.remote(link).switchIfNewer(broker, known))
+          .thenAccept(newer -> {
+            if (newer) {
+              requestMetadata();
+            }
+          });
+    }
+  }
+
+  private void refresh() {
     assign();
     if (link.state().fetches() && rpoMs() > STALE_MS) {
       requestMetadata();
     }
   }
 
-  private void assign() {
-    List<Set<MirrorPartition>> shares =
-        shards.stream().<Set<MirrorPartition>>map(_ -> new LinkedHashSet<>()).toList();
+  private void distribute() {
+    shares = shards.stream().<Set<MirrorPartition>>map(_ -> new LinkedHashSet<>()).toList();
     if (link.state().fetches()) {
       for (MirrorPartition partition : mirrored.values()) {
         shares
@@ -93,6 +124,9 @@ public final class LinkMirror {
             .add(partition);
       }
     }
+  }
+
+  private void assign() {
     RemoteMetadata metadata = source;
     for (int i = 0; i < shards.size(); i++) {
       MirrorShard shard = shards.get(i);

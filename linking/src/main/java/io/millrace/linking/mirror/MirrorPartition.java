@@ -25,6 +25,12 @@ final class MirrorPartition {
   @Nullable MirrorFetcher fetcher;
   int leaderEpoch;
   int sourceEpoch;
+
+  /// The last leader epoch of the source whose high watermark is known to cover all earlier epochs.
+  /// A new leader's can be lower than its predecessor's (KIP-207), and then says nothing about the
+  /// RPO.
+  int settledEpoch;
+
   long sourceStart;
   int failures;
   long retryNanos;
@@ -90,7 +96,9 @@ final class MirrorPartition {
     updatedBy = fetcher;
     sourceEnd = fetched.highWatermark;
     sourceStart = fetched.logStartOffset;
-    if (endOffset >= sourceEnd) {
+    if (settledEpoch != sourceEpoch) {
+      uninterrupted |= endOffset >= sourceEnd;
+    } else if (endOffset >= sourceEnd) {
       completeNanos = readNanos;
       confirmedBy = fetcher;
       targetOffset = -1;

@@ -22,8 +22,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /// A share of a link's partitions on one connection loop. Each partition is in a fetcher, or waits
@@ -41,6 +43,8 @@ final class MirrorShard {
   private final Map<Node, MirrorFetcher> fetchers = new LinkedHashMap<>();
   private final Set<MirrorPartition> waiting = new LinkedHashSet<>();
   private Set<MirrorPartition> assigned = new LinkedHashSet<>();
+  private final Set<MirrorPartition> unsettled = new LinkedHashSet<>();
+  private boolean settling;
   private @Nullable RemoteMetadata source;
   private long sweepNanos = Long.MAX_VALUE;
 
@@ -101,6 +105,7 @@ final class MirrorShard {
       }
     }
     assigned = next;
+    maybeSettle();
     if (waiting.isEmpty()) {
       List.copyOf(fetchers.values()).stream()
           .filter(MirrorFetcher::isEmpty)
@@ -142,6 +147,9 @@ final class MirrorShard {
     } else {
       partition.leaderEpoch = position.leaderEpoch();
       partition.sourceEpoch = remote.leaderEpoch();
+      if (partition.settledEpoch != partition.sourceEpoch) {
+        unsettled.add(partition);
+      }
       partition.hadRecords |= !position.isEmpty();
       partition.overlap =
           partition.compared || position.isEmpty()
@@ -236,9 +244,47 @@ final class MirrorShard {
       }
     }
     List.copyOf(fetchers.values()).forEach(MirrorFetcher::fetch);
+    maybeSettle();
+  }
+
+  /// A new leader refuses ListOffsets until its high watermark has reached its own epoch.
+  private void maybeSettle() {
+    if (settling || unsettled.isEmpty() || !(source instanceof RemoteMetadata metadata)) {
+      return;
+    }
+    settling = true;
+    Map<MirrorPartition, Integer> epochs = new LinkedHashMap<>();
+    unsettled.forEach(partition -> epochs.put(partition, partition.sourceEpoch));
+    completedFuture(unsettled.stream().map(it -> it.partition.id()).toList())
+        .thenComposeAsync(
+            ids ->
+                host.remote(mirror.link())
+                    .listOffsets(
+                        metadata,
+                        ids,
+                        ListOffsetsRequest.LATEST_TIMESTAMP,
+                        IsolationLevel.READ_UNCOMMITTED),
+            host.loop())
+        .whenCompleteAsync(
+            (_, failure) -> {
+              settling = false;
+              if (failure == null) {
+                epochs.forEach(this::onSettled);
+              }
+            },
+            loop);
+  }
+
+  /// Restarts the fetch, because the source omits an unchanged partition from its responses.
+  private void onSettled(MirrorPartition partition, int epoch) {
+    partition.settledEpoch = epoch;
+    if (unsettled.contains(partition)) {
+      delay(partition, 0);
+    }
   }
 
   private void detach(MirrorPartition partition) {
+    unsettled.remove(partition);
     waiting.remove(partition);
     if (partition.fetcher instanceof MirrorFetcher fetcher) {
       fetcher.remove(partition);

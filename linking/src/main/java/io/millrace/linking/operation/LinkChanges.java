@@ -15,12 +15,14 @@ import io.millrace.linking.coordinator.SwitchRisks;
 import io.millrace.linking.coordinator.TopicModes;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.LinkEvent;
+import io.millrace.linking.ledger.RemoteCommit;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.SourceRole;
 import io.millrace.linking.sync.TopicSync;
 import io.millrace.metadata.config.Capability;
 import io.millrace.network.management.OperationContext;
 import io.millrace.network.request.ErrorResponses;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +33,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 ///
 /// @param accepted the risks that the caller accepts
 public record LinkChanges(LinkHost host, OperationContext context, List<String> accepted) {
-  private static final int PROBE_TIMEOUT_MS = 2_000;
+  private static final int PROBE_TIMEOUT_MS = 3_000;
 
   public CompletableFuture<LinkPlan> create(LinkSpec spec) {
     var access = new LinkAccess(context, spec);
@@ -70,14 +72,26 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
             ? completedFuture(Optional.empty())
             : host.within(PROBE_TIMEOUT_MS, () -> host.identifyRemote(link));
     return remote.thenApply(found -> {
-      List<Risk> gaps = new SwitchRisks(host, link).gaps();
+      List<Risk> losses = new ArrayList<>(new SwitchRisks(host, link).gaps());
+      if (RemoteCommit.of(host.image(), link).restored()) {
+        losses.add(
+            Risk.of(
+                Risk.Kind.UNKNOWN,
+                "link " + link.name(),
+                "The remote cluster was restored, so the records that only it had are unknown."));
+      }
       Draft draft =
           decide(
               link,
               new LinkEvent.Resume(
                   found.filter(it -> !it.isSameCluster(host.identity())).orElse(null),
-                  !gaps.isEmpty()));
-      draft.add(Review.of(gaps));
+                  losses.stream().map(Risk::kind).toList()));
+      draft.add(Review.of(losses));
+      if (found.isEmpty() && !link.state().isSwitching()) {
+        draft.risk(
+            Risk.Kind.UNKNOWN,
+            "The remote cluster has not confirmed its identity, so the link may stay interrupted. See its status.");
+      }
       if (link.state().isSwitching()) {
         draft.step("Cancel the switch. The source remains the primary.");
       } else if (draft.changesState()) {
@@ -86,8 +100,8 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
             .compactedTopics()
             .forEach(it -> draft.risk(Risk.Kind.WEAKENS_GUARANTEE, it));
       }
-      if (!gaps.isEmpty() && accepted.contains(Risk.Kind.LOSES_RECORDS.toString())) {
-        draft.step("Acknowledge the gaps. They stay in the status and the report.");
+      if (losses.stream().anyMatch(loss -> accepted.contains(loss.kind().toString()))) {
+        draft.step("Acknowledge the accepted losses. Gaps stay in the status and the report.");
       }
       return draft.plan();
     });

@@ -11,6 +11,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.Lease;
 import io.millrace.linking.ledger.Gaps;
 import io.millrace.linking.ledger.Ledger;
+import io.millrace.linking.ledger.RemoteCommit;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.CopiedTables;
@@ -59,12 +60,16 @@ public record LinkWriter(LinkHost host) {
       return Requests.forAll(adoptions(image, plan, entry), host::update)
           .thenCompose(_ -> store(link, entry));
     }
-    List<LinkUpdate> gaps =
-        entry.cause() == Cause.RESUME && entry.accepts(Risk.Kind.LOSES_RECORDS)
-            ? new Gaps(image, current).acknowledge()
-            : List.of();
+    List<LinkUpdate> acknowledged = new ArrayList<>();
+    if (entry.cause() == Cause.RESUME && entry.accepts(Risk.Kind.LOSES_RECORDS)) {
+      acknowledged.addAll(new Gaps(image, current).acknowledge());
+    }
+    if (entry.cause() == Cause.RESUME && entry.accepts(Risk.Kind.UNKNOWN)) {
+      acknowledged.addAll(
+          RemoteCommit.of(image, current).withRestored(false).store(image, current));
+    }
     return store(current.withRemoteSupport(plan.remoteSupportsLinks()), entry)
-        .thenCompose(_ -> Requests.forAll(gaps, host::update));
+        .thenCompose(_ -> Requests.forAll(acknowledged, host::update));
   }
 
   private static List<LinkUpdate> adoptions(MetadataImage image, LinkPlan plan, LedgerEntry entry) {

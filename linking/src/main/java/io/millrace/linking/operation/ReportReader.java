@@ -8,12 +8,17 @@ import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.coordinator.LostRecords;
 import io.millrace.linking.coordinator.OutdatedPrimary;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.lease.Lease;
 import io.millrace.linking.ledger.Gaps;
 import io.millrace.linking.ledger.Ledger;
+import io.millrace.linking.ledger.RemoteCommit;
+import io.millrace.linking.peer.RestoreDetector;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.Claim;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
 import io.millrace.linking.state.PeerOperations.ReportRequest;
@@ -42,11 +47,24 @@ import org.apache.kafka.image.MetadataImage;
 public record ReportReader(LinkHost host) {
 
   public CompletableFuture<LinkReport> read(OperationContext context, LinkName request) {
+    if (Link.find(host.image(), request.name()) == null
+        && Lease.all(host.image()).stream()
+            .anyMatch(lease -> lease.link().equals(request.name()))) {
+      // The status lists such a link too.
+      return completedFuture(
+          LinkReport.of(
+              request.name(),
+              List.of(
+                  "The loss is unknown: this cluster has only the link's lease. See the report of the mirror cluster.")));
+    }
     Link link = Link.require(host.image(), request.name());
     var access = new LinkAccess(context, link.spec());
     return local(context, request, context::seesTopic)
         .thenCombine(
             remote(context, link)
+                .thenCombine(
+                    new RestoreDetector(host).compare(link),
+                    (report, found) -> report.withPending(found.problems(link)))
                 .exceptionally(failure ->
                     LinkReport.of(
                         link.name(),
@@ -86,6 +104,11 @@ public record ReportReader(LinkHost host) {
     var ledger = new Ledger(image, link);
     List<LinkGap> gaps = new Gaps(image, link).all();
     List<String> pending = new ArrayList<>(reasons);
+    pending.addAll(RemoteCommit.of(image, link).problems(link));
+    if (new LostRecords(host, link).count() > 0) {
+      pending.add(
+          "The loss is unknown: the source has lost mirrored records, and may have lost later ones. Replay those that you need, and delete the side topics.");
+    }
     if (ledger.hasLostPrimary()) {
       pending.add(
           "The loss is unknown: a former primary was replaced or restored before it had saved its records.");
@@ -173,12 +196,24 @@ public record ReportReader(LinkHost host) {
     }
     var access = new LinkAccess(context, link.spec());
     return compareWithSource(context, link)
+        .thenCombine(lostSwitches(link), LinkReport::withPending)
         .thenCompose(report ->
             new TopicVisibility(host, link)
                 .check()
                 .thenApply(hidden ->
                     report.withPending(
                         hidden.stream().map(risk -> access.message(risk.detail())).toList())));
+  }
+
+  private CompletableFuture<List<String>> lostSwitches(Link link) {
+    return host.sourceInfo(link)
+        .thenApply(info ->
+            link.controlsRemote()
+                    && info.claim() instanceof Claim remote
+                    && remote.seen() > host.ledger(link).last().decision()
+                ? List.of(
+                    "The loss is unknown: the remote cluster has followed a switch that this cluster has no record of, as after a restore.")
+                : List.of());
   }
 
   private CompletableFuture<LinkReport> compareWithSource(OperationContext context, Link link) {

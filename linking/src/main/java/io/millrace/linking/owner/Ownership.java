@@ -9,6 +9,7 @@ import io.millrace.coordination.group.GroupActivity;
 ///  LINK    -->  RESET    a client commits without signs of consuming
 ///  LINK    -->  MOVING   this cluster becomes the mirror, and the group has not left it yet
 ///  MOVING  -->  LINK     the group advances at the source, or its members leave
+///  MOVING  -->  LOCAL    a share group advances at the source, and its members stay
 ///  RESET   -->  LOCAL    a client consumes the mirror
 ///  any     -->  LINK     the group is deleted here
 /// ```

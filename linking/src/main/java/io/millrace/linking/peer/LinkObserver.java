@@ -10,6 +10,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.Gaps;
 import io.millrace.linking.ledger.Ledger;
 import io.millrace.linking.ledger.LinkEvent;
+import io.millrace.linking.ledger.RemoteCommit;
 import io.millrace.linking.ledger.SourceFacts;
 import io.millrace.linking.peer.MirrorRegistry.SourceView;
 import io.millrace.linking.remote.RemoteMetadata;
@@ -38,6 +39,7 @@ public final class LinkObserver {
   private final LinkHost host;
   private final Link link;
   private final Supplier<LinkProgress> progress;
+  private final RestoreDetector restores;
   private SourceView source = SourceView.NONE;
   private List<String> thirdPrimaries = List.of();
   private long unmirroredOffsets;
@@ -53,7 +55,9 @@ public final class LinkObserver {
     if (previous != null && !previous.link.state().acceptsWrites()) {
       source = new SourceView(List.of(), List.of(), false, previous.source.rpoMs());
     }
+    restores = previous == null ? new RestoreDetector(host) : previous.restores;
     repeat(0, this::observeSource);
+    repeat(0, () -> restores.observe(link));
     if (!link.state().acceptsWrites()) {
       repeat(INTERVAL_MS, this::sampleRpo);
     }
@@ -81,7 +85,7 @@ public final class LinkObserver {
   }
 
   public List<String> problems() {
-    List<String> problems = new ArrayList<>();
+    List<String> problems = new ArrayList<>(RemoteCommit.of(host.image(), link).problems(link));
     if (link.state().acceptsWrites() && link.prefix().isEmpty()) {
       Stream.concat(thirdPrimaries.stream(), source.otherPrimaries().stream())
           .distinct()

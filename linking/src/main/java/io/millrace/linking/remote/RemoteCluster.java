@@ -26,11 +26,14 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.InconsistentClusterIdException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -169,6 +172,24 @@ public final class RemoteCluster {
         });
   }
 
+  /// Whether this broker has seen another one fenced, and knows newer leaders. If so, later
+  /// requests go to it.
+  public CompletableFuture<Boolean> switchIfNewer(Node broker, RemoteMetadata known) {
+    return send(broker, Requests.clusterId())
+        .thenCompose(response ->
+            known.brokers().keySet().stream()
+                    .allMatch(id -> ((MetadataResponseData) response).brokers().find(id) != null)
+                ? completedFuture(response)
+                : send(broker, new MetadataRequestData().setTopics(null)))
+        .thenApply(response -> {
+          boolean newer = known.isOlderThan((MetadataResponseData) response);
+          if (newer) {
+            contact = broker;
+          }
+          return newer;
+        });
+  }
+
   private ApiException mismatch(ClusterIdentity expected, ClusterIdentity found) {
     return new InconsistentClusterIdException(
         expected.clusterId().equals(found.clusterId())
@@ -187,6 +208,21 @@ public final class RemoteCluster {
     return send(KafkaTransport.read(operation, request))
         .thenApply(
             response -> KafkaTransport.response(operation, (DescribeConfigsResponseData) response));
+  }
+
+  /// All settings of these resources. Each result has its own error code.
+  public CompletableFuture<List<DescribeConfigsResponseData.DescribeConfigsResult>> describeConfigs(
+      ConfigResource.Type type, Collection<String> names) {
+    var request = new DescribeConfigsRequestData();
+    names.forEach(name ->
+        request
+            .resources()
+            .add(
+                new DescribeConfigsResource()
+                    .setResourceType(type.id())
+                    .setResourceName(name)
+                    .setConfigurationKeys(null)));
+    return send(request).thenApply(response -> ((DescribeConfigsResponseData) response).results());
   }
 
   /// Asks the leaders, which are found by topic id. Fails unless every offset is known.

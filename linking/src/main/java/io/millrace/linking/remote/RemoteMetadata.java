@@ -69,6 +69,17 @@ public record RemoteMetadata(
         "The source has no leader for " + id.topicPartition() + ".");
   }
 
+  /// Whether the response has a later leader epoch for any partition.
+  boolean isOlderThan(MetadataResponseData other) {
+    return other.topics().stream()
+        .anyMatch(topic ->
+            topic.partitions().stream()
+                .anyMatch(it ->
+                    partition(topic.topicId(), it.partitionIndex())
+                            instanceof MetadataResponsePartition known
+                        && known.leaderEpoch() < it.leaderEpoch()));
+  }
+
   /// The remote name of a known topic.
   public String name(Uuid topicId) {
     return Invariant.present(topics.get(topicId), "a remote topic").name();

@@ -1,6 +1,7 @@
 package io.millrace.linking.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkSpec;
@@ -20,9 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
@@ -58,18 +56,30 @@ public final class GroupSettingsSync {
     return new GroupOwners(host, link)
         .maybeRecordRegional()
         .thenCompose(_ -> read())
-        .thenCompose(_ ->
-            new CopiedItems<>(
-                    host, link, Setting.class, CopiedTables.GROUP_SETTINGS, new LocalSettings())
-                .sync(
-                    Stream.concat(
-                            wanted.stream(),
-                            copies(host, link)
-                                .filter(it ->
-                                    !described.contains(it.group)
-                                        && it.value.equals(localValue(it))))
-                        .toList()))
+        .thenCompose(_ -> DeadLetterAuthors.fetch(host, link, wanted))
+        .thenCompose(authors ->
+            copy()
+                .exceptionallyCompose(
+                    failure -> store(authors).thenCompose(_ -> failedFuture(failure)))
+                .thenCompose(_ -> store(authors)))
         .thenCompose(_ -> SourceChecks.record(host, link, SourceChecks.GROUP_SETTINGS, risks));
+  }
+
+  private CompletableFuture<?> copy() {
+    Stream<Setting> unchanged =
+        copies(host, link)
+            .filter(it -> !described.contains(it.group) && it.value.equals(localValue(it)));
+    return new CopiedItems<>(
+            host, link, Setting.class, CopiedTables.GROUP_SETTINGS, new LocalSettings())
+        .sync(Stream.concat(wanted.stream(), unchanged).toList());
+  }
+
+  /// Does not depend on the link's state, so that a failover cannot separate a setting from its
+  /// author.
+  private CompletableFuture<?> store(DeadLetterAuthors authors) {
+    return Requests.forAll(
+        authors.updates(host.image(), copies(host, link).filter(new LocalSettings()::has)),
+        host::update);
   }
 
   /// @return a risk for each group whose settings the link may not read
@@ -120,20 +130,10 @@ public final class GroupSettingsSync {
   }
 
   private CompletableFuture<?> describe(List<String> groups) {
-    var request =
-        new DescribeConfigsRequestData()
-            .setResources(
-                groups.stream()
-                    .map(group ->
-                        new DescribeConfigsResource()
-                            .setResourceType(ConfigResource.Type.GROUP.id())
-                            .setResourceName(group)
-                            .setConfigurationKeys(null))
-                    .toList());
     return host.remote(link)
-        .send(request)
-        .thenAccept(response -> {
-          for (var result : ((DescribeConfigsResponseData) response).results()) {
+        .describeConfigs(ConfigResource.Type.GROUP, groups)
+        .thenAccept(results -> {
+          for (var result : results) {
             String group = result.resourceName();
             if (result.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()) {
               risks.add(

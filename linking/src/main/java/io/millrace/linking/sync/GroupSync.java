@@ -6,6 +6,7 @@ import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.atomicity.OffsetGate;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.owner.ActiveGroups;
 import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.GroupSurvey;
 import io.millrace.linking.owner.Ownership.Owner;
@@ -48,6 +49,7 @@ public final class GroupSync {
 
   private final LinkHost host;
   private final ShareGroupSync shares;
+  private final ActiveGroups active = new ActiveGroups();
 
   /// A cache that avoids repeated writes. [GroupOwners] decides which groups may be written.
   private final Map<Key, Copied> copied = new HashMap<>();
@@ -73,6 +75,7 @@ public final class GroupSync {
   /// The offsets in this cluster have been lowered to these limits.
   public void onRewind(Map<TopicPartition, Long> limits) {
     shares.onRewind(limits);
+    active.onRewind(limits);
     copied.replaceAll((key, last) ->
         limits.get(key.partition) instanceof Long limit && last.offset > limit
             ? new Copied(limit, "", last.nanos)
@@ -108,7 +111,27 @@ public final class GroupSync {
     return fetch(link, source, false)
         .thenCompose(
             offsets -> gate.pass(link, source, offsets.stream().filter(this::isDue).toList()))
-        .thenCompose(offsets -> store(link, offsets));
+        .thenCompose(offsets -> admit(link, offsets))
+        .thenCompose(offsets ->
+            new GroupOwners(host, link)
+                .onMoved(active.deferred().stream().map(GroupOffset::group).distinct().toList())
+                .thenCompose(_ -> store(link, offsets)));
+  }
+
+  /// A log that may still be truncated does not bound an offset, so that is not kept for a
+  /// failover.
+  private CompletableFuture<List<GroupOffset>> admit(Link link, List<GroupOffset> offsets) {
+    return offsets.stream().noneMatch(it -> active.contains(it.group()))
+        ? completedFuture(offsets)
+        : host.brokers()
+            .partitions(link)
+            .thenApply(logs ->
+                active.admit(
+                    offsets.stream()
+                        .filter(it ->
+                            logs.get(it.partition()) instanceof LinkedPartitionStatus log
+                                && log.verified())
+                        .toList()));
   }
 
   /// Before a planned switch: every offset must be final and stored.
@@ -123,6 +146,7 @@ public final class GroupSync {
   public CompletableFuture<Boolean> commit(Link link, List<GroupOffset> offsets) {
     return CompletableFuture.allOf(
             new GroupOwners(host, link).refresh(), new DeadLetterTopics(host, link).createMissing())
+        .thenCompose(_ -> store(link, active.deferred()))
         .thenCompose(_ -> store(link, offsets));
   }
 
@@ -139,6 +163,7 @@ public final class GroupSync {
               .refresh()
               .thenCompose(survey -> {
                 forgetDeleted(survey);
+                active.observe(survey, survey.coversAll(host.image()), host.nanos());
                 return owners.maybeAdopt(survey, groups);
               })
               .thenApply(_ -> {

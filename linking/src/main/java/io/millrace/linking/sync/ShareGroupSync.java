@@ -6,6 +6,7 @@ import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.owner.GroupOwners;
+import io.millrace.linking.owner.Ownership.Owner;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
@@ -37,7 +38,16 @@ import org.apache.kafka.metadata.PartitionRegistration;
 /// start offset are delivered again after a switch, even if they were acknowledged.
 final class ShareGroupSync {
 
+  /// Exceeds the longest session of a member that has left without notice, by Kafka's default
+  /// limits.
+  private static final long MOVE_NANOS = 70_000_000_000L;
+
+  /// The source's start offsets when a group was found to have members here, and when they were
+  /// last the same.
+  private record Overlap(Map<TopicPartition, Long> starts, long unchangedNanos) {}
+
   private final LinkHost host;
+  private final Map<String, Overlap> overlaps = new TreeMap<>();
 
   /// By group. Only changes are sent, because each one resets the group's delivery state here.
   private final Map<String, Map<TopicPartition, Long>> copied = new TreeMap<>();
@@ -93,6 +103,7 @@ final class ShareGroupSync {
           copied.keySet().removeIf(group -> drained || !groups.containsKey(group));
           skipped.retainAll(groups.keySet());
           sent.keySet().retainAll(groups.keySet());
+          overlaps.keySet().retainAll(groups.keySet());
           List<TopicPartition> partitions =
               groups.values().stream()
                   .flatMap(starts -> starts.keySet().stream())
@@ -180,8 +191,13 @@ final class ShareGroupSync {
                         GroupActivity.SHARE,
                         local.members().size(),
                         local.assignmentEpoch(),
+                        List.of(),
                         List.of());
-                if (!new GroupOwners(host, link).observer().apply(activity).isCopied()) {
+                var owners = new GroupOwners(host, link);
+                if (runsInBothClusters(activity, starts) && owners.get(group).isCopied()) {
+                  return owners.put(group, owners.get(group).to(Owner.LOCAL));
+                }
+                if (!owners.observer().apply(activity).isCopied()) {
                   skipped.add(group);
                   return completedFuture(null);
                 }
@@ -189,6 +205,22 @@ final class ShareGroupSync {
                 return send(coordinator.nodeId(), group, starts);
               });
         });
+  }
+
+  /// Whether members have stayed here for long after the group advanced at the source.
+  private boolean runsInBothClusters(GroupActivity group, Map<TopicPartition, Long> starts) {
+    if (group.members() == 0) {
+      overlaps.remove(group.id());
+      return false;
+    }
+    if (overlaps.get(group.id()) instanceof Overlap first
+        && starts.entrySet().stream()
+            .anyMatch(
+                it -> it.getValue() > first.starts.getOrDefault(it.getKey(), Long.MAX_VALUE))) {
+      return host.nanos() - first.unchangedNanos > MOVE_NANOS;
+    }
+    overlaps.put(group.id(), new Overlap(starts, host.nanos()));
+    return false;
   }
 
   private CompletableFuture<Void> send(

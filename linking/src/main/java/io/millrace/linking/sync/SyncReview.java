@@ -7,6 +7,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
+import io.millrace.metadata.config.DeadLetterSettings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
@@ -33,7 +34,8 @@ public record SyncReview(LinkHost host, Link link) {
             orUnknown(groups.missing()),
             orUnknown(new GroupSettingsSync(groups).read()),
             new SourceUsers(host, link).currentRisks(),
-            completedFuture(deadLetters())));
+            completedFuture(deadLetters()),
+            completedFuture(deadLetterAuthors())));
   }
 
   /// Does not contact the source.
@@ -45,7 +47,8 @@ public record SyncReview(LinkHost host, Link link) {
             groups.shareGroups(false),
             completedFuture(new SourceChecks(host, link).findings()),
             completedFuture(new SourceUsers(host, link).recordedRisks()),
-            completedFuture(deadLetters())));
+            completedFuture(deadLetters()),
+            completedFuture(deadLetterAuthors())));
   }
 
   private List<Risk> deadLetters() {
@@ -59,6 +62,21 @@ public record SyncReview(LinkHost host, Link link) {
                         + topic
                         + " is missing here. It is created empty; earlier letters stay at the source."))
             .toList();
+  }
+
+  private List<Risk> deadLetterAuthors() {
+    return GroupSettingsSync.copies(host, link)
+        .map(GroupSettingsSync.Setting::group)
+        .distinct()
+        .filter(group -> !DeadLetterSettings.authors(host.image(), group).isEmpty())
+        .map(group ->
+            Risk.of(
+                Risk.Kind.UNKNOWN,
+                "group " + group,
+                "The dead letters of "
+                    + group
+                    + " wait unless the user that set them up may read its topics and write the dead-letter topic in this cluster."))
+        .toList();
   }
 
   /// A plan is possible while a coordinator of the source is loading. A running switch tries again.

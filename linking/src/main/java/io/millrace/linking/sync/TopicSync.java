@@ -27,9 +27,6 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
@@ -164,20 +161,10 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
             chunk -> {
               Map<String, String> localNames = new TreeMap<>();
               chunk.forEach(entry -> localNames.put(entry.getValue().name(), entry.getKey()));
-              var request =
-                  new DescribeConfigsRequestData()
-                      .setResources(
-                          localNames.keySet().stream()
-                              .map(name ->
-                                  new DescribeConfigsResource()
-                                      .setResourceType(ConfigResource.Type.TOPIC.id())
-                                      .setResourceName(name)
-                                      .setConfigurationKeys(null))
-                              .toList());
               return host.remote(link)
-                  .send(request)
-                  .thenAccept(response -> {
-                    for (var result : ((DescribeConfigsResponseData) response).results()) {
+                  .describeConfigs(ConfigResource.Type.TOPIC, localNames.keySet())
+                  .thenAccept(results -> {
+                    for (var result : results) {
                       actions.add(
                           completedFuture(result)
                               .thenCompose(_ -> {

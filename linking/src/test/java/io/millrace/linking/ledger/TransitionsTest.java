@@ -82,12 +82,12 @@ class TransitionsTest {
   void aRestoredSourceNeedsConsentAndAReplacedOneIsRefused() {
     var mirror = ClusterModel.of(1).ends().getLast();
     var restored = new ClusterIdentity("id", "first", 1);
-    Transition resumed = ClusterModel.decide(mirror, new LinkEvent.Resume(restored, false));
+    Transition resumed = ClusterModel.decide(mirror, new LinkEvent.Resume(restored, List.of()));
     assertThat(resumed.review().requiredConsent()).containsExactly("loses-records");
     assertThat(resumed.next().remote()).isEqualTo(restored);
     assertThat(
             ClusterModel.decide(
-                    mirror, new LinkEvent.Resume(new ClusterIdentity("id", "second", 0), false))
+                    mirror, new LinkEvent.Resume(new ClusterIdentity("id", "second", 0), List.of()))
                 .review()
                 .refusals())
         .hasSize(1);
@@ -133,7 +133,7 @@ class TransitionsTest {
     next.accept("crash", model.crash(at));
     if (commands) {
       next.accept("pause", model.command(at, new LinkEvent.Pause()));
-      next.accept("resume", model.command(at, new LinkEvent.Resume(null, false)));
+      next.accept("resume", model.command(at, new LinkEvent.Resume(null, List.of())));
       next.accept("promote", model.command(at, new LinkEvent.Promote()));
       next.accept("reverse", model.command(at, new LinkEvent.Reverse(false)));
     }

@@ -27,7 +27,7 @@ final class ClustersConverge {
               link.state() == LinkState.PRIMARY || link.state() == LinkState.MIRRORING, view, link);
           // A third cluster reports the switches of the other two as errors.
           if (end.operator.switches().isEmpty() || end.program.topology().links().size() == 1) {
-            require(!view.warnsOfLinks(), view, link);
+            require(!view.warnsOfLinks() || awaitsRevocation(end, link), view, link);
             view.reports().values().forEach(report -> require(report.complete(), view, report));
           }
         }
@@ -38,6 +38,13 @@ final class ClustersConverge {
         }
       }
     }
+  }
+
+  /// The operator has revoked an ACL only at the former primary.
+  private static boolean awaitsRevocation(FinalState end, LinkStatus link) {
+    return end.operator.any(it -> it.is("delete-acls"))
+        && !link.problems().isEmpty()
+        && link.problems().stream().allMatch(it -> it.contains("was revoked here"));
   }
 
   private static void require(boolean condition, ClusterView view, Object evidence) {

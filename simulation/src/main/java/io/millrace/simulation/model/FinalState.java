@@ -19,6 +19,7 @@ final class FinalState {
   final Program program;
   final ClientHistory clients;
   final OperatorHistory operator;
+  final RestoresAreReported restores;
 
   /// The acknowledged records that commands have removed from all clusters.
   final List<Write.Item> removed = new ArrayList<>();
@@ -31,6 +32,7 @@ final class FinalState {
     this.program = model.program;
     this.clients = model.clients;
     this.operator = model.operator;
+    this.restores = model.restores;
     this.views = views;
     this.nowNanos = model.nanos.getAsLong();
     this.latestClockNanos =
@@ -74,7 +76,7 @@ final class FinalState {
   }
 
   /// Restored metadata does not list newer partitions and side topics. Their logs stay on disk.
-  private boolean mayBeUnlisted(Write.Item item) {
+  boolean mayBeUnlisted(Write.Item item) {
     Write write = item.write();
     return operator.any(it -> it.is("restore-metadata"))
         && (!operator.failoversAffecting(write).isEmpty()

@@ -64,8 +64,7 @@ final class KeptOrReported {
       if (!saved && end.views().stream().noneMatch(view -> view.keeps(item))) {
         end.removed.add(item);
       }
-    } else if (end.isAfterBackup(item)) {
-      // Disks that all return from a backup can leave no trace of later records.
+    } else if (end.isAfterBackup(item) && (saved || isUndoneByRestore(end, item))) {
       return;
     } else if (saved) {
       require(failedOver, item, "was moved to a side topic, which no plan or RPO had announced");
@@ -84,6 +83,14 @@ final class KeptOrReported {
           item,
           "is lost");
     }
+  }
+
+  /// A restore excuses only the records of the restored cluster, and values that they have
+  /// replaced.
+  private static boolean isUndoneByRestore(FinalState end, Write.Item item) {
+    return end.mayBeUnlisted(item)
+        || end.restores.mayHaveDestroyed(item.write())
+        || end.mayBeCleanedUp(item);
   }
 
   private static boolean isSideTopicChanged(FinalState end, Write.Item item) {

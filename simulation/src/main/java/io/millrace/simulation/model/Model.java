@@ -14,6 +14,7 @@ public final class Model {
   public final ClientHistory clients;
   public final OperatorHistory operator;
   public final RemovedRecordsReturn trash = new RemovedRecordsReturn();
+  public final RestoresAreReported restores = new RestoresAreReported();
   final Program program;
   final LongSupplier nanos;
 
@@ -29,6 +30,7 @@ public final class Model {
 
   public void onStatus(String cluster, long askedNanos, List<LinkStatus> links) {
     operator.onStatus(cluster, askedNanos, links);
+    links.forEach(link -> restores.onStatus(cluster, askedNanos, link));
     links.forEach(link -> status.check(cluster, askedNanos, link));
   }
 
@@ -50,6 +52,7 @@ public final class Model {
   public void check(Map<String, ClusterView> views, long clockErrorNanos) {
     var end = new FinalState(this, views, clockErrorNanos);
     KeptOrReported.check(end);
+    restores.check(end);
     trash.expect(end);
     TransactionsStayWhole.check(end);
     OneClusterWrites.check(end);

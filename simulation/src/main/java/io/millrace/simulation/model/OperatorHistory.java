@@ -50,6 +50,7 @@ public final class OperatorHistory {
   public void onFault(Step step) {
     FaultKind kind = step.toFault(0).kind();
     if (kind.destroysCluster()
+        || kind == FaultKind.LOST_QUORUM
         || kind == FaultKind.EMPTY_CLUSTER
         || kind == FaultKind.EMPTY_VOTERS) {
       sent(step, null);

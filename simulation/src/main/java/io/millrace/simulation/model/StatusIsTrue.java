@@ -23,6 +23,9 @@ final class StatusIsTrue {
   /// Time for a response in flight to arrive.
   private static final long GRACE_NANOS = 2 * SECOND;
 
+  /// Time for a mirror to learn that a source leader, which still responds, was replaced.
+  private static final long LEADER_CHECK_NANOS = 3 * SECOND;
+
   private final Model model;
 
   /// By mirror, a trim that overtook it.
@@ -50,7 +53,8 @@ final class StatusIsTrue {
           && write.cluster.equals(link.link().remote())
           && write.offset >= ends.getOrDefault(write.items.getFirst().partition(), Long.MAX_VALUE)
           && model.operator.failoversAffecting(write).isEmpty()) {
-        if (write.acknowledgedNanos < safeNanos) {
+        if (write.acknowledgedNanos
+            < safeNanos - (mayFollowFormerLeader() ? LEADER_CHECK_NANOS : 0)) {
           throw broken(
               cluster
                   + " lacks "
@@ -75,6 +79,12 @@ final class StatusIsTrue {
                 && trim.acceptedNanos < askedNanos - GRACE_NANOS
                 && overtakes(trim, ends))
         .forEach(trim -> gaps.putIfAbsent(cluster, trim));
+  }
+
+  private boolean mayFollowFormerLeader() {
+    return model.program.scenario().nodes() > 1
+        && model.program.steps().stream()
+            .anyMatch(it -> it.isFault() && it.action().contains("cut"));
   }
 
   /// At the last contact. The RPO also covers records above the mirror's high watermark.

@@ -150,6 +150,15 @@ public final class Operator {
 
   /// Follows a reference to a link's status. After a pause, `health` asks for the resume.
   private List<String> commands(String cluster, HealthReport.Entry problem) {
+    if (problem.kind().equals("link_paused")
+        && clusters
+            .site(cluster)
+            .read(LinkOperations.STATUS, new LinkQuery(null))
+            .toString()
+            .contains("see the plan of resume")) {
+      // Following a replaced or restored source is a decision, not a remedy.
+      return List.of();
+    }
     String link = problem.remedy().replace("millrace link status ", "");
     boolean needsPause =
         !link.equals(problem.remedy())

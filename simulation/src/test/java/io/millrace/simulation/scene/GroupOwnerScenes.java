@@ -10,6 +10,8 @@ import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.plan.Risk;
 import io.millrace.metadata.config.DeadLetterSettings;
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.simulation.link.Site;
 import java.util.List;
 import java.util.Map;
@@ -110,18 +112,71 @@ public final class GroupOwnerScenes {
         .containsExactly("group outage");
   }
 
+  /// The member keeps consuming at the former primary, up to offset 2.
+  private void reverseWithMember() {
+    SiteMember member = SiteMember.join(pair.east, "billing", 2);
+    pair.west.apply(LinkOperations.REVERSE, LINK);
+    for (int second = 0; second < 6; second++) {
+      member = keepMember();
+    }
+    pair.await(pair.east, LinkState.MIRRORING);
+    assertThat(member.commit()).isEqualTo(Errors.NONE);
+  }
+
+  private SiteMember keepMember() {
+    pair.runSeconds(1);
+    return SiteMember.join(pair.east, "billing", 2);
+  }
+
+  public static void aGroupThatFirstRunsInBothClustersAfterASwitchSkipsNothing() {
+    var it = new GroupOwnerScenes();
+    it.reverseWithMember();
+    it.west.commit("billing", ORDERS, 5);
+    for (int second = 0; second < 4; second++) {
+      it.keepMember();
+    }
+    assertThat(it.east.committed("billing")).isEqualTo(2);
+    assertThat(it.keepMember().commit()).isEqualTo(Errors.NONE);
+    it.east.joinAndLeave("billing");
+    it.pair.runSeconds(15);
+    it.pair.reverseTo(it.pair.east);
+    assertThat(it.east.committed("billing")).isEqualTo(2);
+  }
+
+  public static void aFailoverCopiesTheOffsetsThatWaitedForFormerMembers() {
+    var it = new GroupOwnerScenes();
+    it.reverseWithMember();
+    it.west.commit("billing", ORDERS, 5);
+    it.pair.runSeconds(4);
+    it.pair.clusters.isolate(it.pair.west);
+    it.pair.east.apply(LinkOperations.FAILOVER, LINK);
+    it.pair.await(it.pair.east, LinkState.FAILED_OVER);
+    assertThat(it.east.committed("billing")).isEqualTo(5);
+  }
+
+  public static void aShareGroupWhoseMembersStayAfterASwitchBecomesLocal() {
+    var it = new GroupOwnerScenes();
+    it.east.setShareStart("jobs", ORDERS, 1);
+    it.east.shareHeartbeats("jobs", "orders", 0);
+    it.pair.west.apply(LinkOperations.REVERSE, LINK);
+    for (int second = 0; second < 85; second++) {
+      it.pair.runSeconds(1);
+      it.east.shareHeartbeats("jobs", "orders", 0);
+      if (second == 8) {
+        it.west.setShareStart("jobs", ORDERS, 4);
+      }
+    }
+    it.east.shareHeartbeats("jobs", "orders", -1);
+    it.pair.runSeconds(4);
+    assertThat(it.east.shareStart("jobs")).isOne();
+  }
+
   public static void aGroupThatMovesLateStillFollowsThePrimary() {
     var it = new GroupOwnerScenes();
-    SiteMember member = SiteMember.join(it.pair.east, "billing", 2);
-    it.pair.west.apply(LinkOperations.REVERSE, LINK);
-    for (int second = 0; second < 6; second++) {
-      it.pair.runSeconds(1);
-      member = SiteMember.join(it.pair.east, "billing", 2);
-    }
-    it.pair.await(it.pair.east, LinkState.MIRRORING);
-    assertThat(member.commit()).isEqualTo(Errors.NONE);
+    it.reverseWithMember();
     it.pair.runSeconds(3);
     assertThat(it.east.committed("billing")).isEqualTo(2);
+    it.east.joinAndLeave("billing");
 
     for (int offset : List.of(3, 5)) {
       it.west.commit("billing", ORDERS, offset);
@@ -145,6 +200,32 @@ public final class GroupOwnerScenes {
 
     assertThat(settings(it.pair.east))
         .isEqualTo(Map.of("share.isolation.level", "read_committed", DeadLetterSettings.TOPIC, ""));
+  }
+
+  public static void theAuthorOfADeadLetterSettingFollows() {
+    var it = new GroupOwnerScenes();
+    String author = "SASL_SSL CLIENTS 127.0.0.1 User shop";
+    it.east.set(ConfigResource.Type.GROUP, "jobs", DeadLetterSettings.TOPIC, "dlq.jobs");
+    it.east.sendToController(
+        LinkUpdate.of(
+                new Put(
+                    DeadLetterSettings.AUTHORS_TABLE,
+                    DeadLetterSettings.authorKey("jobs", DeadLetterSettings.TOPIC),
+                    null,
+                    author))
+            .toRequest());
+    it.pair.await(() -> authors(it.pair.west).contains(author));
+    assertThat(it.pair.west.read(LinkOperations.REVERSE, LINK).toString())
+        .contains("user that set them up");
+    it.pair.reverseTo(it.pair.west);
+    it.pair.runSeconds(3);
+    assertThat(authors(it.pair.east)).containsExactly(author);
+    it.west.set(ConfigResource.Type.GROUP, "jobs", DeadLetterSettings.TOPIC, "dlq.jobs");
+    it.pair.await(() -> authors(it.pair.east).isEmpty());
+  }
+
+  private static List<String> authors(Site site) {
+    return DeadLetterSettings.authors(site.cluster.image(), "jobs");
   }
 
   private static Map<String, String> settings(Site site) {

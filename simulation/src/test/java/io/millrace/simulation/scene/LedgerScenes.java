@@ -75,8 +75,11 @@ public final class LedgerScenes {
     pair.awaitProblem(pair.west, "has lost its data");
     assertThat(pair.status(pair.west).topics()).hasSize(1);
     assertUnknownLoss(pair);
-    assertThatThrownBy(() -> pair.west.apply(LinkOperations.RESUME, LINK))
-        .hasMessageContaining("Use failover");
+    // The link reconnects all the time, which must not hide the replacement.
+    for (int attempt = 0; attempt < 20; attempt++) {
+      assertThatThrownBy(() -> pair.west.apply(LinkOperations.RESUME, LINK))
+          .hasMessageContaining("Use failover");
+    }
 
     pair.failOver();
     pair.awaitProblem(pair.west, "has lost its data");

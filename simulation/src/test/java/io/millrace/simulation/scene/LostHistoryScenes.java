@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkState;
+import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.Site;
 import java.nio.file.Path;
@@ -74,12 +76,14 @@ public final class LostHistoryScenes {
     pair.awaitEqual(ORDERS);
 
     assertThat(pair.west.values(SIDE_TOPIC)).containsExactly("b", "c");
+    assertThat(pair.west.read(LinkOperations.REPORT, LINK).pending())
+        .anyMatch(it -> it.contains("may have lost later ones"));
   }
 
   /// The mirror has the batch `b, c` at offset 1, and the source these values in the same epoch.
   private static LinkPair rewriteHistory(String... values) {
     var pair = new LinkPair(1).mirroring(Map.of());
-    Runnable restore = backUpEast(pair);
+    Runnable restore = backUp(pair, pair.east);
     int epoch = pair.east.leaderReplica(ORDERS).leaderEpoch();
     assertThat(pair.east.produce(ORDERS, "b", "c")).isEqualTo(Errors.NONE);
     pair.awaitEqual(ORDERS);
@@ -93,7 +97,7 @@ public final class LostHistoryScenes {
 
   public static void aFormerPrimaryThatLostTheSwitchIsReportedAndDemotedAgain() {
     var pair = new LinkPair(1).mirroring(Map.of());
-    Runnable restore = backUpEast(pair);
+    Runnable restore = backUp(pair, pair.east);
     pair.reverseTo(pair.west);
     pair.write(pair.west, "b");
     restore.run();
@@ -105,12 +109,67 @@ public final class LostHistoryScenes {
     pair.await(pair.east, LinkState.MIRRORING);
     pair.awaitEqual(ORDERS);
     assertThat(pair.east.values(SIDE_TOPIC)).containsExactly("x");
+    acknowledgeRestore(pair);
+  }
+
+  public static void aRestoreIsReportedAlthoughNoMirroredRecordIsMissing() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    Runnable restore = backUp(pair, pair.east);
+    pair.runSeconds(3);
+    assertThat(pair.west.read(LinkOperations.REPORT, LINK).pending()).isEmpty();
+    pair.clusters.isolate(pair.east);
+    pair.write(pair.east, "gone");
+    pair.restartLeader(pair.west);
+    pair.failOver();
+    restore.run();
+    // The restored metadata log grows beyond its former end.
+    pair.runSeconds(30);
+    pair.clusters.heal();
+    pair.await(pair.west, LinkState.PRIMARY);
+    acknowledgeRestore(pair);
+  }
+
+  public static void aNewPrimaryThatLostItsSwitchMakesTheLossUnknown() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    Runnable restore = backUp(pair, pair.west);
+    pair.reverseTo(pair.west);
+    pair.runSeconds(3);
+    restore.run();
+    pair.awaitProblem(pair.east, "was restored");
+    assertThat(pair.west.read(LinkOperations.REPORT, LINK).pending())
+        .anyMatch(it -> it.contains("after a restore"));
+  }
+
+  public static void metadataThatLostAFailoverGetsLeaderEpochsAboveItsLogs() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    SimulatedNode node = pair.west.leader(ORDERS);
+    DiskSnapshot backup = node.machine().disk().snapshot();
+    pair.clusters.isolate(pair.east);
+    pair.failOver();
+    pair.write(pair.west, "b");
+    int written = pair.west.leaderReplica(ORDERS).leaderEpoch();
+    pair.runSeconds(1);
+    node.beforeNextStart(disk -> disk.restore(backup, Path.of("/data/__cluster_metadata-0")));
+    pair.restartLeader(pair.west);
+    assertThat(pair.west.leaderReplica(ORDERS).leaderEpoch()).isGreaterThan(written);
+    pair.failOver();
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b");
+  }
+
+  private static void acknowledgeRestore(LinkPair pair) {
+    pair.awaitProblem(pair.west, "--accept unknown");
+    for (Site site : pair.clusters.sites()) {
+      assertThat(site.read(LinkOperations.REPORT, LINK).pending())
+          .anyMatch(it -> it.contains("was restored"));
+    }
+    pair.west.apply(LinkOperations.RESUME, new LinkName(LINK.name(), List.of("unknown")));
+    pair.heal();
     pair.await(() -> pair.status(pair.west).problems().isEmpty());
   }
 
   public static void aFormerPrimaryThatReturnsShorterMakesTheLossUnknown() {
     var pair = new LinkPair(1).mirroring(Map.of());
-    Runnable restore = backUpEast(pair);
+    Runnable restore = backUp(pair, pair.east);
     pair.write(pair.east, "b");
     pair.awaitEqual(ORDERS);
     pair.clusters.isolate(pair.east);
@@ -126,12 +185,12 @@ public final class LostHistoryScenes {
   }
 
   /// @return restores the backup
-  private static Runnable backUpEast(LinkPair pair) {
-    SimulatedNode node = pair.east.cluster.nodes().getFirst();
+  private static Runnable backUp(LinkPair pair, Site site) {
+    SimulatedNode node = site.cluster.nodes().getFirst();
     Path root = Path.of("/");
     Map<Path, byte[]> files = new TreeMap<>();
     node.beforeNextStart(disk -> disk.filesBelow(root).forEach(it -> files.put(it, disk.peek(it))));
-    pair.restartLeader(pair.east);
+    pair.restartLeader(site);
     return () -> {
       node.beforeNextStart(disk -> {
         for (String name : disk.list(root)) {
@@ -142,7 +201,7 @@ public final class LostHistoryScenes {
           disk.replace(file.getKey(), file.getValue());
         }
       });
-      pair.restartLeader(pair.east);
+      pair.restartLeader(site);
     };
   }
 }

@@ -8,6 +8,7 @@ import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.linking.tail.TailSaver;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.queue.ShareRequests;
 import java.util.List;
 import java.util.Map;
@@ -155,6 +156,22 @@ public final class MirrorGuardScenes {
     commit.run();
 
     pair.await(() -> worker.fetch().contains("b"));
+  }
+
+  public static void aMirrorLeavesASourceLeaderThatIsCutOffFromItsCluster() {
+    var pair = new LinkPair(3).mirroring(Map.of());
+    pair.runSeconds(3);
+    SimulatedNode former = pair.east.leader(ORDERS);
+    for (SimulatedNode other : pair.east.cluster.nodes()) {
+      if (other != former) {
+        pair.clusters.world.network().link(former.name(), other.name()).cut();
+        pair.clusters.world.network().link(other.name(), former.name()).cut();
+      }
+    }
+    pair.await(() -> pair.east.leader(ORDERS) != former);
+    pair.write(pair.east, "b");
+    pair.runSeconds(3);
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b");
   }
 
   public static void anIdlePartitionStaysCurrentWhenItsLeaderEpochRises() {

@@ -1,0 +1,84 @@
+package io.millrace.simulation.model;
+
+import io.millrace.admin.link.LinkReport;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.cluster.DiskRestore;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.program.Step;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// If a mirror has evidence that its source's disks were restored, its report is incomplete.
+/// Evidence is a record that the source has lost, or lasting contact between the backup and the
+/// restore.
+public final class RestoresAreReported {
+  /// An idle controller's write interval, plus the link's interval between comparisons.
+  private static final long CONTACT_NANOS = 8 * LinkedClusters.SECOND;
+
+  private record Mirror(String cluster, String link, String source) {}
+
+  private final Map<String, List<DiskRestore>> restores = new TreeMap<>();
+  private final Map<Mirror, NavigableSet<Long>> contacts = new LinkedHashMap<>();
+
+  public void add(String cluster, List<DiskRestore> all) {
+    restores.put(cluster, all);
+  }
+
+  void onStatus(String cluster, long askedNanos, LinkStatus link) {
+    contacts
+        .computeIfAbsent(
+            new Mirror(cluster, link.link().name(), link.link().remote()), _ -> new TreeSet<>())
+        .add(OperatorHistory.safeBefore(askedNanos, link));
+  }
+
+  boolean mayHaveDestroyed(Write write) {
+    return of(write.cluster)
+        .anyMatch(it ->
+            write.acknowledgedNanos > it.backupNanos() && write.beganNanos < it.restoreNanos());
+  }
+
+  void check(FinalState end) {
+    if (end.operator.any(it -> it.is("links/delete", "links/resume"))) {
+      return;
+    }
+    contacts.forEach((mirror, times) -> {
+      if (end.view(mirror.cluster).reports().get(mirror.link) instanceof LinkReport report
+          && report.complete()
+          && of(mirror.source)
+              .anyMatch(it -> hasLostRecord(end, mirror, it) || remembersContact(end, times, it))) {
+        throw new InvariantBroken(
+            RestoresAreReported.class,
+            "the report of " + mirror + " is complete, although its source was restored");
+      }
+    });
+  }
+
+  private static boolean hasLostRecord(FinalState end, Mirror mirror, DiskRestore restore) {
+    return end.operator.switches().isEmpty()
+        && end.clients.items.values().stream()
+            .anyMatch(item ->
+                item.write().cluster.equals(mirror.source)
+                    && restore.undoes(item.write().beganNanos)
+                    && end.view(mirror.cluster).saved(item));
+  }
+
+  /// Another fault may have erased the mirror's memory, or stopped the source's controller.
+  private static boolean remembersContact(
+      FinalState end, NavigableSet<Long> times, DiskRestore restore) {
+    SortedSet<Long> undone = times.subSet(restore.backupNanos(), restore.restoreNanos());
+    return end.program.steps().stream().filter(Step::isFault).count() == 1
+        && !undone.isEmpty()
+        && undone.last() - undone.first() > CONTACT_NANOS;
+  }
+
+  private Stream<DiskRestore> of(String cluster) {
+    return restores.getOrDefault(cluster, List.of()).stream();
+  }
+}
