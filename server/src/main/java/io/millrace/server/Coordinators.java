@@ -111,8 +111,10 @@ record Coordinators(
             logs,
             producerIds,
             markers);
+    // Markers take the loops from the first, verification from the last.
     CoordinatorVerifier verifier =
-        new CoordinatorVerifier(brokers, routes, nodeId, loop, image, transactions);
+        new CoordinatorVerifier(
+            brokers, routes, nodeId, world.loops().reversed(), image, transactions);
     known.set(verifier);
     var relayed = new BrokerConnections(brokers, loop, "transaction-relay-" + nodeId, image);
     var relay =

@@ -1,12 +1,10 @@
 package io.millrace.coordination.transaction;
 
 import io.millrace.coordination.shard.TransactionVerifier;
-import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.replication.region.RegionRoutes;
-import io.millrace.replication.region.RoutedConnections;
 import io.millrace.runtime.EventLoop;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,30 +32,25 @@ public final class CoordinatorVerifier implements TransactionVerifier, AutoClose
   private static final int TIMEOUT_MS = 5_000;
 
   private final int nodeId;
-  private final EventLoop loop;
-  private final RoutedConnections links;
+  private final SpreadConnections links;
   private final Supplier<MetadataImage> image;
   private final TransactionCoordinator own;
 
   /// @param interBrokerListener `inter.broker.listener.name`
-  /// @param loop where other nodes are asked
+  /// @param loops where other nodes are asked
   public CoordinatorVerifier(
       Peers peers,
       RegionRoutes routes,
       int nodeId,
-      EventLoop loop,
+      List<EventLoop> loops,
       Supplier<MetadataImage> image,
       TransactionCoordinator own) {
     this.nodeId = nodeId;
-    this.loop = loop;
     this.image = image;
     this.own = own;
     // The client id stays as it was released: other brokers show it in their logs.
     this.links =
-        new RoutedConnections(
-            new BrokerConnections(peers, loop, "transaction-enrolments-" + nodeId, image),
-            loop,
-            routes);
+        new SpreadConnections(peers, routes, loops, "transaction-enrolments-" + nodeId, image);
   }
 
   @Override
@@ -74,8 +67,10 @@ public final class CoordinatorVerifier implements TransactionVerifier, AutoClose
     if (led == null || led.leader < 0) {
       then.accept(all(partitions, Errors.COORDINATOR_NOT_AVAILABLE));
     } else if (led.leader != nodeId) {
-      loop.execute(() ->
-          ask(led.leader, transactionalId, producerId, producerEpoch, partitions, adds, then));
+      links
+          .loopOf(led.leader)
+          .execute(() ->
+              ask(led.leader, transactionalId, producerId, producerEpoch, partitions, adds, then));
     } else if (adds) {
       own.add(transactionalId, producerId, producerEpoch, partitions, TransactionVersion.TV_2)
           .thenAccept(error -> then.accept(all(partitions, seenByProducers(error))));
@@ -160,6 +155,6 @@ public final class CoordinatorVerifier implements TransactionVerifier, AutoClose
 
   @Override
   public void close() {
-    loop.execute(links::close);
+    links.close();
   }
 }

@@ -3,7 +3,6 @@ package io.millrace.coordination.transaction;
 import io.millrace.coordination.transaction.MarkerWriter.Marker;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
-import io.millrace.replication.region.RoutedConnections;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,7 +71,7 @@ final class MarkerSender {
 
   private final EventLoop loop;
   private final int nodeId;
-  private final RoutedConnections links;
+  private final SpreadConnections links;
   private final Supplier<MetadataImage> image;
   private final MarkerWriter local;
   private final Consumer<Ending> onTold;
@@ -84,7 +83,7 @@ final class MarkerSender {
   MarkerSender(
       EventLoop loop,
       int nodeId,
-      RoutedConnections links,
+      SpreadConnections links,
       Supplier<MetadataImage> image,
       MarkerWriter local,
       Consumer<Ending> onTold) {
@@ -213,17 +212,23 @@ final class MarkerSender {
         TIMEOUT_MS,
         ResponseHandler.parsed(
             ApiKeys.WRITE_TXN_MARKERS,
-            message -> {
-              outbox.underWay--;
-              onAnswer(sent, (WriteTxnMarkersResponseData) message);
-              flush(broker);
-            },
-            failure -> {
-              outbox.underWay--;
-              LOG.debug("broker {} was not told of {}: {}", broker, sent.keySet(), failure);
-              sent.forEach(this::again);
-              flush(broker);
-            }));
+            message ->
+                SpreadConnections.runOn(
+                    loop,
+                    () -> {
+                      outbox.underWay--;
+                      onAnswer(sent, (WriteTxnMarkersResponseData) message);
+                      flush(broker);
+                    }),
+            failure ->
+                SpreadConnections.runOn(
+                    loop,
+                    () -> {
+                      outbox.underWay--;
+                      LOG.debug("broker {} was not told of {}: {}", broker, sent.keySet(), failure);
+                      sent.forEach(this::again);
+                      flush(broker);
+                    })));
   }
 
   private static WritableTxnMarker encode(Work work, List<TopicPartition> partitions) {

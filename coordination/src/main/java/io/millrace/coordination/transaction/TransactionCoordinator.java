@@ -6,12 +6,11 @@ import io.millrace.coordination.shard.RuntimeSettings;
 import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
 import io.millrace.coordination.transaction.TransactionShard.Decision;
-import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.region.RegionRoutes;
-import io.millrace.replication.region.RoutedConnections;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Invariant;
 import io.millrace.runtime.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -81,11 +81,14 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final StaleStateGuard guard;
   private final CoordinatorRuntime<TransactionShard, CoordinatorRecord> runtime;
   private final EventLoop loop;
-  private final RoutedConnections links;
-  private final MarkerSender markers;
+  private final SpreadConnections links;
+
+  /// Each sends the markers of the shards on its loop.
+  private final Map<EventLoop, MarkerSender> senders = new LinkedHashMap<>();
+
   private final TransactionCounters counters = new TransactionCounters();
 
-  /// Shards that are about to be looked through; on the markers' loop.
+  /// Shards that are about to be looked through; on [#loop].
   private final Set<TopicPartition> resuming = new HashSet<>();
 
   private volatile MetadataImage image = MetadataImage.EMPTY;
@@ -117,11 +120,10 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.loop = shardLoops.getFirst();
     Supplier<MetadataImage> newest = () -> image;
     this.links =
-        new RoutedConnections(
-            new BrokerConnections(peers, loop, "transaction-markers-" + nodeId, newest),
-            loop,
-            routes);
-    this.markers = new MarkerSender(loop, nodeId, links, newest, local, this::complete);
+        new SpreadConnections(peers, routes, shardLoops, "transaction-markers-" + nodeId, newest);
+    for (EventLoop each : shardLoops) {
+      senders.put(each, new MarkerSender(each, nodeId, links, newest, local, this::complete));
+    }
     Surroundings surroundings = new Surroundings();
     TransactionCoordinatorRecordSerde records = new TransactionCoordinatorRecordSerde();
     this.runtime =
@@ -175,7 +177,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     @Override
     public void onUnloaded(TopicPartition shard) {
-      loop.execute(() -> markers.drop(shard));
+      withMarkers(shard, markers -> markers.drop(shard));
     }
   }
 
@@ -216,12 +218,20 @@ public final class TransactionCoordinator implements AutoCloseable {
     if (serving) {
       serving = false;
       Utils.closeQuietly(runtime, "transaction coordinator");
-      loop.execute(links::close);
+      links.close();
     }
   }
 
   private static TopicPartition shard(int partition) {
     return new TopicPartition(Topic.TRANSACTION_STATE_TOPIC_NAME, partition);
+  }
+
+  private MarkerSender markersOf(TopicPartition shard) {
+    return Invariant.present(senders.get(hosting.loopOf(shard)), "a marker sender");
+  }
+
+  private void withMarkers(TopicPartition shard, Consumer<MarkerSender> step) {
+    hosting.loopOf(shard).execute(() -> step.accept(markersOf(shard)));
   }
 
   // ---- decisions ----
@@ -250,7 +260,7 @@ public final class TransactionCoordinator implements AutoCloseable {
             counters.onStateError();
           }
           if (!decision.endings().isEmpty()) {
-            loop.execute(() -> decision.endings().forEach(markers::tell));
+            withMarkers(shard, markers -> decision.endings().forEach(markers::tell));
           }
           return decision.answer();
         });
@@ -283,11 +293,13 @@ public final class TransactionCoordinator implements AutoCloseable {
             return CompletableFuture.completedFuture(answer);
           }
           CompletableFuture<T> second = new CompletableFuture<>();
-          loop.execute(() ->
-              markers.whenEnded(
-                  transactionalId,
-                  PATIENCE_NANOS,
-                  () -> request.get().thenAccept(second::complete)));
+          withMarkers(
+              shardOf(transactionalId),
+              markers ->
+                  markers.whenEnded(
+                      transactionalId,
+                      PATIENCE_NANOS,
+                      () -> request.get().thenAccept(second::complete)));
           return second;
         });
   }
@@ -389,7 +401,7 @@ public final class TransactionCoordinator implements AutoCloseable {
         (error, _) -> ProducerIdentity.refused(error));
   }
 
-  /// All partitions know how it ended. On the markers' loop.
+  /// All partitions know how it ended. On the shard's loop.
   private void complete(Ending ending) {
     decide("complete", ending.shard(), shard -> shard.complete(ending), (error, _) -> error)
         .thenAccept(error -> {
@@ -398,16 +410,16 @@ public final class TransactionCoordinator implements AutoCloseable {
               counters.onCommitted(
                   hosting.time().milliseconds() - ending.transaction().updatedMs());
             }
-            loop.execute(() -> markers.forget(ending));
+            withMarkers(ending.shard(), markers -> markers.forget(ending));
           } else {
-            loop.schedule(RETRY_NANOS, () -> retryCompletion(ending));
+            hosting.loopOf(ending.shard()).schedule(RETRY_NANOS, () -> retryCompletion(ending));
           }
         });
   }
 
   /// Even after NOT_COORDINATOR, which a full disk causes while the shard stays here.
   private void retryCompletion(Ending ending) {
-    if (serving && markers.isPending(ending)) {
+    if (serving && markersOf(ending.shard()).isPending(ending)) {
       complete(ending);
     }
   }
