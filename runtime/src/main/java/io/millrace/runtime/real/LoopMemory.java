@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /// The receive buffers of one loop: 256 KiB each, lent to connections that have something
 /// unfinished. Touched by its loop only, so thousands of idle connections share a handful, and so
@@ -12,7 +13,7 @@ import java.util.ArrayDeque;
 /// of that size.
 ///
 /// A few wide blocks serve longer frames, such as the responses to a busy follower. New memory for
-/// each would have to be zeroed first.
+/// each would have to be zeroed first. Responses that exceed them have a pool of their own.
 final class LoopMemory {
 
   /// Measured from 128 KiB to 1 MiB: no difference. Fits the level-2 cache.
@@ -32,12 +33,20 @@ final class LoopMemory {
 
   private static final int SMALLEST_BYTES = 512;
 
+  /// Room for three responses of the default `replica.fetch.response.max.bytes`.
+  private static final long MAX_RESPONSE_POOL_BYTES = 33L << 20;
+
   /// So many connections may keep standard memory for what is unfinished, where the next read
   /// continues in place. More hold it only if they are slow.
   private final int kept;
 
   private final ArrayDeque<Block> spare = new ArrayDeque<>();
   private final ArrayDeque<Block> spareWide = new ArrayDeque<>();
+  private final ArrayDeque<Block> spareResponses = new ArrayDeque<>();
+
+  /// How much the pool of response blocks may still grow. Lent blocks count too.
+  private long responseBudget;
+
   private int standardLent;
   private int wideLent;
   private long bytesLent;
@@ -48,6 +57,7 @@ final class LoopMemory {
   LoopMemory(long directBytes, int loops) {
     long share = directBytes / KEPT_PART / loops / STANDARD_BYTES;
     this.kept = Math.clamp(share, LEAST_KEPT, MOST_KEPT);
+    this.responseBudget = Math.min(share * STANDARD_BYTES, MAX_RESPONSE_POOL_BYTES);
   }
 
   /// Memory of at least `bytes` bytes.
@@ -59,6 +69,35 @@ final class LoopMemory {
       return lend(spareWide.isEmpty() ? new Block(WIDE_BYTES) : spareWide.removeLast());
     }
     return lend(new Block(bytes));
+  }
+
+  /// Reusable memory for a response of more than [#WIDE_BYTES]; null if the pool is exhausted.
+  @Nullable Block takeForResponse(int bytes) {
+    long spareBytes = 0;
+    for (Block block : spareResponses) {
+      if (block.capacity() >= bytes) {
+        spareResponses.remove(block);
+        return lend(block);
+      }
+      spareBytes += block.capacity();
+    }
+    long capacity = (long) Math.ceilDiv(bytes, WIDE_BYTES) * WIDE_BYTES;
+    if (capacity > responseBudget + spareBytes) {
+      return null;
+    }
+    releaseSpareResponses();
+    Block block = new Block((int) capacity);
+    block.inResponsePool = true;
+    responseBudget -= capacity;
+    return lend(block);
+  }
+
+  private void releaseSpareResponses() {
+    for (Block block : spareResponses) {
+      responseBudget += block.capacity();
+      block.netty.release();
+    }
+    spareResponses.clear();
   }
 
   /// Whether a connection may have [#WIDE_BYTES] although it needs less.
@@ -115,7 +154,9 @@ final class LoopMemory {
   void giveBack(Block block) {
     count(block, -1);
     block.clear();
-    if (block.capacity() == STANDARD_BYTES && standardLent + spare.size() < kept) {
+    if (block.inResponsePool) {
+      spareResponses.addFirst(block);
+    } else if (block.capacity() == STANDARD_BYTES && standardLent + spare.size() < kept) {
       spare.addLast(block);
     } else if (block.capacity() == WIDE_BYTES && wideLent + spareWide.size() < mostWide()) {
       spareWide.addLast(block);
@@ -129,6 +170,7 @@ final class LoopMemory {
     spare.clear();
     spareWide.forEach(block -> block.netty.release());
     spareWide.clear();
+    releaseSpareResponses();
   }
 
   /// Netty's buffer and one view of all its bytes. (A view, not `internalNioBuffer()`: that one is
@@ -139,6 +181,8 @@ final class LoopMemory {
 
     /// The index of the first byte that is used ([CacheLines]).
     final int start;
+
+    private boolean inResponsePool;
 
     Block(int bytes) {
       int whole = bytes + CacheLines.SLACK_BYTES;

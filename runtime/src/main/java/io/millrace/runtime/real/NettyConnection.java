@@ -70,7 +70,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     this.encrypted = TlsChannels.isEncrypted(channel);
     this.burst = loop.netty().burst();
     this.handshake = channel.pipeline().get(HandshakeBytes.class);
-    this.received = new ReceiveMemory(loop.memory());
+    this.received = new ReceiveMemory(loop.memory(), channel.parent() == null);
     this.output =
         new Output(
             channel,

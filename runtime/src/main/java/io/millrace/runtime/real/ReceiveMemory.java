@@ -23,6 +23,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
   private static final int READS_IN_A_ROW = 2;
 
   private final LoopMemory memory;
+  private final boolean outgoing;
   private @Nullable Block block;
   private int readIndex;
   private int needed;
@@ -31,7 +32,9 @@ final class ReceiveMemory implements RecvByteBufAllocator {
   /// memory, where they need not move.
   private boolean sendsLongFrames;
 
-  ReceiveMemory(LoopMemory memory) {
+  /// @param outgoing whether this node has opened the connection, and so receives responses
+  ReceiveMemory(LoopMemory memory, boolean outgoing) {
+    this.outgoing = outgoing;
     this.memory = memory;
   }
 
@@ -129,6 +132,14 @@ final class ReceiveMemory implements RecvByteBufAllocator {
     boolean endsHere = needed > unfinished && into.capacity() > LoopMemory.STANDARD_BYTES;
     if (room >= Math.max(missing, LEAST_ROOM) || (endsHere && room >= missing)) {
       return into.netty;
+    }
+    if (outgoing
+        && needed > Math.max(LoopMemory.WIDE_BYTES, into.capacity())
+        && !memory.isScarce()) {
+      Block whole = memory.takeForResponse(needed);
+      if (whole != null) {
+        return moveTo(whole, into, unfinished);
+      }
     }
     // Until the whole frame may be allocated, growing at each read would take quadratic time.
     if (room >= LEAST_ROOM && needed > maxCapacity(unfinished)) {

@@ -8,6 +8,8 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,12 +24,13 @@ class ReceiveMemoryTest {
   private static final int LARGE = 32 << 20;
   private static final int LONG = LoopMemory.STANDARD_BYTES * 3 / 2;
 
+  private boolean outgoing;
   private final LoopMemory memory = new LoopMemory(DIRECT_BYTES, 1);
   private final List<Receiver> receivers = new ArrayList<>();
 
   /// One connection's memory, as Netty and a handler use it.
   private final class Receiver {
-    private final ReceiveMemory held = new ReceiveMemory(memory);
+    private final ReceiveMemory held = new ReceiveMemory(memory, outgoing);
     private final RecvByteBufAllocator.ExtendedHandle reads = held.newHandle();
     private final ReceiveBuffer shown = new ReceiveBuffer(ByteBuffer.allocate(0));
 
@@ -181,6 +184,34 @@ class ReceiveMemoryTest {
     assertThat(memory.bytesLent()).isEqualTo(2L * LoopMemory.WIDE_BYTES + 18L * LONG);
     assertThat(receivers)
         .allSatisfy(receiver -> assertThat(receiver.unfinished()).isEqualTo(bytes(0, LONG - 1)));
+  }
+
+  @Test
+  void largeResponsesReuseOneBlock() {
+    outgoing = true;
+    Receiver follower = new Receiver();
+    Set<ByteBuffer> used = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (int length : new int[] {2_500_000, 3_000_000, 1_100_000}) {
+      follower.receive(bytes(0, 10), 0, length);
+      follower.receive(bytes(10, length - 11), 0, length);
+      assertThat(follower.unfinished()).isEqualTo(bytes(0, length - 1));
+      used.add(follower.shown.bytes());
+      follower.receive(bytes(0, 1), length, 0);
+    }
+    assertThat(used).hasSize(1);
+  }
+
+  @Test
+  void theResponsePoolReplacesSmallBlocksAndKeepsItsLimit() {
+    int limit = (int) (DIRECT_BYTES / 16);
+    memory.giveBack(memory.takeForResponse(limit / 2));
+    assertThat(memory.takeForResponse(limit + 1)).isNull();
+
+    LoopMemory.Block all = memory.takeForResponse(limit);
+
+    assertThat(all.capacity()).isEqualTo(limit);
+    assertThat(memory.takeForResponse(limit / 2)).isNull();
+    memory.giveBack(all);
   }
 
   @Test
