@@ -7,6 +7,12 @@ public interface ConnectionHandler {
 
   void onOpen(Connection connection);
 
+  /// Whether an outgoing connection should try BoringSSL, which cannot complete a handshake with
+  /// every peer. The owner must repeat a failed attempt without it.
+  default boolean triesFastTls() {
+    return false;
+  }
+
   /// Bytes arrived. Takes what it can from `in.readIndex()` on, moves the read index behind what it
   /// took, and leaves an unfinished frame in place: it will stand at the read index of the next
   /// call, longer, possibly in another buffer. May change the bytes it takes (offsets are set in

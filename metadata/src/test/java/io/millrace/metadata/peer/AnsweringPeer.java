@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.message.ResponseHeaderData;
@@ -56,6 +57,9 @@ final class AnsweringPeer implements ConnectionHandler {
                 .setApiKey(ApiKeys.BROKER_HEARTBEAT.id)
                 .setMinVersion((short) 0)
                 .setMaxVersion((short) 1));
+    versions
+        .apiKeys()
+        .add(new ApiVersionsResponseData.ApiVersion().setApiKey(ApiKeys.API_VERSIONS.id));
     return versions;
   }
 
@@ -80,6 +84,10 @@ final class AnsweringPeer implements ConnectionHandler {
     out.putInt(frame.remaining()).put(frame);
     to.commit();
     to.flush();
+  }
+
+  SSLSession tls() {
+    return Objects.requireNonNull(connection).tls();
   }
 
   void close() {

@@ -331,6 +331,9 @@ final class ReplicaFetcher {
       connectedTo = host.addressOf(source);
       known = host.connectionTo(source, loop, "replica-fetcher-", FetchWindow.MAX_IN_FLIGHT + 1);
       connection = known;
+      if (known != null) {
+        known.preferFastTls();
+      }
     }
     return known;
   }

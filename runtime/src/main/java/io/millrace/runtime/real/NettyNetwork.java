@@ -149,7 +149,7 @@ final class NettyNetwork implements Network {
     Consumer<Channel> prepare =
         channel -> {
           if (tls != null) {
-            tls.encrypt(channel, host, port);
+            tls.encrypt(channel, host, port, handler.triesFastTls());
           }
           attach(on, channel, handler);
         };

@@ -4,7 +4,12 @@ import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.TlsSettings.BoringSslAllowed;
 import io.millrace.runtime.TlsSettings.ClientCertificate;
 import io.millrace.runtime.TlsSettings.EnginesOnly;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
@@ -13,6 +18,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
+import java.nio.ByteBuffer;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
@@ -33,6 +39,10 @@ final class BoringSsl {
   private static final Logger LOG = LoggerFactory.getLogger(BoringSsl.class);
 
   static final String PROTOCOL = "TLSv1.3";
+
+  /// An ALPN name that is offered and never selected. It tells the server that the client repeats a
+  /// failed handshake without it, so the server may try BoringSSL on the client's certificate.
+  static final String FALLBACK_ALPN = "millrace-fallback";
 
   private record Algorithms(String suite, String group, String rsaSignature) {
 
@@ -66,10 +76,17 @@ final class BoringSsl {
   private BoringSsl() {}
 
   /// The context for accepted connections; null if BoringSSL cannot comply. Logs the choice.
-  static @Nullable SslContext forServer(TlsSettings settings) {
+  ///
+  /// @param fallback whether it serves only clients that send [#FALLBACK_ALPN]
+  static @Nullable SslContext forServer(TlsSettings settings, boolean fallback) {
+    String name = settings.name() + (fallback ? ", for followers," : "");
     try {
       BoringSslAllowed allowed =
-          requireCompliance(settings, settings.clientCertificate() != ClientCertificate.NONE);
+          requireCompliance(
+              settings, !fallback && settings.clientCertificate() != ClientCertificate.NONE);
+      if (fallback) {
+        requirePeerAlgorithms(settings, "jdk.tls.server.SignatureSchemes");
+      }
       SslContext context =
           build(
               SslContextBuilder.forServer(cachedKeys(allowed))
@@ -83,27 +100,39 @@ final class BoringSsl {
       requireUsableKey(context);
       LOG.info(
           "Listener {} uses BoringSSL for TLS 1.3 and the JDK's TLS provider for other handshakes",
-          settings.name());
+          name);
       return context;
     } catch (SSLException e) {
-      LOG.info("Listener {} uses the JDK's TLS provider: {}", settings.name(), e.getMessage());
+      LOG.info("Listener {} uses the JDK's TLS provider: {}", name, e.getMessage());
       return null;
     }
   }
 
   /// The context for outgoing connections; null if BoringSSL cannot comply, which is logged.
-  static @Nullable SslContext forClient(TlsSettings settings) {
+  ///
+  /// @param fallback whether a failed handshake is repeated with the configured engines
+  static @Nullable SslContext forClient(TlsSettings settings, boolean fallback) {
     try {
-      BoringSslAllowed allowed = requireCompliance(settings, true);
+      BoringSslAllowed allowed = requireCompliance(settings, !fallback);
       SSLParameters configured = settings.engines().client("", -1).getSSLParameters();
-      return build(
+      SslContextBuilder builder =
           SslContextBuilder.forClient()
               .endpointIdentificationAlgorithm(configured.getEndpointIdentificationAlgorithm())
-              .keyManager(cachedKeys(allowed)),
-          allowed);
+              .keyManager(cachedKeys(allowed));
+      if (fallback) {
+        requirePeerAlgorithms(settings, "jdk.tls.client.SignatureSchemes");
+        builder.applicationProtocolConfig(
+            new ApplicationProtocolConfig(
+                Protocol.ALPN,
+                SelectorFailureBehavior.NO_ADVERTISE,
+                SelectedListenerFailureBehavior.ACCEPT,
+                FALLBACK_ALPN));
+      }
+      return build(builder, allowed);
     } catch (SSLException e) {
       LOG.info(
-          "Connections to listener {} of other nodes use the JDK's TLS provider: {}",
+          "{} to listener {} of other nodes use the JDK's TLS provider: {}",
+          fallback ? "Replication connections" : "Connections",
           settings.name(),
           e.getMessage());
       return null;
@@ -136,6 +165,24 @@ final class BoringSsl {
       }
     }
     return allowed;
+  }
+
+  /// The trials cover only this node's key. The configured client's first message lists what the
+  /// settings and the JDK's policy accept from a peer.
+  ///
+  /// @param property would also restrict the signatures in certificates
+  private static void requirePeerAlgorithms(TlsSettings settings, String property)
+      throws SSLException {
+    if (System.getProperty(property) != null) {
+      throw new SSLException(property + " is set");
+    }
+    SSLEngine client = settings.engines().client("", -1);
+    ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+    client.wrap(ByteBuffer.allocate(0), hello);
+    if (!ClientHello.parse(Unpooled.wrappedBuffer(hello.flip())).coversBoringSsl()) {
+      throw new SSLException(
+          "the settings or the JDK's security policy exclude an algorithm that BoringSSL accepts");
+    }
   }
 
   private static void requireUsableKey(SslContext context) throws SSLException {

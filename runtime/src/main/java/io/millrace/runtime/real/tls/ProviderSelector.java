@@ -56,8 +56,7 @@ final class ProviderSelector extends ChannelDuplexHandler {
 
   /// After the replacement, `context` forwards reads and writes to the new handler.
   private void select(ChannelHandlerContext context) {
-    SslHandler handler =
-        providers.serverHandler(context.alloc(), ClientHello.suitsBoringSsl(received));
+    SslHandler handler = providers.serverHandler(context.alloc(), ClientHello.parse(received));
     long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - acceptedNanos);
     handler.setHandshakeTimeoutMillis(Math.max(1, HANDSHAKE_TIMEOUT_MS - elapsedMs));
     ByteBuf first = received;

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -15,19 +16,35 @@ public final class TlsChannels {
   private final TlsSettings.Engines engines;
   private final @Nullable SslContext boringSsl;
 
-  private TlsChannels(TlsSettings.Engines engines, @Nullable SslContext boringSsl) {
+  /// Creates [#fallbackContext] on first use, and is null afterwards. Both are guarded by `this`.
+  private @Nullable Supplier<@Nullable SslContext> fallbackFactory;
+
+  /// For handshakes that the client repeats after a failure.
+  private @Nullable SslContext fallbackContext;
+
+  private TlsChannels(
+      TlsSettings.Engines engines,
+      @Nullable SslContext boringSsl,
+      Supplier<@Nullable SslContext> fallbackFactory) {
     this.engines = engines;
     this.boringSsl = boringSsl;
+    this.fallbackFactory = fallbackFactory;
   }
 
   /// For accepted connections.
   public static TlsChannels accepting(TlsSettings settings) {
-    return new TlsChannels(settings.engines(), BoringSsl.forServer(settings));
+    return new TlsChannels(
+        settings.engines(),
+        BoringSsl.forServer(settings, false),
+        () -> BoringSsl.forServer(settings, true));
   }
 
   /// For outgoing connections.
   public static TlsChannels connecting(TlsSettings settings) {
-    return new TlsChannels(settings.engines(), BoringSsl.forClient(settings));
+    return new TlsChannels(
+        settings.engines(),
+        BoringSsl.forClient(settings, false),
+        () -> BoringSsl.forClient(settings, true));
   }
 
   /// Encrypts an accepted channel whose pipeline is still empty.
@@ -44,11 +61,14 @@ public final class TlsChannels {
   }
 
   /// Encrypts an outgoing channel whose pipeline is still empty.
-  public void encrypt(Channel channel, String host, int port) {
+  ///
+  /// @param fallback whether the caller repeats a failed attempt without this option
+  public void encrypt(Channel channel, String host, int port, boolean fallback) {
+    SslContext context = boringSsl(fallback);
     SslHandler handler =
-        boringSsl == null
+        context == null
             ? new SslHandler(engines.client(host, port))
-            : boringSsl.newHandler(channel.alloc(), host, port);
+            : context.newHandler(channel.alloc(), host, port);
     channel.pipeline().addLast(adjustedAfterHandshake(handler));
   }
 
@@ -58,11 +78,23 @@ public final class TlsChannels {
         || channel.pipeline().get(SslHandler.class) != null;
   }
 
-  SslHandler serverHandler(ByteBufAllocator allocator, boolean suitsBoringSsl) {
+  SslHandler serverHandler(ByteBufAllocator allocator, ClientHello hello) {
+    SslContext context = hello.suitsBoringSsl() ? boringSsl(hello.hasFallback()) : null;
     return adjustedAfterHandshake(
-        boringSsl != null && suitsBoringSsl
-            ? boringSsl.newHandler(allocator)
-            : new SslHandler(engines.server()));
+        context != null ? context.newHandler(allocator) : new SslHandler(engines.server()));
+  }
+
+  private @Nullable SslContext boringSsl(boolean fallback) {
+    return boringSsl == null && fallback ? fallbackContext() : boringSsl;
+  }
+
+  private synchronized @Nullable SslContext fallbackContext() {
+    Supplier<@Nullable SslContext> factory = fallbackFactory;
+    if (factory != null) {
+      fallbackFactory = null;
+      fallbackContext = factory.get();
+    }
+    return fallbackContext;
   }
 
   private static SslHandler adjustedAfterHandshake(SslHandler handler) {
