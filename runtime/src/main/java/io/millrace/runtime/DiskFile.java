@@ -21,6 +21,12 @@ public interface DiskFile {
   /// Fills `dst` from `position` on, as far as the file goes. Returns the bytes read, 0 at its end.
   int read(ByteBuffer dst, long position) throws IOException;
 
+  /// As [#read], but bytes that were just appended through this handle may come from memory. Not
+  /// for code that verifies the file.
+  default int readRecent(ByteBuffer dst, long position) throws IOException {
+    return read(dst, position);
+  }
+
   /// Writes all of `src` at `position`. When it throws, any prefix may have been written.
   void write(ByteBuffer src, long position) throws IOException;
 

@@ -220,7 +220,10 @@ final class Output implements ChannelFutureListener {
   private void copy(FileSlice slice) {
     try {
       ByteBuffer into = reserve(slice.length());
-      int n = slice.file().read(into, slice.position());
+      int n =
+          slice.recent()
+              ? slice.file().readRecent(into, slice.position())
+              : slice.file().read(into, slice.position());
       if (n < slice.length()) {
         throw endsWithin(slice.file());
       }

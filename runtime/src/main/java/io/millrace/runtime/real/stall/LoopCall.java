@@ -30,24 +30,33 @@ final class LoopCall {
   private final class Transfer implements DiskAction.Command {
     @Nullable DiskFile file;
     @Nullable ByteBuffer bytes;
+    @Nullable ByteBuffer rest;
     long position;
 
     @Override
     public void execute() throws IOException {
       DiskFile target = Objects.requireNonNull(file);
       ByteBuffer data = Objects.requireNonNull(bytes);
+      ByteBuffer more = rest;
       bytes = null;
+      rest = null;
       if (kind == CallKind.WRITE) {
         target.write(data, position);
+        if (more != null && sequence.get() != ABANDONED) {
+          target.write(more, position + data.limit());
+        }
       } else {
         target.read(data, position);
       }
     }
   }
 
-  DiskAction<?> transfer(DiskFile file, ByteBuffer bytes, long position) {
+  /// @param rest written after `bytes`, unless the call is abandoned by then
+  DiskAction<?> transfer(
+      DiskFile file, ByteBuffer bytes, @Nullable ByteBuffer rest, long position) {
     transfer.file = file;
     transfer.bytes = bytes;
+    transfer.rest = rest;
     transfer.position = position;
     return transfer;
   }

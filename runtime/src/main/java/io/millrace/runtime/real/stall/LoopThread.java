@@ -32,6 +32,8 @@ final class LoopThread {
   /// Used by the loop only.
   boolean requiresCachedReads;
 
+  private @Nullable WriteRing ring;
+
   LoopThread(String name, Watchdog watchdog) {
     this.name = name;
     this.watchdog = watchdog;
@@ -69,6 +71,14 @@ final class LoopThread {
       loop.run();
       onCarrier = true;
     } while (continuation != null && call.execute(watchdog));
+  }
+
+  /// On the loop.
+  WriteRing ring() {
+    if (ring == null) {
+      ring = new WriteRing(WriteRing.DEFAULT_BYTES);
+    }
+    return ring;
   }
 
   LoopCall nextCall() {

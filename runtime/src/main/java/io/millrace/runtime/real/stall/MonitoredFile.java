@@ -21,11 +21,17 @@ public final class MonitoredFile implements DiskFile {
   private static final int PAGE_BYTES = 4096;
   private static final long IDLE_NANOS = 10_000_000_000L;
 
+  /// A reader that retries after a checksum error gets the file's bytes after this time.
+  private static final long TAIL_NANOS = 2 * Watchdog.TICK_NANOS;
+
   private final DiskFile file;
   private final Device device;
   private final Executor coldReaders;
   private final AtomicInteger references = new AtomicInteger(1);
   private @Nullable LoadedRanges loaded;
+
+  /// Null until the first [#readRecent], so files without such readers cost nothing.
+  private volatile @Nullable TailCache tail;
 
   /// A guess, so threads may see an older value.
   private long writtenNanos;
@@ -74,12 +80,31 @@ public final class MonitoredFile implements DiskFile {
     int done = 0;
     for (boolean more = true; more && dst.hasRemaining(); ) {
       ByteBuffer part = loop.nextCall().buffer(Math.min(dst.remaining(), LoopCall.BUFFER_BYTES));
-      transfer(loop, CallKind.READ, part, position + done);
+      device.callOnLoop(
+          loop, CallKind.READ, loop.nextCall().transfer(file, part, null, position + done));
       more = !part.hasRemaining();
       done += part.position();
       dst.put(part.flip());
     }
     return done;
+  }
+
+  @Override
+  public int readRecent(ByteBuffer dst, long position) throws IOException {
+    TailCache cache = tail;
+    int length = dst.remaining();
+    if (cache == null) {
+      createTail();
+    } else if (device.coarseNanos() - writtenNanos < TAIL_NANOS && cache.read(dst, position)) {
+      return length;
+    }
+    return read(dst, position);
+  }
+
+  private synchronized void createTail() {
+    if (tail == null) {
+      tail = new TailCache();
+    }
   }
 
   private void requireCached(long position, int length) throws IOException {
@@ -99,25 +124,27 @@ public final class MonitoredFile implements DiskFile {
   @Override
   public void write(ByteBuffer src, long position) throws IOException {
     writtenNanos = device.coarseNanos();
+    TailCache cache = tail;
+    if (cache != null) {
+      cache.invalidate(position);
+    }
     LoopThread loop = LoopThread.current();
     if (loop == null) {
       device.run(CallKind.WRITE, path(), () -> file.write(src, position));
       return;
     }
+    int start = src.position();
+    int length = src.remaining();
     int copied =
-        src.remaining() <= LoopCall.BUFFER_BYTES
-            ? src.remaining()
-            : 2 * PAGE_BYTES - (int) (position % PAGE_BYTES);
-    transfer(
-        loop,
-        CallKind.WRITE,
-        loop.nextCall().buffer(copied).put(0, src, src.position(), copied),
-        position);
-    src.position(src.position() + copied);
-    if (src.hasRemaining()) {
-      transfer(loop, CallKind.WRITE, unscoped(src), position + copied);
-      src.position(src.limit());
-      Reference.reachabilityFence(src);
+        length <= LoopCall.BUFFER_BYTES ? length : 2 * PAGE_BYTES - (int) (position % PAGE_BYTES);
+    LoopCall call = loop.nextCall();
+    ByteBuffer head = call.buffer(copied).put(0, src, start, copied);
+    ByteBuffer rest = copied == length ? null : unscoped(src.position(start + copied));
+    device.callOnLoop(loop, CallKind.WRITE, call.transfer(file, head, rest, position));
+    src.position(src.limit());
+    Reference.reachabilityFence(src);
+    if (cache != null && length <= TailCache.MAX_APPEND_BYTES) {
+      cache.add(loop.ring(), src, start, length, position);
     }
   }
 
@@ -129,11 +156,6 @@ public final class MonitoredFile implements DiskFile {
             .reinterpret(bytes.remaining())
             .asByteBuffer()
         : bytes.slice();
-  }
-
-  private void transfer(LoopThread loop, CallKind kind, ByteBuffer bytes, long position)
-      throws IOException {
-    device.callOnLoop(loop, kind, loop.nextCall().transfer(file, bytes, position));
   }
 
   @Override
@@ -153,6 +175,9 @@ public final class MonitoredFile implements DiskFile {
 
   @Override
   public void truncate(long size) throws IOException {
+    if (tail instanceof TailCache cache) {
+      cache.invalidate(size);
+    }
     device.runOrDefer(CallKind.REMOVAL, path(), () -> file.truncate(size));
   }
 

@@ -81,6 +81,7 @@ public final class Watchdog implements AutoCloseable {
       LockSupport.parkNanos(TICK_NANOS);
       idle = true;
       if (!closed && !loopDelayed && loops.stream().allMatch(LoopThread::isIdle)) {
+        coarseNanos = System.nanoTime();
         LockSupport.parkNanos(IDLE_NANOS);
       }
       idle = false;

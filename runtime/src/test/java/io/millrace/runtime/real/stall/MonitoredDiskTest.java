@@ -11,7 +11,9 @@ import io.millrace.runtime.real.file.NioDisk;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -109,6 +111,68 @@ class MonitoredDiskTest implements DiskMonitor.Owner, DiskMonitor.Guard {
           assertThat(file.read(read, 1)).isEqualTo(content.length);
         });
     assertThat(read.flip()).isEqualTo(ByteBuffer.wrap(content));
+  }
+
+  @Test
+  void anAbandonedLargeWriteStopsAfterItsCopiedPart() throws Exception {
+    hangingCall = "write";
+    ByteBuffer large = ByteBuffer.allocateDirect(2 * LoopCall.BUFFER_BYTES);
+    onLoop(
+        true,
+        () ->
+            assertThatThrownBy(() -> file.write(large, 1))
+                .isInstanceOf(DiskStalledException.class));
+    repaired.countDown();
+
+    assertThat(file.size()).isEqualTo(8192);
+  }
+
+  @Test
+  void tailReadersGetTheAppendedBytesAndVerifiersSeeCorruption() throws Exception {
+    watchdog.close(); // Stops the clock that expires the cache.
+    appendCached(2, 3);
+    Files.write(file.path(), new byte[] {1, 9, 9});
+
+    ByteBuffer stored = ByteBuffer.allocate(2);
+    file.read(stored, 1);
+
+    assertThat(stored.array()).containsExactly(9, 9);
+    assertThat(recent(2)).containsExactly(2, 3);
+  }
+
+  @Test
+  void tailReadersSeeATruncationAndTheNextLeadersRecords() throws Exception {
+    appendCached(2, 3);
+
+    file.truncate(2);
+    assertThat(recent(2)).containsExactly(2);
+
+    onLoop(true, () -> file.write(ByteBuffer.wrap(new byte[] {4}), 2));
+    assertThat(recent(2)).containsExactly(2, 4);
+  }
+
+  @Test
+  void tailReadersSeeAWorkersRepair() throws Exception {
+    appendCached(2, 3);
+
+    file.write(ByteBuffer.wrap(new byte[] {5}), 1);
+
+    assertThat(recent(2)).containsExactly(5, 3);
+  }
+
+  private void appendCached(int first, int second) throws Exception {
+    assertThat(recent(1)).isEmpty();
+    onLoop(
+        true,
+        () -> {
+          file.write(ByteBuffer.wrap(new byte[] {(byte) first}), 1);
+          file.write(ByteBuffer.wrap(new byte[] {(byte) second}), 2);
+        });
+  }
+
+  private byte[] recent(int length) throws IOException {
+    byte[] bytes = new byte[length];
+    return Arrays.copyOf(bytes, file.readRecent(ByteBuffer.wrap(bytes), 1));
   }
 
   @Test
