@@ -38,6 +38,10 @@ public final class FetchPartition {
   @Nullable Watcher watcher;
   @Nullable Partition watchedAt;
 
+  // The links of DuePartitions.
+  @Nullable FetchPartition previousDue;
+  @Nullable FetchPartition nextDue;
+
   // Where it was found last.
   private @Nullable TopicTable table;
   private @Nullable HostedTopic hosted;

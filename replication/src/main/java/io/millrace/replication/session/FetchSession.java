@@ -3,10 +3,8 @@ package io.millrace.replication.session;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.waiting.ProgressWatcher;
 import io.millrace.replication.waiting.Watcher;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +33,7 @@ public final class FetchSession {
       new LinkedHashMap<>();
 
   /// In the order in which they are to be read.
-  private final LinkedHashSet<FetchPartition> due = new LinkedHashSet<>();
+  private final DuePartitions due = new DuePartitions();
 
   private int epoch = 1;
   private long lastFullLookNanos;
@@ -133,7 +131,7 @@ public final class FetchSession {
     }
     if (nowNanos - lastFullLookNanos >= fullLookNanos) {
       lastFullLookNanos = nowNanos;
-      due.addAll(partitions.values());
+      partitions.values().forEach(due::add);
     }
     return due();
   }
@@ -157,7 +155,7 @@ public final class FetchSession {
   /// What to look at now.
   public synchronized List<FetchPartition> due() {
     progressed = false;
-    return new ArrayList<>(due);
+    return due.toList();
   }
 
   /// The reader has been told all that there is of `asked`: it is not due again before `partition`
@@ -240,9 +238,8 @@ public final class FetchSession {
   /// A partition that has just given records goes to the end, so that the others come first next
   /// time.
   public synchronized void rotate(FetchPartition partition) {
-    FetchPartition.Key key = partition.key();
-    if (partitions.remove(key, partition)) {
-      partitions.put(key, partition);
+    if (partition.watcher != null) {
+      partitions.putLast(partition.key(), partition);
       if (due.remove(partition)) {
         due.add(partition);
       }
@@ -255,7 +252,7 @@ public final class FetchSession {
     ProgressWatcher waiting;
     synchronized (this) {
       partitions.values().forEach(this::leave);
-      due.addAll(partitions.values());
+      partitions.values().forEach(due::add);
       progressed = true;
       waiting = parked;
     }

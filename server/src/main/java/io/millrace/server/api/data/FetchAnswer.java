@@ -20,6 +20,7 @@ import io.millrace.runtime.Timer;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -109,8 +110,12 @@ final class FetchAnswer extends Answer {
   }
 
   private static ReadAnswer[] answers(int n) {
-    ReadAnswer[] answers = new ReadAnswer[n];
-    for (int i = 0; i < n; i++) {
+    return resized(new ReadAnswer[0], n);
+  }
+
+  private static ReadAnswer[] resized(ReadAnswer[] released, int n) {
+    ReadAnswer[] answers = Arrays.copyOf(released, n);
+    for (int i = released.length; i < n; i++) {
       answers[i] = new ReadAnswer();
     }
     return answers;
@@ -139,7 +144,7 @@ final class FetchAnswer extends Answer {
       releaseAll();
       partitions = sparse.due();
       if (results.length != partitions.size()) {
-        results = answers(partitions.size());
+        results = resized(results, partitions.size());
       }
     }
     return look();
