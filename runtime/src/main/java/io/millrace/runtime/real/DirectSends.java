@@ -12,8 +12,7 @@ import java.util.ArrayDeque;
 /// next ones. Touched by its loop only.
 final class DirectSends {
 
-  /// The responses to one read usually fit. More take another buffer and leave in the same
-  /// `writev`.
+  /// The responses to one read usually fit.
   static final int BUFFER_BYTES = 8 * 1024;
 
   /// One for each connection of a [SendBurst].

@@ -65,6 +65,8 @@ final class Output implements ChannelFutureListener {
   /// instead of a send, a `sendfile` and another send. Copying costs less than one of them.
   private static final int COPIED_BYTES = 16 * 1024;
 
+  private static final int MAX_GROWN_BYTES = 64 * 1024;
+
   private final Channel channel;
   private final ReadAhead pages;
   private final BulkTurns turns;
@@ -157,14 +159,26 @@ final class Output implements ChannelFutureListener {
     ByteBuf into = tail;
     ByteBuffer view = tailView;
     if (into == null || view == null || into.writableBytes() < bytes) {
-      closeTail();
-      into = sends.buffer(channel.alloc(), bytes);
+      into = nextTail(bytes);
       view = into.nioBuffer(0, into.capacity());
       tail = into;
       tailView = view;
     }
     int start = into.writerIndex();
     return view.limit(start + bytes).position(start);
+  }
+
+  /// A response with many small slices grows its buffer, so that it takes one send or encryption.
+  private ByteBuf nextTail(int bytes) {
+    ByteBuf full = tail;
+    if (full == null || stuck || full.readableBytes() + bytes > MAX_GROWN_BYTES) {
+      closeTail();
+      return sends.buffer(channel.alloc(), bytes);
+    }
+    int capacity = Math.min(2 * (full.readableBytes() + bytes), MAX_GROWN_BYTES);
+    ByteBuf grown = sends.buffer(channel.alloc(), capacity).writeBytes(full);
+    sends.giveBack(full);
+    return grown;
   }
 
   void commit() {
