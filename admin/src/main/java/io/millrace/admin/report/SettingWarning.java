@@ -5,7 +5,8 @@ import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import java.util.List;
 
-/// A setting that exposes data, or lacks its intended effect. Never contains a setting's value.
+/// A setting that exposes data, or lacks its intended effect. The only values that it contains are
+/// replica counts and segment sizes.
 ///
 /// @param exposure false if the setting lacks its effect
 public record SettingWarning(boolean exposure, String text, String remedy) {

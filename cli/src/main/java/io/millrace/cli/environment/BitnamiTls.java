@@ -16,9 +16,12 @@ final class BitnamiTls {
 
   private final Map<String, String> values = new TreeMap<>();
   private final Path root;
+  private final Path mountedConfig;
 
   BitnamiTls(Variables variables, Path root) {
     this.root = root;
+    mountedConfig =
+        root.resolve(variables.take("KAFKA_MOUNTED_CONF_DIR").orElse("bitnami/kafka/config"));
     for (String name : List.of(TYPE, PASSWORD, TRUST_STORE)) {
       variables.take(name).ifPresent(value -> values.put(name, value));
     }
@@ -83,7 +86,7 @@ final class BitnamiTls {
   }
 
   private Path file(String name) {
-    Path mounted = root.resolve("bitnami/kafka/config/certs").resolve(name);
+    Path mounted = mountedConfig.resolve("certs").resolve(name);
     return Files.exists(mounted) ? mounted : root.resolve("opt/bitnami/kafka/config/certs/" + name);
   }
 }

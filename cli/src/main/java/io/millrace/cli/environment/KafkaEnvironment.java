@@ -1,15 +1,12 @@
 package io.millrace.cli.environment;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the variables of the Apache, Confluent and Bitnami images ask of a node.
@@ -70,24 +67,22 @@ public record KafkaEnvironment(
     Map<String, String> properties = new LinkedHashMap<>(file);
     SettingVariables.apply(variables.remaining(), properties);
     properties.putAll(stores);
-    fillIn(properties, environment);
+    fillInListeners(properties);
+    List<String> warnings = new ArrayList<>(variables.warnings());
+    warnings.addAll(DataDirectory.choose(properties, environment));
     if (bitnami || tls.isSet()) {
       tls.apply(properties);
     }
     List<ScramUser> users = sasl.apply(properties);
-    return new KafkaEnvironment(properties, clusterId, controllers, users, variables.warnings());
+    return new KafkaEnvironment(properties, clusterId, controllers, users, warnings);
   }
 
   /// The cluster id for a node without one; empty if it has data, since that may have another id.
   public static Optional<String> defaultClusterId(Map<String, String> properties) {
     String logDir = properties.getOrDefault("log.dir", "/tmp/kafka-logs");
     boolean formatted =
-        Stream.of(
-                properties.getOrDefault("log.dirs", logDir),
-                properties.getOrDefault("metadata.log.dir", ""))
-            .flatMap(list -> Arrays.stream(list.split(",")))
-            .filter(directory -> !directory.isBlank())
-            .anyMatch(directory -> Files.exists(Path.of(directory.strip(), "meta.properties")));
+        DataDirectory.hasData(properties.getOrDefault("log.dirs", logDir))
+            || DataDirectory.hasData(properties.getOrDefault("metadata.log.dir", ""));
     return formatted ? Optional.empty() : Optional.of(DEFAULT_CLUSTER_ID);
   }
 
@@ -110,15 +105,11 @@ public record KafkaEnvironment(
     return settings;
   }
 
-  private static void fillIn(Map<String, String> properties, Map<String, String> environment) {
+  private static void fillInListeners(Map<String, String> properties) {
     properties.remove("advertised.listeners", "");
     String advertised = properties.get("advertised.listeners");
     if (advertised != null) {
       properties.putIfAbsent("listeners", advertised.replaceAll("://[^,]*:", "://0.0.0.0:"));
-    }
-    String dataDirectory = environment.get("MILLRACE_DATA_DIR");
-    if (dataDirectory != null && !properties.containsKey("log.dir")) {
-      properties.putIfAbsent("log.dirs", dataDirectory);
     }
   }
 }

@@ -22,6 +22,8 @@ final class Variables {
       Pattern.compile(
           "KAFKA_(JMX|LOG4J|TOOLS_LOG4J)_.*|JMX_(PORT|HOSTNAME|OPTS)|LOG_DIR|GC_LOG_ENABLED"
               + "|EXTRA_ARGS|KAFKA_DEBUG|JAVA_DEBUG_(PORT|OPTS)|DEBUG_SUSPEND_FLAG"
+              + "|KAFKA_(BASE|VOLUME|DATA|CONF|CERTS|INITSCRIPTS)_DIR|KAFKA_CONF_FILE"
+              + "|KAFKA_(DAEMON_(USER|GROUP)|SKIP_KRAFT_STORAGE_INIT|CLIENT_LISTENER_NAME)"
               + "|(BROKER_ID|HOSTNAME|PORT|RACK)_COMMAND");
 
   private final SortedMap<String, String> remaining = new TreeMap<>();

@@ -105,6 +105,7 @@ public final class StartCommand implements Callable<Integer>, PlainStart.Options
         format,
         null,
         node -> {
+          ContainerMessages.onReady(console, node.view().config());
           Logging.announce(console, "ready on " + NodeProcess.describe(node));
           // By now lines have the form that the properties ask for.
           advice.forEach(log::warn);

@@ -67,7 +67,7 @@ final class PlanReport {
 
   private static String summary(Plan plan, int strayed, boolean executed) {
     if (plan.changes().isEmpty() && strayed == 0) {
-      return "Nothing to change.";
+      return plan.notes().isEmpty() ? "Nothing to change." : "No moves are planned; see above.";
     }
     String what =
         plan.changes().isEmpty()

@@ -54,6 +54,25 @@ class KafkaEnvironmentTest {
         .containsEntry(key, "x");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "KAFKA_CFG_NODE_ID, none, log.dirs, volume",
+    "KAFKA_CFG_NODE_ID, logs, log.dir, logs",
+    "KAFKA_NODE_ID, none, log.dir, logs",
+    "KAFKA_NODE_ID, volume, log.dirs, volume"
+  })
+  void logDirFollowsTheImageAndExistingData(
+      String variable, String formatted, String key, String used) throws IOException {
+    write(formatted + "/meta.properties", "");
+    KafkaEnvironment environment =
+        read(
+            variable + "=1",
+            "KAFKA_LOG_DIR=" + root.resolve("logs"),
+            "MILLRACE_DATA_DIR=" + root.resolve("volume"));
+    assertThat(environment.properties())
+        .isEqualTo(Map.of("node.id", "1", key, root.resolve(used).toString()));
+  }
+
   @Test
   void bitnamisSpellingWins() {
     assertThat(
@@ -81,7 +100,14 @@ class KafkaEnvironmentTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"JMX_PORT", "KAFKA_JMX_OPTS", "LOG_DIR", "EXTRA_ARGS", "BROKER_ID_COMMAND"})
+  @CsvSource({
+    "JMX_PORT",
+    "KAFKA_JMX_OPTS",
+    "LOG_DIR",
+    "EXTRA_ARGS",
+    "BROKER_ID_COMMAND",
+    "KAFKA_DATA_DIR"
+  })
   void anUnsupportedVariableIsNamedWithAndWithoutFromEnv(String name) {
     assertThat(read(name + "=1").warnings())
         .isEqualTo(KafkaEnvironment.unusedWarning(Map.of(name, "1")))

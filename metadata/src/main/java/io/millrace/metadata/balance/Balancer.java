@@ -63,6 +63,7 @@ public final class Balancer {
                     + "'s disk would be "
                     + seat.percent()
                     + " % full: it gets no more replicas"));
+    assignment.seats().forEach(this::noteIfExcluded);
     assignment.pieces().stream()
         .filter(piece -> goals.leaders() || piece.isChanged())
         .forEach(this::leadInPreferredRegion);
@@ -84,6 +85,17 @@ public final class Balancer {
             .sorted(Comparator.comparing(Plan.Change::goal))
             .toList();
     return new Plan(changes, stuck, List.copyOf(notes), before, assignment.shares());
+  }
+
+  private void noteIfExcluded(Seat seat) {
+    int id = seat.id();
+    switch (seat.broker.role()) {
+      case CORDONED ->
+          notes.add(
+              "broker " + id + " is cordoned and gets no replicas: millrace broker uncordon " + id);
+      case DOWN -> notes.add("broker " + id + " is offline and gets no replicas until it returns");
+      case OPEN, DRAINED -> {}
+    }
   }
 
   private void leadInPreferredRegion(Piece piece) {

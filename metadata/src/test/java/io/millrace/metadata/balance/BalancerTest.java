@@ -62,6 +62,19 @@ class BalancerTest {
   }
 
   @Test
+  void saysWhyABrokerStaysEmpty() {
+    Layout layout =
+        new Layout(
+            List.of(open(1), new Broker(2, "", Role.CORDONED), new Broker(3, "", Role.DOWN)),
+            List.of(events(0, 1), events(1, 1), events(2, 1)));
+
+    assertThat(Balancer.plan(layout, Goals.ALL).notes())
+        .containsExactly(
+            "broker 2 is cordoned and gets no replicas: millrace broker uncordon 2",
+            "broker 3 is offline and gets no replicas until it returns");
+  }
+
+  @Test
   void leadersAloneMoveNoData() {
     Layout layout =
         new Layout(

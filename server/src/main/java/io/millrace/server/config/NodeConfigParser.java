@@ -51,6 +51,7 @@ final class NodeConfigParser {
     resolveVariables();
     refuseZooKeeper();
     fillIn();
+    resolveWildcardVoter();
     Map<String, String> usable = checkEach();
     fillInNodeId(usable);
     KafkaValues values = new KafkaValues(usable);
@@ -127,6 +128,30 @@ final class NodeConfigParser {
             + " controller.listener.names and controller.quorum.bootstrap.servers. A cluster with"
             + " data moves to KRaft with Kafka 3.9 first (docs/migrate-from-kafka.md)");
     throw new InvalidConfiguration(problems.list());
+  }
+
+  /// Images that extend older Kafka images name their only voter by the address it listens on.
+  private void resolveWildcardVoter() throws InvalidConfiguration {
+    String key = QuorumConfig.QUORUM_VOTERS_CONFIG;
+    String wildcard = "@0.0.0.0:";
+    String voters = properties.getOrDefault(key, "").strip();
+    if (!voters.contains(wildcard)) {
+      return;
+    }
+    if (words(key).size() > 1 || !words(ROLES).contains("controller")) {
+      problems.add(
+          key, voters, "nodes cannot connect to 0.0.0.0", "Use the host name of each controller");
+      throw new InvalidConfiguration(problems.list());
+    }
+    String port = voters.substring(voters.lastIndexOf(':'));
+    String host =
+        words(SocketServerConfigs.LISTENERS_CONFIG).stream()
+            .filter(listener -> listener.endsWith(port))
+            .map(listener -> listener.replaceAll(".*://|:\\d+$", ""))
+            .filter(bound -> !List.of("", "0.0.0.0", "[::]").contains(bound))
+            .findFirst()
+            .orElse("127.0.0.1");
+    properties.put(key, voters.replace(wildcard, "@" + host + ":"));
   }
 
   private void fillIn() {

@@ -23,6 +23,7 @@ public record SettingReports(
 
   List<SettingWarning> warnings() {
     var warnings = new ArrayList<>(Exposures.of(configs, image.get().acls().acls().values()));
+    warnings.addAll(OverriddenSettings.of(configs, image.get()));
     for (String key : configs.unapplied()) {
       warnings.add(
           new SettingWarning(

@@ -80,6 +80,19 @@ class NodeConfigTest {
   }
 
   @Test
+  void onlyASingleVoterMayHaveTheWildcardAddress() throws InvalidConfiguration {
+    String key = "controller.quorum.voters";
+    var single = with(SHIPPED, key, "1@0.0.0.0:9093");
+    var bound = with(single, "listeners", "PLAINTEXT://:9092,CONTROLLER://localhost:9093");
+
+    assertThat(NodeConfig.parse(single).properties()).containsEntry(key, "1@127.0.0.1:9093");
+    assertThat(NodeConfig.parse(bound).properties()).containsEntry(key, "1@localhost:9093");
+    assertThat(problemsOf(with(SHIPPED, key, "1@0.0.0.0:9093,2@localhost:9094")))
+        .extracting(ConfigProblem::key)
+        .containsExactly(key);
+  }
+
+  @Test
   void takesKafkasShippedFile() throws InvalidConfiguration {
     NodeConfig config = NodeConfig.parse(SHIPPED);
 

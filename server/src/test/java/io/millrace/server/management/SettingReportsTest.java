@@ -8,8 +8,11 @@ import io.millrace.server.config.NodeConfig;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
@@ -74,6 +77,44 @@ class SettingReportsTest {
             "listener.name.out.ssl.key.password is stored in plain text in the metadata log",
             "the stored setting log.retention.ms is not applied",
             "the audit log has lost events since the start");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "min.insync.replicas=2, BROKER, '', min.insync.replicas, 1, set broker default min.insync.replicas=2",
+    "min.insync.replicas=2, BROKER, '', min.insync.replicas, 2,",
+    "node.id=1, BROKER, '', min.insync.replicas, 2,",
+    "log.retention.hours=1, BROKER, '', log.retention.ms, 3600000,",
+    "log.retention.hours=2, BROKER, '', log.retention.ms, 3600000, unset broker default log.retention.ms",
+    "max.connections=500, BROKER, 1, max.connections, 600, unset broker 1 max.connections",
+    "transaction.state.log.min.isr=2, TOPIC, __transaction_state, min.insync.replicas, 1, set topic __transaction_state min.insync.replicas=2",
+    "transaction.state.log.min.isr=3, TOPIC, __transaction_state, min.insync.replicas, 1,"
+  })
+  void aStoredValueThatOverridesAConfiguredOneIsReportedWithTheCommand(
+      String configured,
+      ConfigResource.Type type,
+      String name,
+      String key,
+      String value,
+      String command)
+      throws Exception {
+    ConfigView configs = configs("127.0.0.1", "SSL", configured);
+    var delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
+    Uuid id = new Uuid(1, 1);
+    delta.replay(new TopicRecord().setName("__transaction_state").setTopicId(id));
+    delta.replay(new PartitionRecord().setTopicId(id).setReplicas(List.of(1, 2)));
+    delta.replay(
+        new ConfigRecord()
+            .setResourceType(type.id())
+            .setResourceName(name)
+            .setName(key)
+            .setValue(value));
+    MetadataImage image = delta.apply(MetadataProvenance.EMPTY);
+    configs.onImage(delta, image, null);
+
+    assertThat(new SettingReports(configs, () -> image, () -> 0).warnings())
+        .hasSize(command == null ? 0 : 1)
+        .allMatch(warning -> warning.remedy().endsWith("millrace config " + command));
   }
 
   private static List<String> warnings(ConfigView configs, long lostAuditEvents) {
