@@ -3,7 +3,10 @@
 image:
   # Required. Build it from container/Containerfile, and push it to your registry.
   repository: ""
-  tag: latest
+  # Empty: the chart's appVersion.
+  tag: ""
+  # sha256:..., in place of the tag.
+  digest: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
@@ -33,7 +36,7 @@ controllers:
   tolerations: []
   affinity: {}
 
-# Node settings, such as num.partitions: 6.
+# Node settings, such as num.partitions: 6. Passwords and other credentials go to a Secret.
 config: {}
 
 racks:
@@ -46,9 +49,11 @@ tls:
   secretName: ""
 
 auth:
-  # A secret that maps user names to passwords. The nodes use the key `millrace`. Enables SCRAM and ACLs.
+  # A secret that maps user names to passwords. Enables SCRAM and ACLs.
   secretName: ""
   superUsers: [admin]
+  # The keys that nodes accept from each other. They authenticate with the first. Two during a rotation.
+  nodeUsers: [millrace]
 
 external:
   enabled: false
@@ -60,6 +65,9 @@ external:
   firstNodePort: 30092
   # For each service; {id} is the broker id.
   annotations: {}
+  loadBalancerSourceRanges: []
+  loadBalancerClass: ""
+  externalTrafficPolicy: ""
   allowUnauthenticated: false
 
 tiering:
@@ -89,7 +97,16 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
 podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
+runtimeClassName: ""
+schedulerName: ""
+# Empty: spread over hosts and racks where possible.
+topologySpreadConstraints: []
+initContainers: []
+extraContainers: []
 serviceAccountAnnotations: {}
 extraEnv: []
+extraEnvFrom: []
 extraVolumes: []
 extraVolumeMounts: []

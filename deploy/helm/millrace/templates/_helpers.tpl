@@ -25,3 +25,13 @@ broker{{ if .Values.controllers.separate }} controller{{ end }}
 {{- define "millrace.layout" -}}
 separate={{ .Values.controllers.separate }} protocol={{ include "millrace.protocol" . }} clusterId={{ include "millrace.clusterId" . }}
 {{- end }}
+
+{{- define "millrace.image" -}}
+{{ required "set image.repository" .Values.image.repository }}
+{{- with .Values.image.digest }}@{{ . }}{{ else }}:{{ .Values.image.tag | default .Chart.AppVersion | toJson | trimAll `"` }}{{ end }}
+{{- end }}
+
+{{/* The default is for `helm upgrade --reuse-values` from a chart without this value. */}}
+{{- define "millrace.nodeUsers" -}}
+{{ .Values.auth.nodeUsers | default (list "millrace") | join " " }}
+{{- end }}

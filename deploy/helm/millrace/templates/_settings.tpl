@@ -26,11 +26,12 @@
     "ssl.truststore.type" "PEM" "ssl.truststore.location" "/mnt/tls/ca.crt") }}
 {{- end }}
 {{- if .Values.auth.secretName }}
+  {{- $nodeUsers := include "millrace.nodeUsers" . | splitList " " }}
   {{- /* Nodes use PLAIN: SCRAM credentials are in the metadata log, which they must first fetch. */}}
   {{- $managed = merge $managed (dict
     "sasl.mechanism.inter.broker.protocol" "PLAIN" "listener.name.internal.sasl.enabled.mechanisms" "PLAIN"
     "sasl.mechanism.controller.protocol" "PLAIN" "listener.name.controller.sasl.enabled.mechanisms" "PLAIN"
-    "super.users" (prepend .Values.auth.superUsers "User:millrace" | join ";User:" | replace "User:User:" "User:")) }}
+    "super.users" (concat $nodeUsers .Values.auth.superUsers | join ";User:" | print "User:" | replace "User:User:" "User:")) }}
   {{- $defaults = merge $defaults (dict
     "sasl.enabled.mechanisms" "SCRAM-SHA-512,SCRAM-SHA-256"
     "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer") }}
@@ -58,5 +59,13 @@
 {{- /* JSON's escapes are valid in a properties file, and its large numbers have no exponent. */}}
 {{- range $key, $value := merge $defaults $managed }}
 {{ $key }}={{ toJson $value | trimPrefix "\"" | trimSuffix "\"" }}
+{{- end }}
+{{- end }}
+
+{{/* The lines that may hold a credential: by the setting's name, or in a URL. */}}
+{{- define "millrace.secretSettings" -}}
+{{- $names := `passw|secret|jaas|credential|(keystore|private|api|access|account)\.?key|headers|token=|user\.info|connection\.string` }}
+{{- range include "millrace.settings" . | splitList "\n" }}
+  {{- if regexMatch (printf `(?i)^[^=]*(%s)|://[^/]*@` $names) . }}{{ println . }}{{ end }}
 {{- end }}
 {{- end }}

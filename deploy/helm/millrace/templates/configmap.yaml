@@ -5,7 +5,10 @@ metadata:
   labels: {{- include "millrace.selector" . | nindent 4 }}
 data:
   server.properties: |
-    {{- include "millrace.settings" . | trim | nindent 4 }}
+    {{- $secret := include "millrace.secretSettings" . | splitList "\n" }}
+    {{- range include "millrace.settings" . | trim | splitList "\n" }}
+    {{- if not (has . $secret) }}{{ nindent 4 . }}{{ end }}
+    {{- end }}
   client.properties: |
     security.protocol={{ include "millrace.protocol" . }}
     {{- if .Values.tls.secretName }}

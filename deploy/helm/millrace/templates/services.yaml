@@ -50,6 +50,11 @@ metadata:
   annotations: {{ toJson $.Values.external.annotations | replace "{id}" (toString $id) }}
 spec:
   type: {{ $.Values.external.type }}
+  {{- range $key, $value := pick $.Values.external "loadBalancerSourceRanges" "loadBalancerClass" "externalTrafficPolicy" }}
+  {{- if $value }}
+  {{ $key }}: {{ toJson $value }}
+  {{- end }}
+  {{- end }}
   # A broker may lead partitions while it catches up or waits to stop.
   publishNotReadyAddresses: true
   selector:

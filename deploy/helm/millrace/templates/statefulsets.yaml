@@ -22,7 +22,9 @@ spec:
   template:
     metadata:
       labels: {{- $labels | nindent 8 }}
+        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
+        millrace.io/node-users: {{ include "millrace.nodeUsers" . | quote }}
         checksum/config: {{ print (include "millrace.settings" .) (.Files.Glob "scripts/*").AsConfig | sha256sum | quote }}
         {{- range $key, $value := .Values.podAnnotations }}
         {{ $key }}: {{ quote $value }}
@@ -37,7 +39,15 @@ spec:
       nodeSelector: {{ toJson $pool.nodeSelector }}
       tolerations: {{ toJson $pool.tolerations }}
       affinity: {{ toJson $pool.affinity }}
+      {{- range $key, $value := pick .Values "priorityClassName" "runtimeClassName" "schedulerName" "initContainers" }}
+      {{- if $value }}
+      {{ $key }}: {{ toJson $value }}
+      {{- end }}
+      {{- end }}
       topologySpreadConstraints:
+        {{- range .Values.topologySpreadConstraints }}
+        - {{ toJson . }}
+        {{- else }}
         {{- range list "kubernetes.io/hostname" (ternary .Values.racks.label "" .Values.racks.enabled) | compact | uniq }}
         - topologyKey: {{ . }}
           maxSkew: 1
@@ -45,9 +55,10 @@ spec:
           labelSelector:
             matchLabels: {{- $labels | nindent 14 }}
         {{- end }}
+        {{- end }}
       containers:
         - name: millrace
-          image: "{{ required "set image.repository" .Values.image.repository }}:{{ toJson .Values.image.tag | trimAll `"` }}"
+          image: {{ include "millrace.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [bash, /mnt/chart/start]
           env:
@@ -61,6 +72,7 @@ spec:
             # The pods with a lower ordinal are controllers.
             - {name: CONTROLLERS, value: {{ ternary 0 .Values.controllers.replicas (and $broker .Values.controllers.separate) | quote }}}
             - {name: SAFE_STOP_TIMEOUT_SECONDS, value: {{ int .Values.safeStopTimeoutSeconds | quote }}}
+            - {name: NODE_USERS, value: {{ include "millrace.nodeUsers" . | quote }}}
             {{- if and $broker .Values.racks.enabled }}
             - {name: RACK_LABEL, value: {{ quote .Values.racks.label }}}
             {{- end }}
@@ -76,9 +88,14 @@ spec:
             {{- range .Values.extraEnv }}
             - {{ toJson . }}
             {{- end }}
-          {{- with .Values.tiering.secretName }}
+          {{- if or .Values.tiering.secretName .Values.extraEnvFrom }}
           envFrom:
+            {{- with .Values.tiering.secretName }}
             - secretRef: {name: {{ quote . }}}
+            {{- end }}
+            {{- range .Values.extraEnvFrom }}
+            - {{ toJson . }}
+            {{- end }}
           {{- end }}
           ports:
             - {name: metrics, containerPort: 9404}
@@ -118,9 +135,15 @@ spec:
             {{- if .Values.auth.secretName }}
             - {name: users, mountPath: /mnt/users}
             {{- end }}
+            {{- if include "millrace.secretSettings" . }}
+            - {name: secret-settings, mountPath: /mnt/secret-settings}
+            {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
+        {{- range .Values.extraContainers }}
+        - {{ toJson . }}
+        {{- end }}
       volumes:
         - {name: tmp, emptyDir: {medium: Memory}}
         - {name: chart, configMap: {name: {{ .Release.Name }}-nodes, defaultMode: 0555}}
@@ -129,6 +152,9 @@ spec:
         {{- end }}
         {{- with .Values.auth.secretName }}
         - {name: users, secret: {secretName: {{ quote . }}}}
+        {{- end }}
+        {{- if include "millrace.secretSettings" . }}
+        - {name: secret-settings, secret: {secretName: {{ .Release.Name }}-node-settings}}
         {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
