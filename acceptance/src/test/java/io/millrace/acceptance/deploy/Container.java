@@ -5,44 +5,59 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Suite;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
-/// A process in the image, with a read-only root.
+/// A `podman run` in the foreground.
 final class Container implements AutoCloseable {
-  private final Image image;
-  private final Network.Host host;
-  private final List<String> options = new ArrayList<>();
+  private final Podman podman;
+  private final String name = Suite.unique("container");
+  private final List<String> arguments = new ArrayList<>();
   private Program.Running process;
 
-  Container(Image image, Network network, Network.Host host) {
-    this.image = image;
-    this.host = host;
-    mount(network.directory(), "/run/dns");
+  Container(Podman podman, String... options) {
+    this.podman = podman;
+    options("run", "--name=" + name, "--pull=never", "--http-proxy=false").options(options);
+    with("MILLRACE_OPTS", "-XX:TieredStopAtLevel=1");
   }
 
-  Container mount(Path source, String target) {
-    options.addAll(List.of("--bind", source.toString(), target));
+  /// With a read-only root, no capabilities, and only a loopback interface.
+  static Container restricted(Podman podman) {
+    return new Container(podman, "--read-only", "--cap-drop=ALL", "--network=none", "--memory=2g");
+  }
+
+  Container options(String... options) {
+    arguments.addAll(List.of(options));
     return this;
+  }
+
+  /// Mounts a directory, and gives it to the container's user.
+  Container mount(Path source, String target) {
+    return options("--volume=" + source + ":" + target + ":U");
   }
 
   Container with(String variable, String value) {
-    options.addAll(List.of("--setenv", variable, value));
+    return options("--env", variable + "=" + value);
+  }
+
+  Container start(String image, String... command) {
+    options(image).options(command);
+    process = podman.command(arguments.toArray(String[]::new)).start();
     return this;
   }
 
-  Container start(List<String> command) {
-    process = exec(command).start();
-    return this;
+  /// Runs the image's default command until the node is ready.
+  Container startNode() {
+    return start(Podman.IMAGE).awaitReady();
   }
 
-  /// Another process with the same mounts, variables and network.
   Program exec(List<String> command) {
-    List<String> arguments = new ArrayList<>(options);
-    arguments.addAll(List.of("--remount-ro", "/", "--"));
-    arguments.addAll(command);
-    return host.inside(image.run(arguments));
+    return podman.command(
+        Stream.concat(Stream.of("exec", name), command.stream()).toArray(String[]::new));
   }
 
   /// The output of a script, which must succeed.
@@ -50,6 +65,14 @@ final class Container implements AutoCloseable {
     Program.Ended ended = exec(List.of("bash", "-ec", script)).run();
     assertThat(ended.exitCode()).as("%s%n%s%n%s", script, ended, log()).isZero();
     return ended.out();
+  }
+
+  /// Produces the record `one` to the topic `orders`, and consumes it.
+  ///
+  /// @param client options of kcat
+  void assertServes(String client) {
+    String kcat = "kcat -m 30 -t orders " + client;
+    assertThat(shell("echo one | " + kcat + " -P; " + kcat + " -C -c 1")).isEqualTo("one\n");
   }
 
   String log() {
@@ -66,16 +89,22 @@ final class Container implements AutoCloseable {
     return this;
   }
 
-  /// Sends SIGTERM to process 1, and expects a clean exit.
+  /// The standard output of the container, which must exit with 0.
+  String awaitSuccess() {
+    return process.awaitEnd(Duration.ofMinutes(4)).expectSuccess().out();
+  }
+
   void stop() {
-    process.handle().children().forEach(ProcessHandle::destroy);
-    process.awaitEnd(Await.PATIENCE).expectSuccess();
+    podman.run("stop", "--time=60", name);
+    awaitSuccess();
   }
 
   @Override
   public void close() {
-    process.handle().children().forEach(ProcessHandle::destroyForcibly);
-    process.handle().onExit().join();
+    if (isAlive()) {
+      podman.run("kill", name);
+      process.awaitEnd(Await.PATIENCE);
+    }
     process.close();
   }
 

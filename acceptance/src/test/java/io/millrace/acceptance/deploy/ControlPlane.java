@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A real etcd, API server and StatefulSet controller on the gateway of a [Network].
+/// A real etcd, API server and StatefulSet controller in the network namespace of a [Podman].
 final class ControlPlane implements AutoCloseable {
   static final String NAMESPACE = "/api/v1/namespaces/streams";
 
-  private static final String URL = "https://" + Network.GATEWAY + ":6443";
+  private static final String URL = "https://" + Podman.HOST + ":6443";
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String KUBECONFIG =
       """
@@ -28,14 +28,14 @@ final class ControlPlane implements AutoCloseable {
 
   private final Path directory = Suite.scratchDirectory("kubernetes");
   private final List<Program.Running> servers = new ArrayList<>();
-  private final Network.Host host;
+  private final Podman podman;
 
-  ControlPlane(Network network) {
-    host = network.gateway();
+  ControlPlane(Podman podman) {
+    this.podman = podman;
   }
 
   void start() throws IOException {
-    Certificates.create(directory, "IP:" + Network.GATEWAY);
+    Certificates.create(directory, "IP:" + Podman.HOST);
     Files.writeString(directory.resolve("tokens"), "test,test,1,system:masters\n");
     Files.writeString(directory.resolve("kubeconfig"), KUBECONFIG.formatted(URL));
     serve("etcd", "etcd", "--data-dir etcd");
@@ -47,7 +47,7 @@ final class ControlPlane implements AutoCloseable {
             + " --service-account-key-file node.crt --service-account-signing-key-file node.key"
             + " --service-account-issuer test --service-cluster-ip-range 10.78.0.0/24"
             + " --authorization-mode RBAC --advertise-address "
-            + Network.GATEWAY);
+            + Podman.HOST);
     curl("/readyz", List.of("--retry", "100", "--retry-delay", "1", "--retry-all-errors"));
     serve(
         "kube-controller-manager",
@@ -65,7 +65,8 @@ final class ControlPlane implements AutoCloseable {
   }
 
   private Program program(String name, String packageName, List<String> arguments) {
-    return host.inside(Program.ofSystem(name, packageName, arguments.toArray(String[]::new)))
+    return podman
+        .onHost(Program.ofSystem(name, packageName, arguments.toArray(String[]::new)))
         .in(directory)
         .with("HOME", directory.toString())
         .with("GOGC", "400")

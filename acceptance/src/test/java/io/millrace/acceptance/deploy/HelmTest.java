@@ -3,7 +3,6 @@ package io.millrace.acceptance.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import java.io.IOException;
@@ -17,30 +16,29 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/// The chart in a real control plane, with its pods as local processes.
+/// The chart in a real control plane, with its pods under podman.
 @OnlyMillrace
-@Exclusive
+@Tag("long")
+@WithPodman
 class HelmTest {
-  private static final String CHART = Image.DISTRIBUTION.resolve("helm/millrace").toString();
+  private static final String CHART = ChartTest.CHART.toString();
 
-  private static Image image;
-  private static Network network;
+  private static Podman podman;
+  private static PodNames names;
   private static ControlPlane api;
 
-  private final Kubelet kubelet = new Kubelet(api, image, network);
+  private final Kubelet kubelet = new Kubelet(api, podman, names);
   private String release = "kafka";
   private String client = "-b localhost";
   private boolean installed;
 
   @BeforeAll
-  static void startControlPlane() throws IOException {
-    image = new Image();
-    network = new Network();
-    network.resolve("kubernetes.default.svc.cluster.local", Network.GATEWAY);
-    api = new ControlPlane(network);
+  static void startControlPlane(Podman shared) throws IOException {
+    podman = shared;
+    names = new PodNames(podman.newVolume());
+    names.resolve("kubernetes.default.svc.cluster.local", Podman.HOST);
+    api = new ControlPlane(podman);
     api.start();
     for (int i = 0; i < 4; i++) {
       String node = "metadata: {name: node-%d, labels: {topology.kubernetes.io/zone: zone-%d}}";
@@ -66,17 +64,13 @@ class HelmTest {
   @AfterAll
   static void stopControlPlane() {
     api.close();
-    network.close();
-    image.close();
   }
 
   @Test
-  @Tag("long")
   void aClusterKeepsItsRecordsThroughARollAndAScaleOut() {
     installWithRecords(
         "racks.enabled=true,external.enabled=true,external.allowUnauthenticated=true");
-    assertThat(broker(1).shell("kcat -L -m 30 -b localhost:9094"))
-        .contains(Network.GATEWAY + ":30094");
+    assertThat(broker(1).shell("kcat -L -m 30 -b localhost:9094")).contains(Podman.HOST + ":30094");
 
     List<String> stopped = new ArrayList<>();
     kubelet.beforeStop =
@@ -115,7 +109,6 @@ class HelmTest {
   }
 
   @Test
-  @Tag("long")
   void aPodWaitsForAMissingBrokerUnlessTheReleaseIsUninstalled() throws IOException {
     release = "wait";
     installWithRecords("brokers.replicas=3");
@@ -129,12 +122,11 @@ class HelmTest {
     waiting.shell("echo more | kcat -P -m 30 -b localhost -t orders -X acks=all");
 
     api.helm("uninstall", release).expectSuccess();
-    network.resolve("wait-nodes.streams.svc.cluster.local", null);
+    names.resolve("wait-nodes.streams.svc.cluster.local", null);
     kubelet.until("all pods stop", () -> kubelet.pods().isEmpty());
   }
 
   @Test
-  @Tag("long")
   void separateControllersWithTlsScramTieringAndTheConsole() throws IOException {
     release = "secure";
     client =
@@ -142,7 +134,7 @@ class HelmTest {
             + " -X sasl.mechanism=PLAIN -X sasl.username=millrace"
             + " -X sasl.password=$(sha256sum </mnt/users/millrace | cut -c -64)";
     String domain = ".secure-nodes.streams.svc.cluster.local";
-    Path files = image.newVolume();
+    Path files = podman.newVolume();
     Certificates.create(files, "DNS:*" + domain + ",DNS:localhost");
     String certificate = Files.readString(files.resolve("node.crt"));
     String key = Files.readString(files.resolve("node.key"));
@@ -172,36 +164,40 @@ class HelmTest {
     assertRecords();
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "broker.replicas=3, 'broker'",
-    "controllers.replicas=2, replicas",
-    "brokers.replicas=1, exceeds",
-    "console.enabled=true, requires tls",
-    "external.enabled=true, requires auth",
-    "tiering.store=file:/tmp/cold, all brokers share",
-    "config.tier\\.store=file:/var/lib/kafka/data/cold, all brokers share",
-    "config.log\\.dirs=/tmp, manages log.dirs"
-  })
-  void unsafeValuesAreRejected(String values, String reason) {
-    Program.Ended ended = upgrade(values);
-    assertThat(ended.exitCode()).isOne();
-    assertThat(ended.err()).contains(reason);
-  }
-
   @Test
-  void valuesOfAFileAreNotDistorted() throws IOException {
-    assertThat(
-            render("{image: {tag: 20261230}, auth: {secretName: s, superUsers: [a, 'User:b']}}")
-                .out())
-        .contains("millrace:20261230", "super.users=User:millrace;User:a;User:b\n");
-    assertThat(render("config: {log.retention.ms: 9223372036854775807}").err())
-        .contains("quote the value of log.retention.ms");
-  }
+  void theNodesPasswordRotatesInThreeRolls() throws IOException {
+    release = "rotate";
+    String login =
+        "-b localhost:9091 -X security.protocol=sasl_plaintext -X sasl.mechanism=PLAIN"
+            + " -X sasl.username=%s -X sasl.password=$(printf %s | sha256sum | cut -c -64)";
+    client = login.formatted("millrace", "old");
+    api.createSecret("rotated", Map.of("millrace", "old"));
+    installWithRecords(
+        "brokers.replicas=2,controllers.replicas=1,auth.secretName=rotated,config.ssl\\.key\\.password=x");
+    assertThat(broker(0).shell("cat /tmp/server.properties").lines())
+        .contains("ssl.key.password=x");
 
-  private static Program.Ended render(String values) throws IOException {
-    Path file = Files.writeString(image.newVolume().resolve("values.yaml"), values);
-    return api.helm("template", CHART, "--set", "image.repository=millrace", "-f", file.toString());
+    assertThat(upgrade("auth.nodeUsers={millrace,millrace-2}").err())
+        .contains("has no key millrace-2");
+    api.send("PATCH", ControlPlane.NAMESPACE + "/secrets/rotated", "stringData: {millrace-2: new}");
+    assertThat(upgrade("auth.nodeUsers={millrace-2}").err()).contains("three upgrades");
+    upgrade("auth.nodeUsers={millrace,millrace-2}").expectSuccess();
+    assertThat(upgrade("auth.nodeUsers={millrace-2,millrace}").err()).contains("three upgrades");
+    kubelet.awaitRollout("rotate-broker");
+    apply("auth.nodeUsers={millrace-2,millrace}");
+    apply("auth.nodeUsers={millrace-2}");
+
+    assertThat(broker(0).shell("kcat -L " + client + " 2>&1 || true"))
+        .contains("Authentication failed");
+    client = login.formatted("millrace-2", "new");
+    assertRecords();
+
+    api.send(
+        "PATCH", ControlPlane.NAMESPACE + "/secrets/rotated", "stringData: {millrace-2: edited}");
+    kubelet.kill("rotate-broker-1");
+    kubelet.until(
+        "the pod names the cause",
+        () -> broker(1).log().contains("password of millrace-2 has changed"));
   }
 
   private Program.Ended upgrade(String values) {
@@ -213,7 +209,7 @@ class HelmTest {
             release,
             CHART,
             "--set",
-            "image.repository=millrace," + values);
+            "image.repository=localhost/millrace,image.tag=latest," + values);
     installed |= ended.exitCode() == 0;
     return ended;
   }

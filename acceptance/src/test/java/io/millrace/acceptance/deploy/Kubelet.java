@@ -26,15 +26,15 @@ final class Kubelet implements AutoCloseable {
   Consumer<String> beforeStop = _ -> {};
 
   private final ControlPlane api;
-  private final Image image;
-  private final Network network;
+  private final Podman podman;
+  private final PodNames names;
   private final Map<String, Pod> running = new TreeMap<>();
   private final Map<String, Path> claims = new HashMap<>();
 
-  Kubelet(ControlPlane api, Image image, Network network) {
+  Kubelet(ControlPlane api, Podman podman, PodNames names) {
     this.api = api;
-    this.image = image;
-    this.network = network;
+    this.podman = podman;
+    this.names = names;
   }
 
   Container container(String pod) {
@@ -117,8 +117,8 @@ final class Kubelet implements AutoCloseable {
     String node = "node" + name.substring(name.lastIndexOf('-'));
     String binding = "{metadata: {name: %s}, target: {name: %s}}";
     api.send("POST", PODS + name + "/binding", binding.formatted(name, node));
-    claims.putIfAbsent(name, image.newVolume());
-    running.put(name, new Pod(api, image, network, api.get(PODS + name), claims.get(name)));
+    claims.putIfAbsent(name, podman.newVolume());
+    running.put(name, new Pod(api, podman, names, api.get(PODS + name), claims.get(name)));
   }
 
   @Override

@@ -89,7 +89,7 @@ class LauncherTest {
     Files.createFile(directory.resolve(cache));
     Files.setLastModifiedTime(
         Files.createFile(directory.resolve(cache + ".jar-time")),
-        Files.getLastModifiedTime(Image.DISTRIBUTION.resolve("lib/millrace.jar")));
+        Files.getLastModifiedTime(Podman.DISTRIBUTION.resolve("lib/millrace.jar")));
     Program version =
         Millrace.command("--version")
             .with("MILLRACE_AOT", "on")

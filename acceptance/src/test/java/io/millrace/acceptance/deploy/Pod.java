@@ -12,55 +12,67 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Runs the command, variables, volumes, probes and stop hook of a pod's specification.
+/// Runs a pod's specification as a podman container, with its probes and its stop hook.
 final class Pod implements AutoCloseable {
   private final ControlPlane api;
   private final JsonNode manifest;
   private final JsonNode spec;
-  private final Network.Host host;
+  private final Podman podman;
+  private final String address;
   private final Container container;
   private Program.Running preStop;
   private boolean started;
   private long readyUntilNanos = System.nanoTime();
 
   /// @param claim the directory of its persistent volume
-  Pod(ControlPlane api, Image image, Network network, JsonNode manifest, Path claim)
+  Pod(ControlPlane api, Podman podman, PodNames names, JsonNode manifest, Path claim)
       throws IOException {
     this.api = api;
+    this.podman = podman;
     this.manifest = manifest;
     spec = manifest.at("/spec/containers/0");
     String service = manifest.at("/spec/subdomain").asText();
     assertThat(object("services", service).at("/spec/publishNotReadyAddresses").asBoolean())
         .isTrue();
     String domain = service + ".streams.svc.cluster.local";
-    host = network.add(manifest.at("/spec/hostname").asText() + "." + domain);
-    network.resolve(domain, host.address());
-    // Mount points would otherwise remain in the shared root, where the next pod finds them.
-    container = new Container(image, network, host).mount(image.newVolume(), "/mnt");
+    address = names.add(manifest.at("/spec/hostname").asText() + "." + domain);
+    names.resolve(domain, address);
+    JsonNode user = manifest.at("/spec/securityContext");
+    container =
+        new Container(
+            podman,
+            "--ip=" + address,
+            "--hostname=localhost",
+            "--dns=127.0.0.1",
+            "--no-hosts",
+            "--volume=" + names.file() + ":/etc/hosts:ro",
+            "--user=" + user.get("runAsUser") + ":" + user.get("runAsGroup"),
+            "--memory=" + spec.at("/resources/limits/memory").asText().replace("i", ""),
+            "--cap-drop=" + spec.at("/securityContext/capabilities/drop/0").asText(),
+            "--read-only=" + spec.at("/securityContext/readOnlyRootFilesystem"),
+            "--read-only-tmpfs=false");
     setVariables();
     Map<JsonNode, Path> volumes = new HashMap<>();
     for (JsonNode volume : manifest.at("/spec/volumes")) {
       volumes.put(
           volume.get("name"),
-          volume.has("persistentVolumeClaim") ? claim : fill(image.newVolume(), volume));
+          volume.has("persistentVolumeClaim") ? claim : fill(podman.newVolume(), volume));
     }
     for (JsonNode mount : spec.get("volumeMounts")) {
       container.mount(volumes.get(mount.get("name")), mount.get("mountPath").asText());
     }
-    container.start(Container.words(spec.get("command")));
+    container.options("--entrypoint=" + spec.get("command")).start(spec.get("image").asText());
   }
 
   private void setVariables() {
-    container
-        .with("KUBERNETES_SERVICE_HOST", Network.GATEWAY)
-        .with("KUBERNETES_SERVICE_PORT", "6443");
+    container.with("KUBERNETES_SERVICE_HOST", Podman.HOST).with("KUBERNETES_SERVICE_PORT", "6443");
     for (JsonNode variable : spec.get("env")) {
       String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
       container.with(
           variable.get("name").asText(),
           switch (field) {
             case "" -> variable.path("value").asText();
-            case "status.hostIP" -> Network.GATEWAY;
+            case "status.hostIP" -> Podman.HOST;
             default -> manifest.at("/" + field.replace('.', '/')).asText();
           });
     }
@@ -116,8 +128,9 @@ final class Pod implements AutoCloseable {
 
   private boolean probe(String name) {
     JsonNode get = spec.get(name).get("httpGet");
-    String url = "http://" + host.address() + ":" + get.get("port") + get.get("path").asText();
-    return host.inside(Program.ofSystem("curl", "curl", "-fs", "--noproxy", "*", url))
+    String url = "http://" + address + ":" + get.get("port") + get.get("path").asText();
+    return podman
+            .onHost(Program.ofSystem("curl", "curl", "-fs", "-m", "5", "--noproxy", "*", url))
             .run()
             .exitCode()
         == 0;
@@ -141,6 +154,5 @@ final class Pod implements AutoCloseable {
       preStop.close();
     }
     container.close();
-    host.holder().close();
   }
 }

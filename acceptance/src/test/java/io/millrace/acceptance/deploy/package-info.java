@@ -1,5 +1,5 @@
-/// The launcher, the container image and the Helm chart. Containers are local processes in Linux
-/// namespaces, so these tests need neither a container engine nor an image registry.
+/// The launcher, and the image, compose files, Debian package and Helm chart under podman. The
+/// container tests need root, but no image registry.
 @NullMarked
 package io.millrace.acceptance.deploy;
 
