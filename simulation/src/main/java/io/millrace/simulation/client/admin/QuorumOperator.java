@@ -144,7 +144,7 @@ public final class QuorumOperator {
       if (out.contains(id) && voter != null) {
         send(
             ApiKeys.REMOVE_RAFT_VOTER,
-            new RemoveRaftVoterRequestData().setVoterId(id).setVoterDirectoryId(voter));
+            new RemoveRaftVoterRequestData().setClusterId(null).setVoterId(id).setVoterDirectoryId(voter));
         return;
       }
       if (removed.contains(id) && !out.contains(id) && voter == null && observer != null) {
@@ -182,7 +182,7 @@ public final class QuorumOperator {
 
   private AddRaftVoterRequestData adding(int id, Uuid directory) {
     AddRaftVoterRequestData request =
-        new AddRaftVoterRequestData()
+        new AddRaftVoterRequestData().setClusterId(null)
             .setTimeoutMs(TIMEOUT_MS)
             .setVoterId(id)
             .setVoterDirectoryId(directory);
