@@ -46,13 +46,18 @@ class ProgramTest {
     assertThat(RUNS.run(5, generated.program().toString()).trace()).isEqualTo(generated.trace());
   }
 
-@Test void theVoterFaultChangesTheQuorum() {
-RunResult result = RUNS.run(1, """
+  @Test
+  void theVoterFaultChangesTheQuorum() {
+    RunResult result =
+        RUNS.run(
+            1,
+            """
             scenario nodes=3 seconds=4 faults=voter
             topic events partitions=4
             step 0 at 1 east voter node=2 other=1 for=2 detail=0
             """);
 
-assertThat(result.failure()).isEmpty();
-assertThat(result.effects()).contains("remove-raft-voter", "add-raft-voter"); }
+    assertThat(result.failure()).isEmpty();
+    assertThat(result.effects()).contains("remove-raft-voter", "add-raft-voter");
+  }
 }

@@ -143,7 +143,8 @@ public final class Programs {
     String settings = "segment.ms=" + (slow ? 120_000 : random.of(List.of(1_500, 4_000)));
     if (compacted) {
       settings +=
-          " min.cleanable.dirty.ratio=0 cleanup.policy=compact" + (expires ? ",delete" : "");
+          " min.cleanable.dirty.ratio=0 cleanup.policy=compact"
+              + (expires || required.has("delete-records") ? ",delete" : "");
     }
     // As in Kafka, a follower that lags for longer than this would miss tombstones and markers.
     if (compacted && scenario.nodes() == 1 && selects(random, 3)) {

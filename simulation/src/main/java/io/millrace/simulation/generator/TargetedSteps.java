@@ -145,7 +145,10 @@ final class TargetedSteps {
       case "alter-configs" ->
           "topic=events set="
               + (effects.has("tiering") ? "remote.storage.enable=true" : "segment.ms=200");
-      case "incremental-alter-configs" -> steps.arguments(command, random);
+      case "incremental-alter-configs" ->
+          random.oneIn(3)
+              ? steps.arguments(command, random)
+              : "topic=events set=compression.type=gzip";
       case "change" ->
           "topic=events set=change.consent.required="
               + random.oneIn(8)

@@ -144,7 +144,10 @@ public final class QuorumOperator {
       if (out.contains(id) && voter != null) {
         send(
             ApiKeys.REMOVE_RAFT_VOTER,
-            new RemoveRaftVoterRequestData().setClusterId(null).setVoterId(id).setVoterDirectoryId(voter));
+            new RemoveRaftVoterRequestData()
+                .setClusterId(null)
+                .setVoterId(id)
+                .setVoterDirectoryId(voter));
         return;
       }
       if (removed.contains(id) && !out.contains(id) && voter == null && observer != null) {
@@ -182,7 +185,8 @@ public final class QuorumOperator {
 
   private AddRaftVoterRequestData adding(int id, Uuid directory) {
     AddRaftVoterRequestData request =
-        new AddRaftVoterRequestData().setClusterId(null)
+        new AddRaftVoterRequestData()
+            .setClusterId(null)
             .setTimeoutMs(TIMEOUT_MS)
             .setVoterId(id)
             .setVoterDirectoryId(directory);
