@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
@@ -180,7 +181,7 @@ final class SharedWork {
   void audit(LongSupplier clockErrorNanos) {
     clusters.await("the operator's commands end", operator::isIdle);
     if (program.scenario().hasDefaultTimers()) {
-      eventually(this::read);
+      eventually(() -> read(0));
       views
           .values()
           .forEach(view ->
@@ -192,12 +193,19 @@ final class SharedWork {
     eventually(() -> requireWrites(healedNanos));
     applications.stream().filter(it -> it.kind().isProducer()).forEach(Application::stop);
     world.runFor(SECOND);
-    eventually(() -> model.check(read(), clockErrorNanos.getAsLong()));
+    // Any in-sync follower could be the next leader.
+    IntStream.range(0, program.scenario().replicas())
+        .forEach(replica -> {
+          clusters.timeline.tell(
+              "run", "the model reads " + (replica == 0 ? "the leaders" : "follower " + replica));
+          eventually(() -> model.check(read(replica), clockErrorNanos.getAsLong()));
+        });
     if (!model.trash.isEmpty()) {
       eventually(() ->
           model.trash.check(
               clusters.sites().stream()
-                  .flatMap(site -> new ClusterReader(program, clusters, site).readTrash().stream())
+                  .flatMap(
+                      site -> new ClusterReader(program, clusters, site, 0).readTrash().stream())
                   .toList()));
     }
   }
@@ -216,10 +224,10 @@ final class SharedWork {
     }
   }
 
-  private Map<String, ClusterView> read() {
+  private Map<String, ClusterView> read(int replica) {
 
     for (Site site : clusters.sites()) {
-      ClusterView view = new ClusterReader(program, clusters, site).read();
+      ClusterView view = new ClusterReader(program, clusters, site, replica).read();
       if (model.operator.isPrimary(site.name)) {
         new HangingTransactionAbort(site).applyTo(view);
       }

@@ -140,7 +140,7 @@ public final class Programs {
     boolean compacted =
         slow ? name.equals("events") : selects(random, 3) || required.has("compaction");
     boolean expires = slow ? !compacted : selects(random, 6) || required.has("retention");
-    String settings = "segment.ms=" + (slow ? 120_000 : random.of(List.of(1_500, 4_000)));
+    String settings = "segment.ms=" + (slow ? 120_000 : random.of(List.of(500, 1_500, 4_000)));
     if (compacted) {
       settings +=
           " min.cleanable.dirty.ratio=0 cleanup.policy=compact"

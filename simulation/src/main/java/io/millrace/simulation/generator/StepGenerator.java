@@ -21,10 +21,13 @@ import java.util.stream.Collectors;
 /// Draws the steps of a program with shared topics: switches as in the runbooks, random commands,
 /// and faults. Commands and faults often come just after another step.
 final class StepGenerator {
-  private static final int SWITCH_INTERVAL_MS = 9_000;
+  private static final List<Integer> SWITCH_INTERVALS_MS = List.of(6_000, 9_000);
 
   /// A run with the default timers has the steps of this many seconds, spread over its first half.
   private static final int BACKGROUND_SECONDS = 30;
+
+  private static final List<FaultKind> OUTAGES =
+      List.of(FaultKind.KILL, FaultKind.POWER, FaultKind.RESTART, FaultKind.CUT);
 
   private final Program program;
   private final Scenario scenario;
@@ -82,9 +85,8 @@ final class StepGenerator {
     Topology.Edge link = topology.links().getFirst();
     String mirror = link.mirror();
     String plannedSwitch = topology == Topology.PREFIXED ? "links/promote" : "links/reverse";
-    for (int fromMs = 0;
-        fromMs == 0 || fromMs + SWITCH_INTERVAL_MS / 2 < durationMs;
-        fromMs += SWITCH_INTERVAL_MS) {
+    int intervalMs = new Choices(program.seed(), scenario, "switches").of(SWITCH_INTERVALS_MS);
+    for (int fromMs = 0; fromMs == 0 || fromMs + 4_500 < durationMs; fromMs += intervalMs) {
       Choices random = nextStream();
       if (random.oneIn(5) && scenario.workloads().contains(Workload.OPERATOR)) {
         return;
@@ -97,7 +99,9 @@ final class StepGenerator {
             atMs - random.between(600, 1_200),
             link.peerOf(mirror),
             Words.of(cut),
-            "for=" + (random.between(2, 4) + (topology == Topology.LEASE ? 3 : 0)));
+            "for="
+                + (random.between(2, random.oneIn(3) ? 7 : 4)
+                    + (topology == Topology.LEASE ? 3 : 0)));
       }
       add(atMs, mirror, planned ? plannedSwitch : "links/failover", "link=" + link.name());
       if (topology == Topology.PREFIXED) {
@@ -202,20 +206,45 @@ final class StepGenerator {
     // These affect the whole world, and only the first cluster checks response times.
     boolean global = kind == FaultKind.LOSS || kind == FaultKind.SILENT_CLIENTS;
     String cluster = global ? Topology.ORIGIN : random.of(topology.clusters());
-    String duration =
-        "for=" + Step.seconds(random.between(100, random.of(List.of(1_000, 3_000, 6_000))) * MS);
+    // An incident may have to wait until the cluster has recovered from other faults.
+    int atMs = kind.isIncident() ? time(random) * 2 / 3 : time(random);
+    int forMs = random.between(100, random.of(List.of(1_000, 3_000, 6_000)));
+    if (kind.isIncident()) {
+      // The state must have time to change, for example after a backup.
+      forMs += 1_000;
+    } else if (nodes > 1 && OUTAGES.contains(kind) && random.oneIn(3)) {
+      // The node misses all later steps.
+      forMs = Math.max(forMs, durationMs - atMs);
+    }
     String wan = "wan-" + Words.of(kind);
     if (topology != Topology.SINGLE && Words.all(WanFault.class).contains(wan) && random.oneIn(2)) {
-      add(time(random), cluster, wan, duration);
-    } else {
-      int node = random.between(1, nodes);
-      int other = (node + random.between(0, nodes - 1)) % (nodes + 1) + 1;
-      // An incident may have to wait until the cluster has recovered from other faults.
-      add(
-          kind.isIncident() ? time(random) * 2 / 3 : time(random),
-          cluster,
-          Words.of(kind),
-          duration + " node=" + node + " other=" + other + " detail=" + random.between(0, 999_999));
+      add(atMs, cluster, wan, lasting(forMs));
+      return;
     }
+    int node = random.between(1, nodes);
+    int other = (node + random.between(0, nodes - 1)) % (nodes + 1) + 1;
+    add(
+        atMs,
+        cluster,
+        Words.of(kind),
+        lasting(forMs)
+            + " node="
+            + node
+            + " other="
+            + other
+            + " detail="
+            + random.between(0, 999_999));
+    if (topology != Topology.SINGLE && kind.isIncident() && random.oneIn(2)) {
+      // The cluster recovers and serves its clients before the other clusters can reach it.
+      add(
+          atMs + forMs + random.between(0, 2_000),
+          cluster,
+          Words.of(WanFault.WAN_CUT),
+          lasting(durationMs));
+    }
+  }
+
+  private static String lasting(int ms) {
+    return "for=" + Step.seconds(ms * MS);
   }
 }

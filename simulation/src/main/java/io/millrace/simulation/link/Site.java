@@ -141,10 +141,14 @@ public final class Site {
 
   /// One fetch from the leader.
   public Poll fetch(TopicPartition partition, long offset, IsolationLevel isolation) {
-    SimulatedNode leader = leader(partition);
+    return fetch(leader(partition), partition, offset, isolation);
+  }
+
+  public Poll fetch(
+      SimulatedNode replica, TopicPartition partition, long offset, IsolationLevel isolation) {
     FetchRequestData request = Requests.fetch(client, partition, offset, 8 << 20, 0, isolation);
     request.topics().getFirst().setTopicId(topicId(partition.topic()));
-    var response = (FetchResponseData) send(leader, request);
+    var response = (FetchResponseData) send(replica, request);
     return new Poll(partition, offset, response.responses().getFirst().partitions().getFirst());
   }
 

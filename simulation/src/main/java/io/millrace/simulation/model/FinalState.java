@@ -71,8 +71,17 @@ final class FinalState {
         || operator
             .all("restore-cluster")
             .anyMatch(it ->
-                !operator.switches().isEmpty()
-                    || (it.isAt(write.cluster) && write.acknowledgedNanos > it.sentNanos));
+                (it.isAt(write.cluster) && write.acknowledgedNanos > it.sentNanos)
+                    || (!operator.switches().isEmpty() && !isLostDespiteBackup(item, it)));
+  }
+
+  /// Whether a record from before the backup is in no cluster. The backup may lack the marker of a
+  /// transaction, so those do not count.
+  private boolean isLostDespiteBackup(Write.Item item, Attempt restore) {
+    return item.write().acknowledgedNanos < restore.sentNanos
+        && !item.write().producer.kind().isTransactional()
+        && views.values().stream().noneMatch(view -> view.keeps(item) || view.saved(item))
+        && !mayBeCleanedUp(item);
   }
 
   /// Restored metadata does not list newer partitions and side topics. Their logs stay on disk.
@@ -118,7 +127,10 @@ final class FinalState {
             || operator.values(topic, "retention.bytes").findAny().isPresent();
     return (trimmed && isBeforeStart(item, view))
         || (mayBeCompacted(topic) && isSuperseded(item, view))
-        || operator.any(affects.and(it -> it.has("type", "unclean")))
+        || operator.any(
+            affects.and(it ->
+                it.has("type", "unclean")
+                    && it.step.options().integer("partition") == item.partition().partition()))
         || operator
             .all("delete-topics")
             .anyMatch(it -> it.has("topic", topic) && precedesCreation(item, it));

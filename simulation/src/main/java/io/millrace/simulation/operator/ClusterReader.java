@@ -12,6 +12,7 @@ import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.transaction.Poll;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.model.ClusterView;
@@ -33,6 +34,7 @@ import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
@@ -41,7 +43,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 
 /// Reads a [ClusterView] through the Kafka protocol.
-public record ClusterReader(Program program, LinkedClusters clusters, Site site) {
+///
+/// @param replica the source of the records: 0 for the leaders, otherwise that in-sync follower
+public record ClusterReader(Program program, LinkedClusters clusters, Site site, int replica) {
 
   /// @throws ApiException if a request fails
   public ClusterView read() {
@@ -66,10 +70,10 @@ public record ClusterReader(Program program, LinkedClusters clusters, Site site)
             .toList();
     listed.retainAll(names);
     for (var topic : topics(new MetadataRequest.Builder(names, false))) {
-      for (int index = 0; index < topic.partitions().size(); index++) {
+      for (var partition : topic.partitions()) {
         logs.put(
-            new TopicPartition(Topology.sharedName(topic.name()), index),
-            read(new TopicPartition(topic.name(), index)));
+            new TopicPartition(Topology.sharedName(topic.name()), partition.partitionIndex()),
+            read(topic.name(), partition));
       }
     }
     return new ClusterView(site.name, health, links, reports, logs, acls(), listed);
@@ -85,10 +89,8 @@ public record ClusterReader(Program program, LinkedClusters clusters, Site site)
             .toList());
     return topics(MetadataRequest.Builder.allTopics()).stream()
         .filter(topic -> topic.name().contains(TrashCommands.RESTORED))
-        .flatMap(topic ->
-            topic.partitions().stream()
-                .map(partition ->
-                    read(new TopicPartition(topic.name(), partition.partitionIndex()))))
+        .flatMap(
+            topic -> topic.partitions().stream().map(partition -> read(topic.name(), partition)))
         .toList();
   }
 
@@ -96,7 +98,17 @@ public record ClusterReader(Program program, LinkedClusters clusters, Site site)
     return ((MetadataResponseData) site.send(request.build().data())).topics();
   }
 
-  private ClusterView.Contents read(TopicPartition partition) {
+  private SimulatedNode source(TopicPartition partition, MetadataResponsePartition state) {
+    SimulatedNode leader = site.leader(partition);
+    List<SimulatedNode> followers =
+        site.cluster.nodes().stream()
+            .filter(node -> node != leader && state.isrNodes().contains(node.id()))
+            .toList();
+    return replica == 0 || replica > followers.size() ? leader : followers.get(replica - 1);
+  }
+
+  private ClusterView.Contents read(String topic, MetadataResponsePartition state) {
+    var partition = new TopicPartition(topic, state.partitionIndex());
     var earliest =
         (ListOffsetsResponseData)
             site.send(
@@ -112,7 +124,8 @@ public record ClusterReader(Program program, LinkedClusters clusters, Site site)
     List<Record> records = new ArrayList<>();
     long offset = start;
     while (clusters.world.nanos() < deadline) {
-      Poll poll = site.fetch(partition, offset, IsolationLevel.READ_COMMITTED);
+      Poll poll =
+          site.fetch(source(partition, state), partition, offset, IsolationLevel.READ_COMMITTED);
       Errors.forCode(poll.data().errorCode()).maybeThrow();
       records.addAll(poll.committedRecords());
       if (poll.next() >= poll.data().lastStableOffset()) {

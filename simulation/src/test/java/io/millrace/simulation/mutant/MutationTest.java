@@ -4,17 +4,14 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.RunResult;
-import io.millrace.simulation.explore.ScenarioMatrix;
-import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.program.Program;
-import io.millrace.simulation.scenario.Scenario;
-import io.millrace.simulation.scenario.Words;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,16 +21,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// [Mutant#MOST_SEEDS] seeds; and the seed that catches it passes where no bug is awake.
 ///
 /// CI tries a few. The profile `mutants` tries all, or with `-Dsimulation.mutant=PATTERN` those
-/// whose name has a match of the regular expression. With `-Dsimulation.programs=N`, each must
-/// instead be found within N programs of a plain exploration.
+/// whose name has a match of the regular expression. The profile also runs each [RandomSearch].
 @Tag("slow")
 class MutationTest {
 
   private static final List<Mutant> ALL = Mutants.all();
-  private static final int MAX_EXPLORED_SEED = 10_000;
+
   private static final Garden GARDEN = new Garden(ALL);
 
-  private static final int RANDOM_PROGRAMS = Integer.getInteger("simulation.programs", 0);
+  private static final int MAX_PROGRAMS = Integer.getInteger("simulation.programs", 200);
 
   static List<Mutant> chosen() {
     String pattern = System.getProperty("simulation.mutant");
@@ -47,10 +43,7 @@ class MutationTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("chosen")
   void isCaught(Mutant mutant) {
-    if (RANDOM_PROGRAMS > 0) {
-      isCaughtByARandomProgram(mutant);
-      return;
-    }
+
     StringBuilder tried = new StringBuilder();
     for (long seed : mutant.seeds()) {
       RunResult result = GARDEN.run(mutant, seed);
@@ -70,41 +63,27 @@ class MutationTest {
     assertThat(tried).as("seeds that did not notice '%s'", mutant).isEmpty();
   }
 
-  private static void isCaughtByARandomProgram(Mutant mutant) {
-    var matrix = new ScenarioMatrix("workloads=mixed,operator");
-    int runs = 0;
-    for (long seed = 1; seed <= MAX_EXPLORED_SEED && runs < RANDOM_PROGRAMS; seed++) {
-      String scenario = matrix.of(seed).toString();
-      if (mayReach(mutant, Programs.of(seed, scenario))) {
-        runs++;
-        RunResult result = GARDEN.run(mutant, seed, scenario);
-        if (result.failed() && !GARDEN.sound(seed, scenario).failed()) {
-          System.out.printf(
-              "%s | %s | seed %d, run %d%n", mutant, result.failureKind(), seed, runs);
-          return;
-        }
-      }
-    }
-    throw new AssertionError(runs + " random programs did not notice: " + mutant);
+  static Stream<RandomSearch> searches() {
+    return RandomSearch.ALL.stream()
+        .filter(it -> chosen().contains(it.mutant()) && Boolean.getBoolean("simulation.mutants"));
   }
 
-  /// Saves the time of programs that have no failover for a bug in links, or none of the bug's
-  /// faults.
-  private static boolean mayReach(Mutant mutant, Program program) {
-    if (mutant.name().startsWith(LinkMutants.PREFIX)) {
-      return program.has("links/failover")
-          && program.topics().stream()
-              .anyMatch(it ->
-                  (it.isCompacted() || !mutant.name().contains("compact"))
-                      && (it.isTiered() || !mutant.name().contains("tiered")));
+  @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+  @MethodSource("searches")
+  void aRandomProgramFinds(RandomSearch search) {
+    int runs = 0;
+    for (var programs = search.programs().limit(MAX_PROGRAMS).iterator(); programs.hasNext(); ) {
+      Program program = programs.next();
+      runs++;
+      RunResult result = GARDEN.run(search.mutant(), program.seed(), program.toString());
+      if (result.failed() && !GARDEN.sound(program.seed(), program.toString()).failed()) {
+        System.out.printf(
+            "%s | %s | run %d | seed %d%n",
+            search.bug(), result.failureKind(), runs, program.seed());
+        return;
+      }
     }
-    if (mutant.scenario().startsWith(Garden.SCENE)) {
-      return true;
-    }
-    Scenario directed = Programs.of(1, mutant.scenario()).scenario();
-    return program.scenario().replicas() >= directed.replicas()
-        && (directed.faults().isEmpty()
-            || directed.faults().stream().map(Words::of).anyMatch(program::has));
+    throw new AssertionError(runs + " random programs did not find " + search);
   }
 
   /// Else a change of the code has taken its place away, and it would sleep for ever.
