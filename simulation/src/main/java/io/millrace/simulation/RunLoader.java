@@ -5,7 +5,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
-import java.util.List;
 
 /// A class loader of their own for runs: one after the other on the calling thread.
 ///
@@ -42,14 +41,6 @@ public final class RunLoader {
   public RunResult run(long seed, String scenario) {
     return copy(
         call(ProgramRun.class, "run", new Class<?>[] {long.class, String.class}, seed, scenario));
-  }
-
-  /// Calls every management operation while nodes fail ([ManagementRun]).
-  ///
-  /// @return each operation's path and response
-  public List<String> management(long seed) {
-    return List.of(
-        (String[]) call(ManagementRun.class, "inside", new Class<?>[] {long.class}, seed));
   }
 
   /// Calls a static method, or a method of a new instance, of this loader's copy of a class.

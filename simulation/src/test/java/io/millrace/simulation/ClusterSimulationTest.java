@@ -1,6 +1,7 @@
 package io.millrace.simulation;
 
 import static io.millrace.simulation.SharedLoader.RUNS;
+import static io.millrace.simulation.SharedLoader.passed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.explore.Explorer;
@@ -24,7 +25,7 @@ class ClusterSimulationTest {
   @ParameterizedTest
   @CsvSource({"1, page-cache", "2, page-cache", "1, fsync", "2, fsync"})
   void oneNodeKeepsItsPromises(long seed, String durability) throws Exception {
-    check(seed, "nodes=1 durability=" + durability);
+    passed(seed, "nodes=1 durability=" + durability);
   }
 
   /// 3 is what found coordinators that never heard of a commit again, since they came up while too
@@ -32,18 +33,20 @@ class ClusterSimulationTest {
   @ParameterizedTest
   @CsvSource({"1, page-cache", "3, page-cache", "2, fsync"})
   void threeNodesKeepTheirPromises(long seed, String durability) throws Exception {
-    check(seed, "nodes=3 durability=" + durability);
+    passed(seed, "nodes=3 durability=" + durability);
   }
 
   @Test
+  @Tag("slow")
   void aClusterWithMoreBrokersThanVotersKeepsItsGuarantees() throws Exception {
-    check(1, "nodes=12 seconds=15");
+    passed(1, "nodes=12 seconds=15");
   }
 
   /// The frozen leader reads one outdated metadata update before a producer's next batch.
   @Test
+  @Tag("slow")
   void aDeposedLeaderReportsNoSequenceGapWhenItResumes() throws Exception {
-    check(
+    passed(
         56486,
         "nodes=3 regions=3 durability=fsync seconds=10 workloads=idempotent,reader"
             + " faults=kill,power,pause,cut,reset,cut-pair");
@@ -51,20 +54,22 @@ class ClusterSimulationTest {
 
   /// Half a second each way, and a tenth of a core: that costs speed and nothing else.
   @Test
+  @Tag("slow")
   void whoIsSlowIsNotTakenForDead() throws Exception {
-    check(1, "nodes=3 seconds=60 faults=slow-link,slow-process workloads=idempotent,reader");
+    passed(1, "nodes=3 seconds=60 faults=slow-link,slow-process workloads=idempotent,reader");
   }
 
   /// A node comes back with an empty disk and a new directory id.
   @Test
+  @Tag("slow")
   void aLostDiskIsMadeGood() throws Exception {
-    check(3003, "nodes=3 durability=fsync faults=kill,disk-loss");
+    passed(3003, "nodes=3 durability=fsync faults=kill,disk-loss");
   }
 
   /// What is deleted for good stays so, whoever dies.
   @Test
   void deletedRecordsStayDeleted() throws Exception {
-    check(
+    passed(
         1,
         "nodes=3 seconds=20 workloads=idempotent,reader,classic-group,delete-records"
             + " faults=kill,cut,blackout");
@@ -74,8 +79,9 @@ class ClusterSimulationTest {
   /// `__consumer_offsets`: by its old metadata it led on, and members whose sessions had ended made
   /// it write other records in an epoch that its followers had already.
   @Test
+  @Tag("slow")
   void aCoordinatorWritesNothingBeforeItsNodeIsRegistered() throws Exception {
-    check(
+    passed(
         84000500,
         "nodes=3 durability=page-cache faults=usual"
             + " workloads=at-least-once,unsafe,classic-group,consumer-group,admin,delete-records"
@@ -87,7 +93,7 @@ class ClusterSimulationTest {
   @Test
   @Tag("slow")
   void aFollowerAcknowledgesDeletionsWithoutRecords() throws Exception {
-    check(
+    passed(
         720004,
         "nodes=3 workloads=idempotent,at-least-once,unsafe,reader,classic-group,consumer-group,admin,"
             + "delete-records,transactions,hostile,stranger,quotas");
@@ -97,7 +103,7 @@ class ClusterSimulationTest {
   /// client failed at the leader's first answer to it.
   @Test
   void aNodeThatKnowsItsLeaderByNameOnlyFindsIt() throws Exception {
-    check(
+    passed(
         20010083,
         "nodes=3 durability=page-cache faults=usual workloads=none"
             + " without=0,1,2,3,4,5,6,7,10,11,13,15,16,17,18,19,20,21");
@@ -106,19 +112,21 @@ class ClusterSimulationTest {
   /// A voter is taken out and added again, while others die.
   @Test
   void theQuorumLosesAndGainsVoters() throws Exception {
-    check(4, "nodes=3 seconds=20 faults=voter,kill workloads=idempotent,reader");
+    passed(4, "nodes=3 seconds=20 faults=voter,kill workloads=idempotent,reader");
   }
 
   /// All nodes in turn, under load, with other settings.
   @Test
+  @Tag("slow")
   void aRollingUpgradeLosesNothing() throws Exception {
-    check(2, "nodes=3 seconds=20 faults=upgrade");
+    passed(2, "nodes=3 seconds=20 faults=upgrade");
   }
 
   /// New brokers join, get replicas, and leave for good, while others die.
   @Test
+  @Tag("slow")
   void brokersJoinAndLeave() throws Exception {
-    check(1, "nodes=3 seconds=20 faults=membership,kill");
+    passed(1, "nodes=3 seconds=20 faults=membership,kill");
   }
 
   /// A broker that is to leave stays until its replicas are elsewhere, although the nodes that come
@@ -126,50 +134,54 @@ class ClusterSimulationTest {
   /// that found this.
   @Test
   void aBrokerLeavesAfterItsReplicasOnly() throws Exception {
-    check(4, "nodes=3 durability=page-cache seconds=20 faults=membership,blackout workloads=none");
+    passed(4, "nodes=3 durability=page-cache seconds=20 faults=membership,blackout workloads=none");
   }
 
   /// One log directory of two dies, its node goes on with the other, and gets it back, or an empty
   /// one. A node that stops instead fails the run.
   @Test
   void aLogDirectoryDiesAlone() throws Exception {
-    check(1, "nodes=3 seconds=20 faults=dead-directory,kill workloads=idempotent,reader");
+    passed(1, "nodes=3 seconds=20 faults=dead-directory,kill workloads=idempotent,reader");
   }
 
   /// Disks that cannot be read, and bits that flip in what can be made anew from the batches.
   @Test
   void whatLiesBesideTheBatchesIsMadeAnew() throws Exception {
-    check(1, "nodes=3 seconds=20 faults=read-error,index-flip workloads=idempotent,reader");
+    passed(1, "nodes=3 seconds=20 faults=read-error,index-flip workloads=idempotent,reader");
   }
 
   /// The store has faults of its own.
   @Test
   void tieredTopicsKeepTheirRecords() throws Exception {
-    check(2, "nodes=3 seconds=20 workloads=tiered,delete-records");
+    passed(2, "nodes=3 seconds=20 workloads=tiered,delete-records");
   }
 
   @Test
+  @Tag("slow")
   void aLostCatalogIsRebuiltFromTheStore() throws Exception {
-    check(1, "nodes=3 seconds=20 workloads=tiered,delete-records faults=lost-catalog,kill,restart");
+    passed(
+        1, "nodes=3 seconds=20 workloads=tiered,delete-records faults=lost-catalog,kill,restart");
   }
 
   /// 2065 woke a remote compaction that had failed at a segment. It dropped its file twice.
   @Test
   @Tag("slow")
   void aRemoteCompactionEndsOnce() throws Exception {
-    check(2065, "nodes=3 durability=page-cache faults=all workloads=all");
+    passed(2065, "nodes=3 durability=page-cache faults=all workloads=all");
   }
 
   @Test
+  @Tag("slow")
   void groupsAndReadersDoNotNoticeAMaliciousClient() throws Exception {
-    check(
+    passed(
         1,
         "nodes=3 seconds=10 faults=none workloads=idempotent,reader,classic-group,consumer-group,hostile");
   }
 
   @Test
+  @Tag("slow")
   void littleBandwidthLosesNothing() throws Exception {
-    check(1, "nodes=3 seconds=20 faults=bandwidth");
+    passed(1, "nodes=3 seconds=20 faults=bandwidth");
   }
 
   /// Drawn from the whole matrix: the same few in each CI run, which fails for a change alone. The
@@ -202,12 +214,5 @@ class ClusterSimulationTest {
     explorer.totals().coverage().forEach(System.out::println);
     System.out.println(explorer.totals());
     assertThat(failures).isEmpty();
-  }
-
-  private static void check(long seed, String scenario) throws Exception {
-    RunResult result = RUNS.run(seed, scenario);
-    assertThat(result.failed())
-        .as(() -> String.join("\n", result.story()) + "\n" + result.summary())
-        .isFalse();
   }
 }

@@ -1,6 +1,5 @@
 package io.millrace.simulation;
 
-import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -17,17 +16,24 @@ import org.junit.jupiter.api.Test;
 class DeterminismTest {
 
   private static final String SCENARIO =
-      "nodes=3 seconds=6 faults=restart,kill"
+      "nodes=3 seconds=10 faults=restart,kill,upgrade"
           + " workloads=idempotent,reader,classic-group,consumer-group,admin,stranger";
 
   @Test
-  void theSeedGivesTheTraceInAnyProcess() throws Exception {
-    String first = traceElsewhere(7);
-    assertThat(first).startsWith("trace ").isEqualTo(traceHere(7)).isNotEqualTo(traceHere(8));
+  void aTraceDependsOnNeitherTheProcessNorEarlierRuns() throws Exception {
+    assertThat(traceElsewhere(11))
+        .startsWith("trace ")
+        .isNotEqualTo(traceHere(12))
+        .isEqualTo(traceHere(11));
+  }
+
+  public static void main(String[] args) {
+    System.out.println(traceHere(Long.parseLong(args[0])));
+    System.exit(0);
   }
 
   private static String traceHere(long seed) {
-    return String.format("trace %016x", RUNS.run(seed, SCENARIO).trace());
+    return String.format("trace %016x", SharedLoader.passed(seed, SCENARIO).trace());
   }
 
   private static String traceElsewhere(long seed) throws IOException, InterruptedException {
@@ -36,7 +42,7 @@ class DeterminismTest {
     command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of(RunLoader.JVM_FLAGS.split(" ")));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(SimulationRun.class.getName(), Long.toString(seed), SCENARIO));
+    command.addAll(List.of(DeterminismTest.class.getName(), Long.toString(seed)));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();

@@ -1,6 +1,6 @@
 package io.millrace.simulation;
 
-import static io.millrace.simulation.SharedLoader.RUNS;
+import static io.millrace.simulation.SharedLoader.passed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.explore.ScenarioMatrix;
@@ -31,13 +31,5 @@ class QueueTest {
   @MethodSource("seeds")
   void invariantsHold(long seed) {
     passed(seed, new ScenarioMatrix(SCENARIO).of(seed).toString());
-  }
-
-  private static RunResult passed(long seed, String scenario) {
-    RunResult result = RUNS.run(seed, scenario);
-    assertThat(result.failed())
-        .as(() -> result.summary() + "\n" + String.join("\n", result.story()))
-        .isFalse();
-    return result;
   }
 }

@@ -46,10 +46,6 @@ public final class ClientProcess implements World {
     return software;
   }
 
-  boolean isDead() {
-    return dead;
-  }
-
   /// Judged as those of the machine, but for what was open when it froze or woke up.
   EveryRequestAnswered.Conversation conversation(String client, String host) {
     return machine instanceof ClientMachine audited

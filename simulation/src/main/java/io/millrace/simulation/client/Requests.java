@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -36,15 +37,19 @@ public final class Requests {
   /// Writes one batch to one partition.
   public static ProduceRequestData produce(
       ClusterClient cluster, TopicPartition partition, MemoryRecords records) {
+    return produce(cluster.topicId(partition.topic()), partition.partition(), records);
+  }
+
+  public static ProduceRequestData produce(Uuid topicId, int partition, MemoryRecords records) {
     ProduceRequestData.TopicProduceDataCollection topics =
         new ProduceRequestData.TopicProduceDataCollection();
     topics.add(
         new ProduceRequestData.TopicProduceData()
-            .setTopicId(cluster.topicId(partition.topic()))
+            .setTopicId(topicId)
             .setPartitionData(
                 List.of(
                     new ProduceRequestData.PartitionProduceData()
-                        .setIndex(partition.partition())
+                        .setIndex(partition)
                         .setRecords(records))));
     return new ProduceRequestData().setTopicData(topics);
   }
@@ -95,14 +100,15 @@ public final class Requests {
   /// Commits an offset without being a member of the group.
   public static OffsetCommitRequestData commit(
       ClusterClient cluster, String group, TopicPartition partition, long offset) {
+    return commit(group, cluster.topicId(partition.topic()), partition.partition(), offset);
+  }
+
+  public static OffsetCommitRequestData commit(
+      String group, Uuid topicId, int partition, long offset) {
     var committed =
-        new OffsetCommitRequestPartition()
-            .setPartitionIndex(partition.partition())
-            .setCommittedOffset(offset);
+        new OffsetCommitRequestPartition().setPartitionIndex(partition).setCommittedOffset(offset);
     var topic =
-        new OffsetCommitRequestTopic()
-            .setTopicId(cluster.topicId(partition.topic()))
-            .setPartitions(List.of(committed));
+        new OffsetCommitRequestTopic().setTopicId(topicId).setPartitions(List.of(committed));
     return new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
   }
 

@@ -136,11 +136,6 @@ public final class WireClient implements ConnectionHandler {
     return waitedNanos;
   }
 
-  /// Requests that wait for their answers.
-  int pendingRequests() {
-    return pending.size();
-  }
-
   /// A machine without power says nothing, so silence has to end a connection.
   private void onTimeout(Pending sent) {
     if (quietNanos() > 0) {

@@ -11,9 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -132,15 +129,7 @@ final class IdleGroup extends Incident {
   private void commit() {
     steps.requestCoordinator(
         name,
-        () -> {
-          var topic =
-              new OffsetCommitRequestTopic()
-                  .setName(name)
-                  .setTopicId(image().topics().getTopic(name).id())
-                  .setPartitions(
-                      List.of(new OffsetCommitRequestPartition().setCommittedOffset(++committed)));
-          return new OffsetCommitRequestData().setGroupId(name).setTopics(List.of(topic));
-        },
+        () -> Requests.commit(name, image().topics().getTopic(name).id(), 0, ++committed),
         response ->
             ((OffsetCommitResponseData) response)
                     .topics()

@@ -129,11 +129,11 @@ public final class Site {
       TopicPartition partition, MemoryRecords records, @Nullable String transactionalId) {
     SimulatedNode leader = leader(partition);
     var request =
-        Requests.produce(client, partition, records)
+        Requests.produce(topicId(partition.topic()), partition.partition(), records)
             .setTransactionalId(transactionalId)
             .setAcks((short) -1)
             .setTimeoutMs(TIMEOUT_MS);
-    request.topicData().iterator().next().setTopicId(topicId(partition.topic()));
+
     var response = (ProduceResponseData) send(leader, request);
     return Errors.forCode(
         response.responses().iterator().next().partitionResponses().getFirst().errorCode());

@@ -1,5 +1,6 @@
 package io.millrace.simulation.operator;
 
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.queue.ShareRequests;
@@ -11,7 +12,6 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
-import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
@@ -146,18 +146,8 @@ final class ClusterCommands {
   }
 
   private static ApiMessage setQuota(Call call) {
-    var user =
-        new AlterClientQuotasRequestData.EntityData().setEntityType("user").setEntityName(USER);
-    var rate =
-        new AlterClientQuotasRequestData.OpData()
-            .setKey("producer_byte_rate")
-            .setValue((double) call.options.number("rate"));
-    return new AlterClientQuotasRequestData()
-        .setEntries(
-            List.of(
-                new AlterClientQuotasRequestData.EntryData()
-                    .setEntity(List.of(user))
-                    .setOps(List.of(rate))));
+    return AdminRequests.setQuota(
+        "user", USER, (double) call.options.number("rate"), "producer_byte_rate");
   }
 
   private static ApiMessage setPassword(Call call) {

@@ -1,8 +1,8 @@
 package io.millrace.simulation.operator;
 
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.queue.ShareRequests;
 import java.util.List;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -34,7 +34,8 @@ final class GroupCommands {
             ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
             2,
             "group=SHARE_GROUP" + OFFSET,
-            GroupCommands::resetShareGroup),
+            call ->
+                ShareRequests.reset(call.group(), call.partition(), call.options.number("offset"))),
         Command.of(
             ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
             2,
@@ -59,21 +60,6 @@ final class GroupCommands {
         .add(
             new OffsetDeleteRequestData.OffsetDeleteRequestTopic()
                 .setName(call.partition().topic())
-                .setPartitions(List.of(partition)));
-    return request;
-  }
-
-  private static ApiMessage resetShareGroup(Call call) {
-    var partition =
-        new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition()
-            .setPartitionIndex(call.partition().partition())
-            .setStartOffset(call.options.number("offset"));
-    var request = new AlterShareGroupOffsetsRequestData().setGroupId(call.group());
-    request
-        .topics()
-        .add(
-            new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
-                .setTopicName(call.partition().topic())
                 .setPartitions(List.of(partition)));
     return request;
   }

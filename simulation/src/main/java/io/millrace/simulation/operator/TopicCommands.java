@@ -1,6 +1,7 @@
 package io.millrace.simulation.operator;
 
 import io.millrace.simulation.client.admin.AdminRequests;
+import io.millrace.simulation.client.admin.RecordDeleter;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.queue.ShareRequests;
 import io.millrace.simulation.scenario.Words;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
@@ -118,15 +118,8 @@ final class TopicCommands {
   }
 
   private static ApiMessage trim(Call call) {
-    var partition =
-        new DeleteRecordsRequestData.DeleteRecordsPartition()
-            .setPartitionIndex(call.partition().partition())
-            .setOffset(call.options.number("offset"));
-    var topic =
-        new DeleteRecordsRequestData.DeleteRecordsTopic()
-            .setName(call.topic())
-            .setPartitions(List.of(partition));
-    return new DeleteRecordsRequestData().setTimeoutMs(5_000).setTopics(List.of(topic));
+    return RecordDeleter.request(call.partition(), call.options.number("offset"))
+        .setTimeoutMs(5_000);
   }
 
   private static ApiMessage replaceSettings(Call call) {

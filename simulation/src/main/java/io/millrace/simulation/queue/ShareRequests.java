@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -132,6 +134,22 @@ public final class ShareRequests {
     }
     var request = new IncrementalAlterConfigsRequestData();
     request.resources().add(resource);
+    return request;
+  }
+
+  public static AlterShareGroupOffsetsRequestData reset(
+      String group, TopicPartition id, long offset) {
+    var partition =
+        new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition()
+            .setPartitionIndex(id.partition())
+            .setStartOffset(offset);
+    var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
+    request
+        .topics()
+        .add(
+            new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
+                .setTopicName(id.topic())
+                .setPartitions(List.of(partition)));
     return request;
   }
 

@@ -27,9 +27,6 @@ import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -153,16 +150,10 @@ final class CoordinatorCluster {
   }
 
   Errors tryCommit(String group, long offset) {
-    var topic =
-        new OffsetCommitRequestTopic()
-            .setName(DATA.topic())
-            .setTopicId(client.topicId(DATA.topic()))
-            .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
+
     var response =
         (OffsetCommitResponseData)
-            call(
-                leader(OFFSETS),
-                new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic)));
+            call(leader(OFFSETS), Requests.commit(client, group, DATA, offset));
     return Errors.forCode(response.topics().getFirst().partitions().getFirst().errorCode());
   }
 

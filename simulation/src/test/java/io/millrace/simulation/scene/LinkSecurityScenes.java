@@ -18,6 +18,7 @@ import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.SignIn;
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.client.rights.RightsClients;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.link.LinkedClusters;
@@ -35,10 +36,8 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -304,10 +303,7 @@ public final class LinkSecurityScenes {
 
     pair.west.apply(LinkOperations.DELETE, LINK);
     pair.east.apply(LinkOperations.DELETE, LINK);
-    pair.east.send(
-        new DeleteTopicsRequestData()
-            .setTimeoutMs(5_000)
-            .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName("orders"))));
+    pair.east.send(AdminRequests.delete("orders"));
     pair.await(() -> LinkStore.isEmpty(pair.east.cluster.image(), LinkedTopic.TABLE));
     assertThat(fetchAsUser(pair, "orders.diverged")).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
   }
@@ -414,21 +410,7 @@ public final class LinkSecurityScenes {
   }
 
   static void setQuota(Site site, String user, String key, double rate) {
-    site.send(
-        new AlterClientQuotasRequestData()
-            .setEntries(
-                List.of(
-                    new AlterClientQuotasRequestData.EntryData()
-                        .setEntity(
-                            List.of(
-                                new AlterClientQuotasRequestData.EntityData()
-                                    .setEntityType("user")
-                                    .setEntityName(user)))
-                        .setOps(
-                            List.of(
-                                new AlterClientQuotasRequestData.OpData()
-                                    .setKey(key)
-                                    .setValue(rate))))));
+    site.send(AdminRequests.setQuota("user", user, rate, key));
     assertThat(site.cluster.image().clientQuotas().isEmpty()).isFalse();
   }
 }

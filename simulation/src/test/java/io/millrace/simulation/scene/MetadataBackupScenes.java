@@ -12,6 +12,7 @@ import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.bucket.StoreWeather;
 import io.millrace.simulation.bucket.VirtualObjectStore;
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
@@ -24,7 +25,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 
 /// The metadata of all nodes returns to a backup, and the logs stay.
 public final class MetadataBackupScenes {
@@ -184,14 +184,7 @@ public final class MetadataBackupScenes {
   }
 
   private void moveTo(SimulatedNode broker) {
-    var partition =
-        new AlterPartitionReassignmentsRequestData.ReassignablePartition()
-            .setReplicas(List.of(broker.id()));
-    var topic =
-        new AlterPartitionReassignmentsRequestData.ReassignableTopic()
-            .setName(ID.topic())
-            .setPartitions(List.of(partition));
-    pair.site.send(new AlterPartitionReassignmentsRequestData().setTopics(List.of(topic)));
+    pair.site.send(AdminRequests.reassign(ID.topic(), 0, List.of(broker.id())));
     pair.run(3);
   }
 

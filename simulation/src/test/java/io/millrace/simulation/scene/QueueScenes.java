@@ -13,15 +13,16 @@ import io.millrace.admin.health.QueueHealth;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.coordination.share.StateMessages;
 import io.millrace.runtime.virtual.DiskSnapshot;
+import io.millrace.simulation.client.admin.AdminRequests;
+import io.millrace.simulation.client.admin.RecordDeleter;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.queue.ShareRequests;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterClientQuotasRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
@@ -123,15 +124,7 @@ public final class QueueScenes {
     QueueStage queue = new QueueStage().produce(6);
     var member = queue.member("a");
     member.fetch(2);
-    var request = new DeleteRecordsRequestData().setTimeoutMs(1_000);
-    request
-        .topics()
-        .add(
-            new DeleteRecordsRequestData.DeleteRecordsTopic()
-                .setName(JOBS)
-                .setPartitions(
-                    List.of(new DeleteRecordsRequestData.DeleteRecordsPartition().setOffset(5))));
-    queue.call(request);
+    queue.call(RecordDeleter.request(new TopicPartition(JOBS, 0), 5));
     member.acknowledge(RELEASE, 1);
     assertThat(member.fetch(9)).containsExactly(5L);
     member.acknowledge(ACCEPT, 0, 5);
@@ -310,17 +303,7 @@ public final class QueueScenes {
 
   public static void aQuotaDelaysFetchesAndWithholdsNoLockedRecords() {
     QueueStage queue = new QueueStage().produce(100);
-    var entry = new AlterClientQuotasRequestData.EntryData();
-    entry
-        .entity()
-        .add(
-            new AlterClientQuotasRequestData.EntityData()
-                .setEntityType("client-id")
-                .setEntityName("a"));
-    entry
-        .ops()
-        .add(new AlterClientQuotasRequestData.OpData().setKey("consumer_byte_rate").setValue(100));
-    queue.call(new AlterClientQuotasRequestData().setEntries(List.of(entry)));
+    queue.call(AdminRequests.setQuota("client-id", "a", 100, "consumer_byte_rate"));
     var member = queue.member("a");
     var responses =
         Stream.generate(() -> member.start(it -> it.setMaxRecords(1)).get()).limit(4).toList();

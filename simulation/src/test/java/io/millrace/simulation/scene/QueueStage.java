@@ -31,7 +31,6 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
@@ -120,16 +119,7 @@ final class QueueStage {
   }
 
   void reset(long offset) {
-    var partition =
-        new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition()
-            .setStartOffset(offset);
-    var request = new AlterShareGroupOffsetsRequestData().setGroupId(GROUP);
-    request
-        .topics()
-        .add(
-            new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
-                .setTopicName(JOBS)
-                .setPartitions(List.of(partition)));
+    var request = ShareRequests.reset(GROUP, new TopicPartition(JOBS, 0), offset);
     assertThat(((AlterShareGroupOffsetsResponseData) call(request)).errorCode()).isZero();
   }
 

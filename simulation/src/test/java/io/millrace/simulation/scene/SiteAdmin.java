@@ -10,10 +10,15 @@ import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
+import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.admin.AdminRequests;
+import io.millrace.simulation.client.admin.RecordDeleter;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
+import io.millrace.simulation.queue.ShareRequests;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,37 +30,25 @@ import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ControllerRegistrationRequestData;
-import org.apache.kafka.common.message.CreatePartitionsRequestData;
-import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
-import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
@@ -72,12 +65,7 @@ import org.apache.kafka.controller.QuorumFeatures;
 record SiteAdmin(LinkedClusters clusters, Site site) {
 
   Errors addPartitions(String topic, int count) {
-    var request = new CreatePartitionsRequestData().setTimeoutMs(5_000);
-    request
-        .topics()
-        .add(new CreatePartitionsTopic().setName(topic).setCount(count).setAssignments(null));
-    return Errors.forCode(
-        ((CreatePartitionsResponseData) site.send(request)).results().getFirst().errorCode());
+    return AdminRequests.error(site.send(AdminRequests.grow(topic, count).setTimeoutMs(5_000)));
   }
 
   /// Registers broker 9 with only Kafka's features.
@@ -157,18 +145,7 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
 
   void setShareStart(String group, TopicPartition id, long offset) {
     site.send(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)));
-    var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
-    request
-        .topics()
-        .add(
-            new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
-                .setTopicName(id.topic())
-                .setPartitions(
-                    List.of(
-                        new AlterShareGroupOffsetsRequestData
-                                .AlterShareGroupOffsetsRequestPartition()
-                            .setPartitionIndex(id.partition())
-                            .setStartOffset(offset))));
+    var request = ShareRequests.reset(group, id, offset);
     clusters.await(
         "a start offset",
         () -> {
@@ -221,26 +198,14 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
   }
 
   void deleteTopic(String topic) {
-    site.send(
-        new DeleteTopicsRequestData()
-            .setTimeoutMs(5_000)
-            .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(topic))));
+    site.send(AdminRequests.delete(topic).setTimeoutMs(5_000));
   }
 
   Errors deleteRecords(TopicPartition id, long offset) {
-    var topic =
-        new DeleteRecordsRequestData.DeleteRecordsTopic()
-            .setName(id.topic())
-            .setPartitions(
-                List.of(
-                    new DeleteRecordsRequestData.DeleteRecordsPartition()
-                        .setPartitionIndex(id.partition())
-                        .setOffset(offset)));
+
     var response =
         (DeleteRecordsResponseData)
-            site.send(
-                site.leader(id),
-                new DeleteRecordsRequestData().setTimeoutMs(5_000).setTopics(List.of(topic)));
+            site.send(site.leader(id), RecordDeleter.request(id, offset).setTimeoutMs(5_000));
     return Errors.forCode(
         response.topics().find(id.topic()).partitions().find(id.partition()).errorCode());
   }
@@ -250,20 +215,10 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
   }
 
   Errors set(ConfigResource.Type type, String name, String key, String value) {
-    var resource =
-        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(type.id())
-            .setResourceName(name);
-    resource
-        .configs()
-        .add(new IncrementalAlterConfigsRequestData.AlterableConfig().setName(key).setValue(value));
-    var request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(resource);
-    return Errors.forCode(
-        ((IncrementalAlterConfigsResponseData) site.send(request))
-            .responses()
-            .getFirst()
-            .errorCode());
+    return AdminRequests.error(
+        site.send(
+            AdminRequests.set(
+                new ConfigResource(type, name), Collections.singletonMap(key, value))));
   }
 
   ApiError replaceSettings(String topic, Map<String, String> values) {
@@ -295,19 +250,7 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
 
   Errors tryCommit(String group, TopicPartition id, long offset) {
     site.send(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)));
-    var request =
-        new OffsetCommitRequestData()
-            .setGroupId(group)
-            .setTopics(
-                List.of(
-                    new OffsetCommitRequestTopic()
-                        .setName(id.topic())
-                        .setTopicId(site.topicId(id.topic()))
-                        .setPartitions(
-                            List.of(
-                                new OffsetCommitRequestPartition()
-                                    .setPartitionIndex(id.partition())
-                                    .setCommittedOffset(offset)))));
+    var request = Requests.commit(group, site.topicId(id.topic()), id.partition(), offset);
     return Errors.forCode(
         ((OffsetCommitResponseData) site.send(request))
             .topics()
@@ -379,20 +322,10 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
             new SimpleRecord(
                 clusters.world.clock().wallMs(), Utils.utf8(value), Utils.utf8(value)));
     var request =
-        new ProduceRequestData()
+        Requests.produce(site.topicId(id.topic()), id.partition(), batch)
             .setTransactionalId(transactionalId)
             .setAcks((short) -1)
             .setTimeoutMs(5_000);
-    request
-        .topicData()
-        .add(
-            new ProduceRequestData.TopicProduceData()
-                .setTopicId(site.topicId(id.topic()))
-                .setPartitionData(
-                    List.of(
-                        new ProduceRequestData.PartitionProduceData()
-                            .setIndex(id.partition())
-                            .setRecords(batch))));
     assertThat(
             ((ProduceResponseData) site.send(request))
                 .responses()

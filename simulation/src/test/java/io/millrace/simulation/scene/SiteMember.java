@@ -2,15 +2,13 @@ package io.millrace.simulation.scene;
 
 import static io.millrace.simulation.scene.LinkPair.ORDERS;
 
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.link.Site;
 import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -51,17 +49,10 @@ record SiteMember(Site site, String group, String id, int epoch, long position) 
   }
 
   Errors commit() {
-    var topic =
-        new OffsetCommitRequestTopic()
-            .setTopicId(site.topicId(ORDERS.topic()))
-            .setPartitions(
-                List.of(new OffsetCommitRequestPartition().setCommittedOffset(position)));
     var request =
-        new OffsetCommitRequestData()
-            .setGroupId(group)
+        Requests.commit(group, site.topicId(ORDERS.topic()), 0, position)
             .setMemberId(id)
-            .setGenerationIdOrMemberEpoch(epoch)
-            .setTopics(List.of(topic));
+            .setGenerationIdOrMemberEpoch(epoch);
     return Errors.forCode(
         ((OffsetCommitResponseData) site.send(request))
             .topics()

@@ -4,10 +4,15 @@ import io.millrace.simulation.audit.admin.AdminLedger;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -27,6 +32,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.jspecify.annotations.Nullable;
 
 /// The requests of an administrator, each about one topic, and what is of interest in the answers.
 public final class AdminRequests {
@@ -68,7 +74,7 @@ public final class AdminRequests {
     return request;
   }
 
-  static IncrementalAlterConfigsRequestData set(String name, String value) {
+  public static IncrementalAlterConfigsRequestData set(String name, String value) {
     return set(name, Map.of(TopicConfig.RETENTION_MS_CONFIG, value));
   }
 
@@ -127,6 +133,15 @@ public final class AdminRequests {
                                 .setReplicas(replicas)))));
   }
 
+  public static AlterClientQuotasRequestData setQuota(
+      String entityType, @Nullable String name, double rate, String... keys) {
+    var entry =
+        new EntryData()
+            .setEntity(List.of(new EntityData().setEntityType(entityType).setEntityName(name)))
+            .setOps(Stream.of(keys).map(key -> new OpData().setKey(key).setValue(rate)).toList());
+    return new AlterClientQuotasRequestData().setEntries(List.of(entry));
+  }
+
   static MetadataRequestData describe(List<String> names) {
     return new MetadataRequestData()
         .setAllowAutoTopicCreation(false)
@@ -149,7 +164,7 @@ public final class AdminRequests {
   }
 
   /// The outcome for the one topic that was asked about.
-  static Errors error(ApiMessage answer) {
+  public static Errors error(ApiMessage answer) {
     short code =
         switch (answer) {
           case CreateTopicsResponseData data -> data.topics().iterator().next().errorCode();

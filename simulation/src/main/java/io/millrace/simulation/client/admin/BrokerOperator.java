@@ -5,12 +5,11 @@ import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.client.ClusterClient;
 import java.util.List;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
@@ -55,19 +54,11 @@ public final class BrokerOperator {
 
   /// Nothing new shall be placed there.
   public void cordon() {
-    IncrementalAlterConfigsRequestData.AlterConfigsResource resource =
-        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-            .setResourceType(ConfigResource.Type.BROKER.id())
-            .setResourceName(Integer.toString(id));
-    resource
-        .configs()
-        .add(
-            new IncrementalAlterConfigsRequestData.AlterableConfig()
-                .setName(ServerLogConfigs.CORDONED_LOG_DIRS_CONFIG)
-                .setConfigOperation(OpType.SET.id())
-                .setValue(ServerLogConfigs.CORDONED_LOG_DIRS_ALL));
-    IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(resource);
+    var request =
+        AdminRequests.set(
+            new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id)),
+            Map.of(
+                ServerLogConfigs.CORDONED_LOG_DIRS_CONFIG, ServerLogConfigs.CORDONED_LOG_DIRS_ALL));
     ask(broker, ApiKeys.INCREMENTAL_ALTER_CONFIGS, request);
   }
 

@@ -4,9 +4,6 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.client.ClusterClient;
 import java.util.List;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Creates the topic that a run's clients share, and waits until each partition has a leader.
@@ -39,15 +36,10 @@ public final class TopicSetUp {
   }
 
   private void create() {
-    CreatableTopicCollection topics = new CreatableTopicCollection();
-    topics.add(
-        new CreatableTopic()
-            .setName(topic)
-            .setNumPartitions(partitions)
-            .setReplicationFactor((short) replicas));
+
     cluster.toAny(
         ApiKeys.CREATE_TOPICS,
-        new CreateTopicsRequestData().setTopics(topics).setTimeoutMs(TIMEOUT_MS),
+        AdminRequests.create(topic, partitions, replicas).setTimeoutMs(TIMEOUT_MS),
         _ -> look());
   }
 

@@ -4,6 +4,7 @@ import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.RestlessClient;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -101,19 +102,12 @@ public final class LenderClient extends RestlessClient {
     }
     byte[] now = ByteBuffer.allocate(Long.BYTES).putLong(clock.nanos()).array();
     ProduceRequestData request =
-        new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-    request
-        .topicData()
-        .add(
-            new ProduceRequestData.TopicProduceData()
-                .setTopicId(cluster.topicId(partition.topic()))
-                .setPartitionData(
-                    List.of(
-                        new ProduceRequestData.PartitionProduceData()
-                            .setIndex(partition.partition())
-                            .setRecords(
-                                MemoryRecords.withRecords(
-                                    Compression.NONE, new SimpleRecord(clock.wallMs(), now))))));
+        Requests.produce(
+                cluster,
+                partition,
+                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(clock.wallMs(), now)))
+            .setAcks((short) -1)
+            .setTimeoutMs(TIMEOUT_MS);
     countRequest();
     cluster
         .broker(leader)

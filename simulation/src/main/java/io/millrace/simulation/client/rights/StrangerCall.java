@@ -1,6 +1,8 @@
 package io.millrace.simulation.client.rights;
 
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.admin.AdminRequests;
+import io.millrace.simulation.client.admin.RecordDeleter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -14,9 +16,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
@@ -24,7 +24,6 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -99,18 +98,10 @@ record StrangerCall(ApiKeys api, ApiMessage request, Predicate<ApiMessage> judge
                                 new FetchRequestData.FetchPartition()
                                     .setPartitionMaxBytes(MOST_BYTES)))));
     ProduceRequestData produce =
-        new ProduceRequestData().setAcks((short) 1).setTimeoutMs(TIMEOUT_MS);
-    produce
-        .topicData()
-        .add(
-            new ProduceRequestData.TopicProduceData()
-                .setTopicId(id)
-                .setPartitionData(
-                    List.of(
-                        new ProduceRequestData.PartitionProduceData()
-                            .setRecords(
-                                MemoryRecords.withRecords(
-                                    Compression.NONE, new SimpleRecord(new byte[1]))))));
+        Requests.produce(
+                id, 0, MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])))
+            .setAcks((short) 1)
+            .setTimeoutMs(TIMEOUT_MS);
     return List.of(
         of(
             ApiKeys.FETCH,
@@ -143,16 +134,7 @@ record StrangerCall(ApiKeys api, ApiMessage request, Predicate<ApiMessage> judge
                     .allMatch(one -> none(one.partitions(), part -> part.errorCode()))),
         of(
             ApiKeys.DELETE_RECORDS,
-            new DeleteRecordsRequestData()
-                .setTimeoutMs(TIMEOUT_MS)
-                .setTopics(
-                    List.of(
-                        new DeleteRecordsRequestData.DeleteRecordsTopic()
-                            .setName(topic)
-                            .setPartitions(
-                                List.of(
-                                    new DeleteRecordsRequestData.DeleteRecordsPartition()
-                                        .setOffset(0))))),
+            RecordDeleter.request(new TopicPartition(topic, 0), 0).setTimeoutMs(TIMEOUT_MS),
             DeleteRecordsResponseData.class,
             answer ->
                 answer.topics().stream()
@@ -204,32 +186,11 @@ record StrangerCall(ApiKeys api, ApiMessage request, Predicate<ApiMessage> judge
   }
 
   private static List<StrangerCall> changes(String topic, Uuid id) {
-    CreateTopicsRequestData create = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
-    create
-        .topics()
-        .add(
-            new CreateTopicsRequestData.CreatableTopic()
-                .setName("taken")
-                .setNumPartitions(1)
-                .setReplicationFactor((short) 1));
-    IncrementalAlterConfigsRequestData alter = new IncrementalAlterConfigsRequestData();
-    IncrementalAlterConfigsRequestData.AlterableConfigCollection configs =
-        new IncrementalAlterConfigsRequestData.AlterableConfigCollection();
-    configs.add(
-        new IncrementalAlterConfigsRequestData.AlterableConfig()
-            .setName("retention.ms")
-            .setValue("1"));
-    alter
-        .resources()
-        .add(
-            new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-                .setResourceType(ConfigResource.Type.TOPIC.id())
-                .setResourceName(topic)
-                .setConfigs(configs));
+
     return List.of(
         of(
             ApiKeys.CREATE_TOPICS,
-            create,
+            AdminRequests.create("taken", 1, 1).setTimeoutMs(TIMEOUT_MS),
             CreateTopicsResponseData.class,
             answer -> none(answer.topics(), one -> one.errorCode())),
         of(
@@ -247,7 +208,7 @@ record StrangerCall(ApiKeys api, ApiMessage request, Predicate<ApiMessage> judge
                     .allMatch(one -> one.errorCode() != Errors.NONE.code() && one.name() == null)),
         of(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-            alter,
+            AdminRequests.set(topic, "1"),
             IncrementalAlterConfigsResponseData.class,
             answer -> none(answer.responses(), one -> one.errorCode())),
         of(

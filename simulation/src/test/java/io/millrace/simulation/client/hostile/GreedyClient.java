@@ -7,13 +7,11 @@ import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.audit.quota.QuotaHeld;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.admin.AdminRequests;
 import java.util.List;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.AlterClientQuotasRequestData;
-import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
-import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
-import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -23,7 +21,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
 /// Gives itself a quota, then writes to a partition and reads it from its beginning as fast as it
@@ -75,17 +72,7 @@ public final class GreedyClient {
   private void limit() {
     cluster.toAny(
         ApiKeys.ALTER_CLIENT_QUOTAS,
-        new AlterClientQuotasRequestData()
-            .setEntries(
-                List.of(
-                    new EntryData()
-                        .setEntity(
-                            List.of(
-                                new EntityData().setEntityType("client-id").setEntityName(NAME)))
-                        .setOps(
-                            List.of(
-                                new OpData().setKey("producer_byte_rate").setValue(RATE),
-                                new OpData().setKey("consumer_byte_rate").setValue(RATE))))),
+        AdminRequests.setQuota("client-id", NAME, RATE, "producer_byte_rate", "consumer_byte_rate"),
         answer -> {
           if (answer instanceof AlterClientQuotasResponseData data
               && data.entries().getFirst().errorCode() == Errors.NONE.code()) {
@@ -124,20 +111,8 @@ public final class GreedyClient {
 
   private void read() {
     FetchRequestData request =
-        new FetchRequestData()
-            .setMaxWaitMs(WAIT_MS)
-            .setMinBytes(1)
-            .setMaxBytes(FETCH_BYTES)
-            .setSessionEpoch(FetchMetadata.FINAL_EPOCH)
-            .setTopics(
-                List.of(
-                    new FetchRequestData.FetchTopic()
-                        .setTopicId(cluster.topicId(partition.topic()))
-                        .setPartitions(
-                            List.of(
-                                new FetchRequestData.FetchPartition()
-                                    .setPartition(partition.partition())
-                                    .setPartitionMaxBytes(FETCH_BYTES)))));
+        Requests.fetch(cluster, partition, 0, FETCH_BYTES, WAIT_MS, IsolationLevel.READ_UNCOMMITTED)
+            .setMaxBytes(FETCH_BYTES);
     cluster
         .coordinator(cluster.leader(partition))
         .send(

@@ -6,6 +6,7 @@ import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.CoordinatorLink;
+import io.millrace.simulation.client.Requests;
 import java.util.List;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
@@ -89,20 +90,7 @@ public final class RareVisitor {
   }
 
   private void commit() {
-    OffsetCommitRequestData request =
-        new OffsetCommitRequestData()
-            .setGroupId(name)
-            .setMemberId(GroupOffsets.NOBODY.id())
-            .setGenerationIdOrMemberEpoch(GroupOffsets.NOBODY.generation())
-            .setTopics(
-                List.of(
-                    new OffsetCommitRequestData.OffsetCommitRequestTopic()
-                        .setTopicId(cluster.topicId(topic))
-                        .setPartitions(
-                            List.of(
-                                new OffsetCommitRequestData.OffsetCommitRequestPartition()
-                                    .setPartitionIndex(PARTITION)
-                                    .setCommittedOffset(1)))));
+    OffsetCommitRequestData request = Requests.commit(name, cluster.topicId(topic), PARTITION, 1);
     groups.send(
         ApiKeys.OFFSET_COMMIT,
         request,

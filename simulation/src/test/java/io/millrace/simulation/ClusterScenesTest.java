@@ -1,0 +1,43 @@
+package io.millrace.simulation;
+
+import io.millrace.simulation.coordinator.ClockScenes;
+import io.millrace.simulation.coordinator.CompletionScenes;
+import io.millrace.simulation.coordinator.FullDiskScenes;
+import io.millrace.simulation.coordinator.UnreadableScenes;
+import io.millrace.simulation.identity.CopyScenes;
+import io.millrace.simulation.identity.QuorumRecoveryScenes;
+import io.millrace.simulation.identity.RestoreScenes;
+import io.millrace.simulation.scene.BackupScenes;
+import io.millrace.simulation.scene.MetadataBackupScenes;
+import io.millrace.simulation.scene.TrashLimitScenes;
+import io.millrace.simulation.scene.TrashScenes;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/// Directed simulations of coordinators, the trash and recovery.
+class ClusterScenesTest {
+  @TestFactory
+  Stream<DynamicTest> coordinators() {
+    return SharedLoader.scenes(
+        ClockScenes.class, CompletionScenes.class, FullDiskScenes.class, UnreadableScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> trash() {
+    return SharedLoader.scenes(TrashScenes.class, TrashLimitScenes.class);
+  }
+
+  @TestFactory
+  @Tag("slow")
+  Stream<DynamicTest> identity() {
+    return SharedLoader.scenes(RestoreScenes.class, CopyScenes.class, MetadataBackupScenes.class);
+  }
+
+  @TestFactory
+  @Tag("slow")
+  Stream<DynamicTest> recovery() {
+    return SharedLoader.scenes(QuorumRecoveryScenes.class, BackupScenes.class);
+  }
+}
