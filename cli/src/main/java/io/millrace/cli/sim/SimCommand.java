@@ -25,12 +25,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// `millrace sim`.
 @Command(
@@ -51,6 +56,7 @@ import picocli.CommandLine.Option;
 final class SimCommand implements Callable<Integer> {
 
   private static final int MOST_SHRINKING_RUNS = 60;
+  private static final int SAMPLED_SEEDS = 200;
   private static final int MAX_PROGRAM_BYTES = 16 << 20;
 
   /// Each run has a heap's share of some hundred megabytes and keeps a core busy.
@@ -180,6 +186,8 @@ final class SimCommand implements Callable<Integer> {
   @Option(names = "--no-shrink", description = "Do not shrink failing runs.")
   boolean noShrink;
 
+  @Spec @Nullable CommandSpec spec;
+
   @Mixin JsonOption json = new JsonOption();
 
   SimCommand(Console console, Supplier<SeedRunner> runners) {
@@ -206,6 +214,13 @@ final class SimCommand implements Callable<Integer> {
           "--pairs selects the programs of an exploration",
           "give --seeds or --minutes, and no option that selects clusters, faults or clients");
     }
+    if (!explores) {
+      warn(
+          Stream.of("--first", "--jobs", "--save", "--no-shrink")
+              .filter(Objects.requireNonNull(spec).commandLine().getParseResult()::hasMatchedOption)
+              .map(option -> option + " applies only to explorations")
+              .toList());
+    }
     if (programFile instanceof Path file) {
       if (explores || !scenarioWords().isEmpty()) {
         throw CommandFailure.usage(
@@ -223,6 +238,7 @@ final class SimCommand implements Callable<Integer> {
         throw CommandFailure.usage(
             "--seed replays one run, and the other options explore many", "give one of the two");
       }
+      warn(UnusedOptions.of(scenario(), List.of(scenario())));
       return replay(one, scenario().toString());
     }
     if (!explores) {
@@ -231,6 +247,10 @@ final class SimCommand implements Callable<Integer> {
           "give --seed N, --seeds K, --minutes M or --virtual-days D; see millrace sim --help");
     }
     return explore();
+  }
+
+  private void warn(List<String> warnings) {
+    warnings.forEach(it -> console.note("warning: " + it));
   }
 
   /// An exploration that runs nothing must not look like one that found nothing.
@@ -296,6 +316,7 @@ final class SimCommand implements Callable<Integer> {
 
   private int replay(long one, String source) {
     Program program = Programs.of(one, source);
+    warn(UnusedOptions.of(program));
     if (print) {
       if (json.wanted()) {
         console.json(Map.of("program", program.toString()));
@@ -338,8 +359,15 @@ final class SimCommand implements Callable<Integer> {
     limits = seeds == null ? limits : limits.withSeeds(seeds);
     limits = minutes == null ? limits : limits.withMinutes(minutes);
     limits = virtualDays == null ? limits : limits.withVirtualDays(virtualDays);
-    scenario(); // Rejects invalid options.
-    var explorer = new Explorer(new ScenarioMatrix(String.join(" ", scenarioWords())), runners);
+    Scenario requested = scenario();
+    var matrix = new ScenarioMatrix(String.join(" ", scenarioWords()));
+    warn(
+        UnusedOptions.of(
+            requested,
+            LongStream.range(0, Math.min(limits.seeds(), SAMPLED_SEEDS))
+                .mapToObj(i -> matrix.of(start + i))
+                .toList()));
+    var explorer = new Explorer(matrix, runners);
     if (pairs instanceof Path file) {
       try {
         explorer.targetMissingPairs(file);
@@ -372,11 +400,15 @@ final class SimCommand implements Callable<Integer> {
 
   /// Shrinks the run and writes it down. On the thread that found it.
   private void onFailure(RunResult failed) {
+    // Shrinking takes minutes, and may be interrupted.
+    synchronized (console) {
+      console.note("seed " + failed.seed() + " FAILED: " + failed.failure());
+    }
+    FailureFile.write(save, failed, failed);
     RunResult small =
         noShrink ? failed : Shrinker.shrink(failed, MOST_SHRINKING_RUNS, runners.get());
     FailureFile file = FailureFile.write(save, failed, small);
     synchronized (console) {
-      console.note("seed " + failed.seed() + " FAILED: " + failed.failure());
       console.note("  replay: " + file.replay() + "; story in " + file.path());
     }
   }

@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SimMainTest {
 
@@ -104,6 +106,22 @@ class SimMainTest {
         .isEqualTo(ExitCode.FAILED);
     assertThat(SimMain.run(console, () -> SimMainTest::failing, "--seed", "5"))
         .isEqualTo(ExitCode.OK);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--seed 1 --nodes 1 --faults clone, clone has no effect here; use --nodes 3",
+    "--seed 1 --faults restore-cluster, use --workloads mixed",
+    "--seeds 2 --first 1 --nodes 9 --faults voter, voter has no effect",
+    "--seed 1 --nodes 1 --regions 3, --regions has no effect",
+    "--seed 1 --without 999, no such step",
+    "--seed 1 --no-shrink, only to explorations"
+  })
+  void anOptionWithoutEffectGetsAWarning(String options, String warning) {
+    assertThat(SimMain.run(console, () -> SimMainTest::failing, options.split(" ")))
+        .isEqualTo(ExitCode.OK);
+    console.flush();
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains(warning);
   }
 
   @Test

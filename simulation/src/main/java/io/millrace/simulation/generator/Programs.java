@@ -82,10 +82,9 @@ public final class Programs {
         text,
         step -> {
           if (WanFault.isOne(step)) {
-            step.options().nanos("for");
+            step.options().requireKeys("for").nanos("for");
           } else if (step.action().equals(Step.STOP_CLIENT)) {
-            step.options().nanos("for");
-            step.options().text("group");
+            step.options().requireKeys("for", "group").nanos("for");
           } else {
             Command.named(step.action()).validate(step.options());
           }

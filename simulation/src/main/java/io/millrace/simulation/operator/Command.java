@@ -16,6 +16,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /// @param weight its relative frequency
 public record Command(String name, int weight, Options parameters, Consumer<Call> execution) {
 
+  private static final List<String> LONG_PARAMETERS = List.of("offset", "ms", "rate");
+
   public static final List<Command> ALL =
       Stream.of(
               ManagementCommands.all(),
@@ -51,9 +53,21 @@ public record Command(String name, int weight, Options parameters, Consumer<Call
         .values()
         .forEach((key, choices) -> {
           String syntax =
-              choices.matches("[-\\d|]+") ? "-?\\d+" : choices.contains("=") ? ".+=.*" : ".+";
+              switch (key) {
+                case "type" -> choices;
+                case "partition", "age-ms" -> "\\d{1,9}";
+                case "replicas" -> "\\d{1,9}(,\\d{1,9})*";
+                default -> choices.contains("=") ? ".+=.*" : ".+";
+              };
           if (!arguments.text(key).matches(syntax)) {
             throw new IllegalArgumentException("expected a value such as " + key + "=" + choices);
+          }
+          if (choices.matches("[-\\d|]+")) {
+            if (LONG_PARAMETERS.contains(key)) {
+              arguments.number(key);
+            } else {
+              arguments.integer(key);
+            }
           }
         });
   }

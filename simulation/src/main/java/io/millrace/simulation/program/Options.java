@@ -1,8 +1,10 @@
 package io.millrace.simulation.program;
 
+import io.millrace.simulation.scenario.Words;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -40,16 +42,28 @@ public record Options(Map<String, String> values) {
   }
 
   public long number(String key) {
-    return Long.parseLong(text(key));
+    try {
+      return Long.parseLong(text(key));
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException(key + ": '" + text(key) + "' is not a 64-bit number", e);
+    }
   }
 
   public int integer(String key) {
-    return Integer.parseInt(text(key));
+    return Words.number(key, text(key), Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
   /// A duration that is written in seconds.
   public long nanos(String key) {
     return Step.parseSeconds(text(key));
+  }
+
+  /// @throws IllegalArgumentException unless these are exactly the keys
+  public Options requireKeys(String... keys) {
+    if (!values.keySet().equals(Set.of(keys))) {
+      throw new IllegalArgumentException("expected the arguments " + String.join(", ", keys));
+    }
+    return this;
   }
 
   public Options only(Collection<String> keys) {

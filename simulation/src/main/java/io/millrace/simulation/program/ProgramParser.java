@@ -7,7 +7,9 @@ import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
+import io.millrace.simulation.scenario.Workload;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ public final class ProgramParser {
   private final List<Program.Client> clients = new ArrayList<>();
   private final Map<Integer, Step> steps = new LinkedHashMap<>();
   private @Nullable Scenario scenario;
+  private boolean hasRun;
   private long seed = 1;
   private int loops = 2;
   private int roundTripMs = 30;
@@ -40,7 +43,7 @@ public final class ProgramParser {
   /// @param validator checks the action and options of each step that is not a [FaultKind]
   /// @throws IllegalArgumentException names the invalid line
   public static Program parse(String text, Consumer<Step> validator) {
-    return new ProgramParser(validator).parse(text.lines().toList());
+    return new ProgramParser(validator).parse(text.replace("\uFEFF", "").lines().toList());
   }
 
   private Program parse(List<String> lines) {
@@ -61,21 +64,32 @@ public final class ProgramParser {
       case "" -> {}
       case "run" -> {
         Matcher run = match(RUN, line, "run seed=N loops=1..9 round-trip-ms=0..999");
-        seed = Long.parseLong(run.group(1));
+        require(!hasRun, "a program has one run line");
+        hasRun = true;
+        seed = Options.parse("seed=" + run.group(1)).number("seed");
         loops = Integer.parseInt(run.group(2));
         roundTripMs = Integer.parseInt(run.group(3));
       }
-      case "scenario" -> {
-        require(scenario == null, "a program has one scenario");
-        scenario =
-            Scenario.parse("faults=none workloads=none" + line.substring("scenario".length()));
-      }
+      case "scenario" -> setScenario(line.substring("scenario".length()));
       case "topic" -> addTopic(match(TOPIC, line, "topic NAME partitions=N [SETTING=VALUE]..."));
       case "client" -> addClient(match(CLIENT, line, "client KIND TOPIC"));
       case "step" -> addStep(match(STEP, line, "step ID at SECONDS CLUSTER ACTION [KEY=VALUE]..."));
       default ->
           throw new IllegalArgumentException("expected run, scenario, topic, client or step");
     }
+  }
+
+  private void setScenario(String words) {
+    require(scenario == null, "a program has one scenario");
+    Options given = Options.parse(words);
+    // The keys are sorted, so the topology takes precedence over the number of clusters.
+    scenario = Scenario.parse("faults=none workloads=none " + given);
+    require(
+        !given.has("clusters") || given.integer("clusters") == scenario.clusters(),
+        "this topology has " + scenario.clusters() + " clusters");
+    require(
+        Collections.disjoint(scenario.workloads(), List.of(Workload.MIXED, Workload.OPERATOR)),
+        "'mixed' and 'operator' only generate programs; write topic, client and step lines");
   }
 
   private void addTopic(Matcher line) {
@@ -101,7 +115,7 @@ public final class ProgramParser {
   private void addStep(Matcher line) {
     var step =
         new Step(
-            Integer.parseInt(line.group(1)),
+            Words.number("the id", line.group(1), 0, Integer.MAX_VALUE),
             Step.parseSeconds(line.group(2)),
             line.group(3),
             line.group(4),
@@ -114,6 +128,7 @@ public final class ProgramParser {
         "the step is after the scenario's last second");
     require(steps.put(step.id(), step) == null, "the id is repeated");
     if (step.isFault()) {
+      step.options().requireKeys("node", "other", "for", "detail");
       Fault fault = step.toFault(0);
       Words.number("node", step.options().text("node"), 1, scenario().nodes());
       Words.number("other", step.options().text("other"), 1, scenario().nodes() + 1);

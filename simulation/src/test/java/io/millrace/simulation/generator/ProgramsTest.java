@@ -65,6 +65,14 @@ class ProgramsTest {
     "step 1 at 99 east delete-topics topic=a, last second",
     "step 1 at 1 east delete-topics, expected arguments",
     "step 1 at 1 east kill node=4 other=1 for=1 detail=0, from 1 to 3",
+    "step 1 at 1 east kill node=1 other=2 for=1 detail=0 fro=9, expected the arguments node",
+    "step 1 at 1 east kill node=one other=2 for=1 detail=0, node: ",
+    "step 1 at 1 east wan-cut for=1 to=west, expected the arguments for",
+    "step 1 at 1 east elect-leaders topic=events partition=0 type=best, preferred|unclean",
+    "step 1 at 1 east delete-records topic=events partition=-1 offset=0, partition=0",
+    "step 1 at 1 east create-partitions topic=events partitions=9999999999, partitions: ",
+    "step 1 at 1 east alter-partition-reassignments topic=events partition=0 replicas=a, replicas=",
+    "run seed=99999999999999999999 loops=1 round-trip-ms=1, 64-bit",
     "client copier missing, no topic",
     "hello, expected run"
   })
@@ -72,6 +80,18 @@ class ProgramsTest {
     assertThatThrownBy(
             () -> Programs.parse("scenario faults=kill\ntopic events partitions=4\n" + line))
         .hasMessageStartingWith("line 3: ")
+        .hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "workloads=operator, only generate",
+    "topology=chain clusters=2, has 3 clusters",
+    "nodes=1 nodes=3, repeats"
+  })
+  void aScenarioLineHasNoIgnoredOption(String words, String message) {
+    assertThatThrownBy(() -> Programs.parse("scenario " + words))
+        .hasMessageStartingWith("line 1: ")
         .hasMessageContaining(message);
   }
 }

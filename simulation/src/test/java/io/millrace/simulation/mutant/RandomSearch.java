@@ -28,6 +28,7 @@ record RandomSearch(String bug, String needs) {
           new RandomSearch(
               "does not retry the completion of a transaction",
               "single full-transaction-log transactional"),
+          new RandomSearch("compaction pauses for minutes although logs are due", "default-timers"),
           new RandomSearch("does not replace an undecodable commit", "single unreadable-commit"),
           failover("a former primary drops its tail", "wan-cut"),
           failover("a failover aborts per partition", "wan-cut transactional"),
