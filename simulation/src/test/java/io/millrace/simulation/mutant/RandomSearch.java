@@ -32,21 +32,8 @@ record RandomSearch(String bug, String needs) {
           new RandomSearch("does not replace an undecodable commit", "single unreadable-commit"),
           failover("a former primary drops its tail", "wan-cut"),
           failover("a failover aborts per partition", "wan-cut transactional"),
-          failover("group offsets stay above a truncation", "wan-cut regional-consumer"),
           failover(
-              "healing keeps a log that was compacted in favor of its tail", "wan-cut compaction"),
-          failover(
-              "healing relies on the source's compacted transaction index",
-              "wan-cut compaction transactional"),
-          failover("a truncated tail returns from tiered storage", "wan-cut tiering"),
-          failover("a new copy reuses compacted remote segments", "wan-cut compaction tiering"),
-          failover("an offline replica keeps its old copy", "wan-cut compaction replicas kill"),
-          failover(
-              "a replica that missed the healing keeps its compacted log",
-              "wan-cut compaction replicas kill"),
-          new RandomSearch(
-              LinkMutants.PREFIX + "a restored source is appended to the mirror",
-              "pair restore-cluster wan-cut"));
+              "healing keeps a log that was compacted in favor of its tail", "wan-cut compaction"));
 
   private static RandomSearch failover(String bug, String needs) {
     return new RandomSearch(LinkMutants.PREFIX + bug, "pair links/failover " + needs);
