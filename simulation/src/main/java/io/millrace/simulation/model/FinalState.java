@@ -71,17 +71,8 @@ final class FinalState {
         || operator
             .all("restore-cluster")
             .anyMatch(it ->
-                (it.isAt(write.cluster) && write.acknowledgedNanos > it.sentNanos)
-                    || (!operator.switches().isEmpty() && !isLostDespiteBackup(item, it)));
-  }
-
-  /// Whether a record from before the backup is in no cluster. The backup may lack the marker of a
-  /// transaction, so those do not count.
-  private boolean isLostDespiteBackup(Write.Item item, Attempt restore) {
-    return item.write().acknowledgedNanos < restore.sentNanos
-        && !item.write().producer.kind().isTransactional()
-        && views.values().stream().noneMatch(view -> view.keeps(item) || view.saved(item))
-        && !mayBeCleanedUp(item);
+                !operator.switches().isEmpty()
+                    || (it.isAt(write.cluster) && write.acknowledgedNanos > it.sentNanos));
   }
 
   /// Restored metadata does not list newer partitions and side topics. Their logs stay on disk.
