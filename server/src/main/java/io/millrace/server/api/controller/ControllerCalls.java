@@ -1,8 +1,8 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.metadata.config.LinkSupport;
 import io.millrace.metadata.controller.LocalController;
 import io.millrace.metadata.controller.Reassignments;
-import io.millrace.metadata.link.LinkSupport;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.network.request.Request;

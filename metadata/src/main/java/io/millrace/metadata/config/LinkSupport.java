@@ -1,6 +1,8 @@
-package io.millrace.metadata.link;
+package io.millrace.metadata.config;
 
-import io.millrace.metadata.config.Capability;
+import io.millrace.metadata.link.LinkConstraints;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkedTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.image.MetadataImage;
