@@ -9,20 +9,27 @@ import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.MethodTransform;
+import java.lang.classfile.Opcode;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.MonitorInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 
 /// Loads Millrace's classes anew, and rewrites those under test. Fray switches threads only at
 /// synchronization, so each field access becomes a further switch point.
 final class RaceLoader extends ClassLoader {
+  private static final ClassDesc THREADS = ClassDesc.of(Threads.class.getName());
+  private static final ClassDesc LOCK = ClassDesc.of(ReentrantLock.class.getName());
+
   private final Set<String> targets;
   private final boolean planted;
 
-  /// @param planted whether to plant races, by removing the targets' monitors
+  /// @param planted whether to plant races, by removing the targets' monitors and locks, and their
+  ///   notice that a guard is released
   RaceLoader(Set<String> targets, boolean planted) {
     this.targets = targets;
     this.planted = planted;
@@ -69,10 +76,19 @@ final class RaceLoader extends ClassLoader {
 
   private void rewrite(CodeBuilder code, CodeElement element) {
     if (element instanceof FieldInstruction) {
-      code.invokestatic(ClassDesc.of(Threads.class.getName()), "maySwitch", ConstantDescs.MTD_void);
+      code.invokestatic(THREADS, "maySwitch", ConstantDescs.MTD_void);
     }
     if (planted && element instanceof MonitorInstruction) {
       code.pop();
+    } else if (planted
+        && element instanceof InvokeInstruction call
+        && call.name().equalsString("onSuspend")) {
+      code.pop();
+    } else if (planted
+        && element instanceof FieldInstruction field
+        && field.opcode() == Opcode.GETFIELD
+        && field.typeSymbol().equals(LOCK)) {
+      code.pop().invokestatic(THREADS, "ownLock", MethodTypeDesc.of(LOCK));
     } else if (planted && element instanceof InvokeInstruction call && needsMonitor(call)) {
       code.dup().dup().monitorenter().with(call).monitorexit();
     } else {

@@ -19,7 +19,8 @@ import org.pastalab.fray.core.randomness.ControlledRandom;
 import org.pastalab.fray.core.randomness.RandomnessProvider;
 import org.pastalab.fray.core.scheduler.POSScheduler;
 
-/// Explores one scenario. Each needs its own JVM, because Fray caches instrumented classes by name.
+/// Explores scenarios with one set of rewritten classes. Each set needs its own JVM, because Fray
+/// caches instrumented classes by name.
 final class ScheduleExplorer {
   private static final int SCHEDULES = Integer.getInteger("concurrency.schedules", 200);
 
@@ -28,18 +29,26 @@ final class ScheduleExplorer {
 
   private ScheduleExplorer() {}
 
-  /// @param arguments the scenario's class and method, whether races are planted, the file that
-  ///   receives the stack trace of the first failure, and the classes under test
+  /// @param arguments whether races are planted, the classes under test, and the scenarios as
+  ///   `class#method`
   public static void main(String[] arguments) throws Exception {
-    Set<String> targets = Set.of(arguments[4].split(","));
-    boolean planted = Boolean.parseBoolean(arguments[2]);
-    Path outcome = Path.of(arguments[3]);
-    Method scenario =
-        new RaceLoader(targets, planted).loadClass(arguments[0]).getMethod(arguments[1]);
-    Throwable failure =
-        explore(scenario, planted ? PLANTED_SCHEDULES : SCHEDULES, outcome.getParent());
-    Files.writeString(outcome, failure == null ? "" : Utils.stackTrace(failure));
+    boolean planted = Boolean.parseBoolean(arguments[0]);
+    var loader = new RaceLoader(Set.of(arguments[1].split(",")), planted);
+    for (String name : arguments[2].split(",")) {
+      String[] parts = name.split("#");
+      Method scenario = loader.loadClass(parts[0]).getMethod(parts[1]);
+      Path outcome = outcome(scenario, planted);
+      Throwable failure =
+          explore(scenario, planted ? PLANTED_SCHEDULES : SCHEDULES, outcome.getParent());
+      Files.writeString(outcome, failure == null ? "" : Utils.stackTrace(failure));
+    }
     System.exit(0);
+  }
+
+  /// The file with the stack trace of the first failure.
+  static Path outcome(Method scenario, boolean planted) {
+    return Path.of(
+        "target", "schedules", scenario.getName() + (planted ? "-planted" : ""), "outcome.txt");
   }
 
   private static Throwable explore(Method scenario, int schedules, Path report) {

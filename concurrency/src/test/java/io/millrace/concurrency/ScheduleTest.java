@@ -2,12 +2,25 @@ package io.millrace.concurrency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordination.execution.ShardScenarios;
+import io.millrace.coordination.log.WatermarkScenarios;
+import io.millrace.log.compact.CompactionScenarios;
+import io.millrace.log.directory.DirectoryScenarios;
 import io.millrace.log.directory.FlushScenarios;
+import io.millrace.log.trash.TrashScenarios;
+import io.millrace.log.writeback.WriteBackScenarios;
+import io.millrace.replication.limits.AccountingScenarios;
 import io.millrace.replication.partition.PartitionScenarios;
+import io.millrace.runtime.real.stall.DiskCallScenarios;
 import io.millrace.runtime.real.stall.StallScenarios;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,18 +28,40 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Fray's reports, with the schedules that failed, are kept in `target/schedules`.
 class ScheduleTest {
-  /// All, or those whose names contain `concurrency.scenario`.
+  /// None of these uses a class that another one explores, so they share a JVM.
+  private static final List<Method> INDEPENDENT =
+      scenariosOf(
+              AccountingScenarios.class,
+              CompactionScenarios.class,
+              DirectoryScenarios.class,
+              DiskCallScenarios.class,
+              FlushScenarios.class,
+              ShardScenarios.class,
+              TrashScenarios.class,
+              WatermarkScenarios.class,
+              WriteBackScenarios.class)
+          .toList();
+
+  private static final Set<Path> EXPLORED = new HashSet<>();
+
   static Stream<Method> scenarios() {
-    return Stream.of(
+    return Stream.concat(
+        INDEPENDENT.stream(),
+        scenariosOf(
             RuntimeScenarios.class,
             RequestScenarios.class,
-            FlushScenarios.class,
             PartitionScenarios.class,
-            StallScenarios.class)
+            StallScenarios.class));
+  }
+
+  /// All, or those in whose `class#method` the pattern `concurrency.scenario` occurs.
+  private static Stream<Method> scenariosOf(Class<?>... types) {
+    Pattern wanted = Pattern.compile(System.getProperty("concurrency.scenario", ""));
+    return Stream.of(types)
         .flatMap(type -> Stream.of(type.getMethods()))
         .filter(method -> method.isAnnotationPresent(Explores.class))
-        .filter(
-            method -> method.getName().contains(System.getProperty("concurrency.scenario", "")));
+        .filter(method -> wanted.matcher(name(method)).find())
+        .sorted(Comparator.comparing(ScheduleTest::name));
   }
 
   @ParameterizedTest
@@ -44,20 +79,23 @@ class ScheduleTest {
   }
 
   private static String firstFailure(Method scenario, boolean planted) throws Exception {
-    Path outcome =
-        Path.of(
-            "target", "schedules", scenario.getName() + (planted ? "-planted" : ""), "outcome.txt");
-    String targets =
-        Stream.of(scenario.getAnnotation(Explores.class).value())
-            .map(Class::getName)
-            .collect(Collectors.joining(","));
-    FrayRuntime.run(
-        ScheduleExplorer.class,
-        scenario.getDeclaringClass().getName(),
-        scenario.getName(),
-        Boolean.toString(planted),
-        outcome.toString(),
-        targets);
+    Path outcome = ScheduleExplorer.outcome(scenario, planted);
+    if (!EXPLORED.contains(outcome)) {
+      List<Method> batch = INDEPENDENT.contains(scenario) ? INDEPENDENT : List.of(scenario);
+      FrayRuntime.run(
+          ScheduleExplorer.class,
+          Boolean.toString(planted),
+          batch.stream()
+              .flatMap(it -> Stream.of(it.getAnnotation(Explores.class).value()))
+              .map(Class::getName)
+              .collect(Collectors.joining(",")),
+          batch.stream().map(ScheduleTest::name).collect(Collectors.joining(",")));
+      batch.forEach(it -> EXPLORED.add(ScheduleExplorer.outcome(it, planted)));
+    }
     return Files.readString(outcome);
+  }
+
+  private static String name(Method scenario) {
+    return scenario.getDeclaringClass().getName() + "#" + scenario.getName();
   }
 }

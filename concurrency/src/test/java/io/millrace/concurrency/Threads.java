@@ -9,10 +9,14 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 
 /// The threads of one scenario: each job gets its own. Time stands still.
 public final class Threads implements Workers, Clock {
   private static final AtomicInteger SWITCH_POINT = new AtomicInteger();
+
+  private static final ThreadLocal<ReentrantLock> OWN_LOCK =
+      ThreadLocal.withInitial(ReentrantLock::new);
 
   private final Queue<Thread> started = new ConcurrentLinkedQueue<>();
 
@@ -72,7 +76,7 @@ public final class Threads implements Workers, Clock {
 
       @Override
       public Timer schedule(long delayNanos, Runnable step) {
-        throw new UnsupportedOperationException("time stands still");
+        return () -> {};
       }
     };
   }
@@ -91,5 +95,10 @@ public final class Threads implements Workers, Clock {
   public static void maySwitch() {
     // Fray reorders only conflicting operations, and takes an increment for a read.
     SWITCH_POINT.set(0);
+  }
+
+  /// A lock that excludes no other thread.
+  public static ReentrantLock ownLock() {
+    return OWN_LOCK.get();
   }
 }
