@@ -72,7 +72,7 @@ public final class Main {
       console.failure(failure);
       return failure.exitCode();
     }
-    console.note("millrace: unexpected failure; please report it with what follows");
+    console.note("millrace: unexpected failure; please report it with the output below");
     thrown.printStackTrace(console.err());
     return ExitCode.FAILED;
   }

@@ -60,7 +60,8 @@ public final class PinnedKeysPartitioner extends LoadAwarePartitioner {
       } else if (name.startsWith(KEY)) {
         pin(file, name, value);
       } else {
-        throw new ConfigException(FILE, file, "has a line " + name + "; there are topics and key.");
+        throw new ConfigException(
+            FILE, file, "has the unknown property " + name + "; only topics and key.* are allowed");
       }
     }
     if (topics.isEmpty()) {

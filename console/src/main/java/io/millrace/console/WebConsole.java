@@ -92,7 +92,7 @@ public final class WebConsole implements AutoCloseable {
       throws IOException {
     ConsoleSettings settings = node.config().console();
     MetricsAddress address =
-        settings.listener().orElseThrow(() -> new IOException("no address is named for it"));
+        settings.listener().orElseThrow(() -> new IOException("no address is configured for it"));
     Door door = door(node, settings, address, token);
     RecordSettings records = recordSettings(node.config());
     NodeClients clients = new NodeClients(node);
@@ -156,8 +156,8 @@ public final class WebConsole implements AutoCloseable {
   private static void requireEncryption(MetricsAddress address, boolean hasTls) throws IOException {
     if (!hasTls && !LOOPBACK.contains(address.host())) {
       throw new IOException(
-          "passwords would go over the network in clear text. Give a listener for clients TLS, or"
-              + " serve the console on 127.0.0.1");
+          "passwords would go over the network in clear text. Enable TLS on a client"
+              + " listener, or serve the console on 127.0.0.1");
     }
   }
 

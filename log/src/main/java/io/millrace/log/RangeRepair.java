@@ -158,7 +158,8 @@ public final class RangeRepair {
         size != BatchFraming.PARTIAL && at - from < range.length();
         size = BatchFraming.sizeAt(bytes, at, end)) {
       if (size == BatchFraming.MALFORMED || !BatchHeader.holds(bytes, at, size, crc)) {
-        return RangeFit.unsound("what was sent for offset " + next + " is no whole batch");
+        return RangeFit.unsound(
+            "the data received for offset " + next + " is not a complete batch");
       }
       String misfit = misfit(range, bytes, at, size, next, range.position() + at - from);
       if (misfit != null) {
@@ -167,14 +168,16 @@ public final class RangeRepair {
       next = BatchHeader.lastOffset(bytes, at) + 1;
       at += size;
     }
-    return at > from ? RangeFit.upTo(at - from, next) : RangeFit.unsound("no whole batch was sent");
+    return at > from
+        ? RangeFit.upTo(at - from, next)
+        : RangeFit.unsound("no complete batch was received");
   }
 
   /// Why a whole batch is not the one that was at `position`, null when it is.
   private @Nullable String misfit(
       CorruptRange range, ByteBuffer bytes, int at, int size, long next, int position) {
     if (BatchHeader.magic(bytes, at) != 2 || BatchHeader.lastOffsetDelta(bytes, at) < 0) {
-      return "what was sent is no batch of magic 2";
+      return "the data received is not a batch with magic 2";
     }
     long base = BatchHeader.baseOffset(bytes, at);
     long last = BatchHeader.lastOffset(bytes, at);
@@ -194,7 +197,7 @@ public final class RangeRepair {
             && last + 1 < range.nextOffset()
             && log.inventory.isIncomplete(range.segmentOffset());
     if (!fills || endsEarly) {
-      return "offsets " + base + " to " + last + " do not fill the place";
+      return "offsets " + base + " to " + last + " do not fill the corrupt range";
     }
     // Epochs that seem to begin within a damaged end have no records.
     int known = log.epochs.epochForOffset(end ? range.firstOffset() : base);

@@ -191,8 +191,8 @@ class DirectoryInspectionTest {
         .extracting(Finding::what)
         .anyMatch(what -> what.contains("deleted topic"))
         .anyMatch(what -> what.contains("move between directories"))
-        .anyMatch(what -> what.contains("set aside"))
-        .anyMatch(what -> what.contains("not the folder of a partition"))
+        .anyMatch(what -> what.contains("was renamed"))
+        .anyMatch(what -> what.contains("not a partition folder"))
         .anyMatch(what -> what.contains("leftover"));
   }
 

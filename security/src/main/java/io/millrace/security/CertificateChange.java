@@ -53,7 +53,8 @@ record CertificateChange(TlsStores before, TlsStores after, Map<String, ?> confi
         old,
         next.withoutClientAuth(next.name()),
         "Other nodes would not trust the new certificate");
-    TlsTrials.requireConnection(next, next, "The new trust store does not fit the new certificate");
+    TlsTrials.requireConnection(
+        next, next, "The new trust store does not trust the new certificate");
     if (!oldHasExpired) {
       TlsTrials.requireConnection(
           next, old, "The certificates of other nodes would not be trusted");
@@ -73,13 +74,13 @@ record CertificateChange(TlsStores before, TlsStores after, Map<String, ?> confi
     if (isOff(BrokerSecurityConfigs.SSL_ALLOW_DN_CHANGES_CONFIG)
         && !old.getSubjectX500Principal().equals(next.getSubjectX500Principal())) {
       throw new ConfigException(
-          "the new certificate is of "
+          "the new certificate has the subject "
               + next.getSubjectX500Principal()
-              + " and not of "
+              + " instead of "
               + old.getSubjectX500Principal()
-              + "; "
+              + "; set "
               + BrokerSecurityConfigs.SSL_ALLOW_DN_CHANGES_CONFIG
-              + "=true lets it change");
+              + "=true to allow that");
     }
     Set<List<?>> missing = new HashSet<>(alternativeNames(old));
     missing.removeAll(alternativeNames(next));
@@ -87,9 +88,9 @@ record CertificateChange(TlsStores before, TlsStores after, Map<String, ?> confi
       throw new ConfigException(
           "the new certificate lacks the alternative names "
               + missing.stream().map(name -> String.valueOf(name.getLast())).sorted().toList()
-              + "; "
+              + "; set "
               + BrokerSecurityConfigs.SSL_ALLOW_SAN_CHANGES_CONFIG
-              + "=true lets them change");
+              + "=true to allow that");
     }
   }
 

@@ -67,8 +67,9 @@ public final class NodeCredentials {
       throw new ConfigException(
           CONTROLLERS,
           mechanism,
-          "controllers read SCRAM users from the cluster's metadata, which they cannot reach before"
-              + " they have signed in to each other. Set another mechanism, or use client certificates");
+          "controllers read SCRAM users from the cluster's metadata, which they cannot"
+              + " reach before they have authenticated to each other. Set another mechanism, or"
+              + " use client certificates");
     }
     return read(listener, CONTROLLERS, mechanism, settings);
   }
@@ -139,7 +140,8 @@ public final class NodeCredentials {
         client.putIfAbsent(LOGIN_HANDLER, OAuthBearerLoginCallbackHandler.class);
       } else if (!client.containsKey(LOGIN_HANDLER)
           && !entry.getOptions().containsKey("unsecuredLoginStringClaim_sub")) {
-        throw new ConfigException(TOKEN_URL, null, "it must say where this node gets its tokens");
+        throw new ConfigException(
+            TOKEN_URL, null, "it must specify the token endpoint for this node");
       }
     } else if (mechanism.equals(GSSAPI)
         && !entry.getOptions().containsKey("serviceName")

@@ -55,7 +55,7 @@ final class OAuthTokens implements AuthenticateCallbackHandler {
     Object keys = callbacks.setting(MECHANISM, KEYS);
     if (keys == null) {
       // Kafka's validator would take tokens without looking at their signatures.
-      throw new ConfigException(KEYS, null, "it must say where the identity provider's keys are");
+      throw new ConfigException(KEYS, null, "it must specify the identity provider's JWKS URL");
     }
     JwtValidator validator =
         callbacks.setting(MECHANISM, SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS)
@@ -73,7 +73,7 @@ final class OAuthTokens implements AuthenticateCallbackHandler {
     } catch (ConfigException e) {
       throw e;
     } catch (KafkaException e) {
-      throw new ConfigException(KEYS, keys, "no keys come from there: " + e.getMessage());
+      throw new ConfigException(KEYS, keys, "cannot load keys from it: " + e.getMessage());
     }
     return new OAuthTokens(validator);
   }

@@ -91,7 +91,10 @@ public final class SaslMechanisms implements AutoCloseable {
       return KerberosTickets.way(callbacks);
     }
     throw new ConfigException(
-        ENABLED, name, "there are PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER and GSSAPI");
+        ENABLED,
+        name,
+        "the supported mechanisms are PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER"
+            + " and GSSAPI");
   }
 
   /// Their names, as clients choose from them.
@@ -131,7 +134,7 @@ public final class SaslMechanisms implements AutoCloseable {
       try {
         way.onClose.run();
       } catch (RuntimeException e) {
-        LOG.warn("a mechanism of SASL did not close", e);
+        LOG.warn("cannot close a SASL mechanism", e);
       }
     }
   }

@@ -151,7 +151,7 @@ final class ConnectionLimitsFollower implements ConfigView.Listener, ImageListen
         publish();
       }
     } catch (UnknownHostException e) {
-      LOG.warn("A limit of connections is for the host {}, which is not known here", host, e);
+      LOG.warn("Cannot resolve the host {} of a connection limit", host, e);
     }
   }
 }

@@ -210,7 +210,8 @@ public final class ListenerSecurity {
             config.nodeId(),
             (message, cause) -> {
               RuntimeException fault = new IllegalStateException(message, cause);
-              onFault.accept("The users' credentials cannot be followed: " + message, fault);
+              onFault.accept(
+                  "Cannot apply the users' credentials from the metadata: " + message, fault);
               return fault;
             },
             "broker",

@@ -39,9 +39,10 @@ final class LoggedReports implements LogReports {
   @Override
   public void lacking(Path log, long endOffset) {
     LOG.error(
-        "{} ends at offset {}, and more had been synced: files were lost or cut from outside. This broker"
-            + " leaves the in-sync replicas and follows those that have the rest. Where there are none,"
-            + " restore the folder from a backup while the node is stopped",
+        "{} ends at offset {}, but more had been synced: files were lost or truncated"
+            + " by another program. This broker leaves the ISR and fetches the rest from"
+            + " other replicas. If there are none, restore the folder from a backup while the"
+            + " node is stopped",
         log,
         endOffset);
   }
@@ -58,7 +59,7 @@ final class LoggedReports implements LogReports {
 
   @Override
   public void mended(Path log) {
-    LOG.info("{} is repaired: nothing of it is damaged any more", log);
+    LOG.info("{} is repaired: no damaged ranges remain", log);
     directories.mended(log);
   }
 
@@ -84,11 +85,11 @@ final class LoggedReports implements LogReports {
       if (full.add(directory)) {
         if (cause instanceof DiskFullException) {
           LOG.error(
-              "{} is full: producers are told to try again, consumers go on reading. Free some space,"
-                  + " or shorten the retention of a topic",
+              "{} is full: producers get a retriable error, and consumers can still read."
+                  + " Free some space, or shorten the retention of a topic",
               directory);
         } else {
-          LOG.error("producers are told to try again: {}", cause.getMessage());
+          LOG.error("producers get a retriable error: {}", cause.getMessage());
         }
       }
     }

@@ -306,7 +306,7 @@ public final class Node implements AutoCloseable {
 
   private static void onStopped(@Nullable IOException failure, CountDownLatch stopped) {
     if (failure != null) {
-      LOG.error("not everything could be closed cleanly: the next start will recover", failure);
+      LOG.error("the shutdown was not clean: the next start will run recovery", failure);
     }
     stopped.countDown();
   }

@@ -170,7 +170,7 @@ final class TieredReplica implements RemoteLog {
     failedPrefixes = 0;
     if (prefix != null) {
       LOG.warn(
-          "{} has an empty log, and goes on behind its remote segments at offset {}",
+          "{} has an empty log, and continues after its remote segments at offset {}",
           partition.topicPartition(),
           prefix.endOffset());
     }

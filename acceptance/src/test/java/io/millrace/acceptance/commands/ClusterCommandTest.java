@@ -139,7 +139,7 @@ class ClusterCommandTest {
           Millrace.command("cluster", command, "--dir", directory.resolve("absent").toString())
               .run();
       assertThat(ended.exitCode()).as(command).isEqualTo(2);
-      assertThat(ended.err()).contains("no cluster");
+      assertThat(ended.err()).contains("no local cluster");
     }
   }
 

@@ -153,7 +153,7 @@ class ConsumeResumeTest {
                 "5",
                 "-b",
                 broker.bootstrap()));
-    assertThat(ended.err()).contains("only 0 of 1 records came");
+    assertThat(ended.err()).contains("only 0 of 1 records arrived");
   }
 
   private void produce() {

@@ -47,7 +47,7 @@ class MissingBrokersTest {
           "the broker is missed", () -> impatient.err().contains("NOT_ENOUGH_REPLICAS"));
       Program.Ended away = CLUSTER.run("consume", "single", "--from-beginning", "-e");
       assertThat(away.exitCode()).isEqualTo(3);
-      assertThat(away.err()).contains("no broker that runs has single").doesNotContain("\tat ");
+      assertThat(away.err()).contains("no running broker has single").doesNotContain("\tat ");
 
       Program.Ended refused = impatient.awaitEnd(Duration.ofSeconds(90));
       assertThat(refused.exitCode()).as(refused.err()).isEqualTo(1);

@@ -29,7 +29,7 @@ class LeaderlessConsoleTest {
   private static final int PORT = FreePorts.chooseOne();
   private static final String TOPIC = "orders";
   private static final String REFUSAL =
-      "503 {\"error\":\"No leader answers for partition 1 of orders\"}";
+      "503 {\"error\":\"The leader of partition 1 of orders does not respond\"}";
   private static final int KEYS = 20;
 
   @RegisterExtension

@@ -49,7 +49,7 @@ class MetadataVersionsTest {
                   .run()
                   .expectSuccess()
                   .out())
-          .contains("metadata.version 3.3-IV3", "a start takes every log as it is");
+          .contains("metadata.version 3.3-IV3", "a start loads every log without recovery");
 
       node.start(Software.MILLRACE);
       Contents.same("MILLRACE", Contents.of(clients), before);

@@ -35,7 +35,7 @@ public final class AclWords {
   /// `alice` and `User:alice` are the same.
   public static String principal(String user) {
     if (user.isEmpty()) {
-      throw new InvalidInput("a user's name is missing", "all users: '*'");
+      throw new InvalidInput("the user name is missing", "all users: '*'");
     }
     return TYPED.matcher(user).matches() ? user : "User:" + user;
   }
@@ -60,7 +60,7 @@ public final class AclWords {
     }
     throw new InvalidInput(
         "--host " + text + " is neither an address nor a network",
-        "for example: 10.0.0.7, 10.0.0.0/8 or ::1; brokers do not look names up");
+        "for example: 10.0.0.7, 10.0.0.0/8 or ::1; brokers do not resolve host names");
   }
 
   /// `topic orders group billing cluster`.
@@ -160,7 +160,7 @@ public final class AclWords {
     // One letter more, because names may begin with a dot, but not be one.
     if (type == ResourceType.TOPIC && !Topic.isValid(prefixed ? start + "x" : start)) {
       throw new InvalidInput(
-          "no topic can be called " + start,
+          "invalid topic name " + start,
           "letters, digits, '.', '_' and '-' are allowed, and one asterisk at the end");
     }
     return new ResourcePattern(type, start, prefixed ? PatternType.PREFIXED : PatternType.LITERAL);

@@ -37,7 +37,7 @@ public record UserChange(
   public static String name(String word) {
     String name = word.startsWith(PREFIX) ? word.substring(PREFIX.length()) : word;
     if (name.isEmpty() || name.equals("*")) {
-      throw new InvalidInput("'" + word + "' is no user's name", "for example: alice");
+      throw new InvalidInput("'" + word + "' is not a valid user name", "for example: alice");
     }
     return name;
   }

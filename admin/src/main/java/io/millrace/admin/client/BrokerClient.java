@@ -109,7 +109,8 @@ public final class BrokerClient implements AutoCloseable {
 
   private static void refuse(@Nullable AuthenticationException refused) throws IOException {
     if (refused != null) {
-      throw new IOException("The cluster refuses the console: " + refused.getMessage(), refused);
+      throw new IOException(
+          "The cluster rejected the console's connection: " + refused.getMessage(), refused);
     }
   }
 

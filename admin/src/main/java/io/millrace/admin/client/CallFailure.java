@@ -27,7 +27,8 @@ public final class CallFailure extends Exception {
 
   /// Where the result would look whole without that partition.
   public static CallFailure unanswered(String topic, int partition) {
-    return new CallFailure(503, "No leader answers for partition " + partition + " of " + topic);
+    return new CallFailure(
+        503, "The leader of partition " + partition + " of " + topic + " does not respond");
   }
 
   public int status() {

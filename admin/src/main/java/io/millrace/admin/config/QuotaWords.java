@@ -62,7 +62,7 @@ public record QuotaWords(Map<String, @Nullable String> entity, List<String> rest
       at += 2;
     }
     if (entity.size() > 1 && entity.containsKey(ClientQuotaEntity.IP)) {
-      throw new InvalidInput("a quota for an address is for nobody else", WHO);
+      throw new InvalidInput("an IP quota cannot be combined with a user or client", WHO);
     }
     return new QuotaWords(entity, words.subList(at, words.size()));
   }
@@ -75,7 +75,7 @@ public record QuotaWords(Map<String, @Nullable String> entity, List<String> rest
 
   public ClientQuotaEntity named() {
     if (entity.isEmpty()) {
-      throw new InvalidInput("whom is the quota for?", WHO);
+      throw new InvalidInput("specify the user, client or IP address of the quota", WHO);
     }
     return new ClientQuotaEntity(entity);
   }
@@ -125,12 +125,13 @@ public record QuotaWords(Map<String, @Nullable String> entity, List<String> rest
     if (parsed == null || parsed.signum() < 0) {
       throw new InvalidInput(
           key + "=" + text + " is no amount",
-          bytes ? "for example: 10485760, 10MB or 10MiB, all a second" : "for example: 50 or 0.5");
+          bytes
+              ? "for example: 10485760, 10MB or 10MiB, each per second"
+              : "for example: 50 or 0.5");
     }
     double amount = parsed.doubleValue();
     if (amount <= 0) {
-      throw new InvalidInput(
-          key + " must be more than 0", "to keep a client out: millrace acl deny");
+      throw new InvalidInput(key + " must be more than 0", "to block a client: millrace acl deny");
     }
     return amount;
   }

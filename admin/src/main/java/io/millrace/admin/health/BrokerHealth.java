@@ -90,13 +90,13 @@ final class BrokerHealth {
             Problem.of(
                     ProblemKind.BROKER_AWAY,
                     named(List.of(node.id())) + " is away" + since,
-                    "start it, or take it out: millrace broker remove " + node.id())
+                    "start it, or remove it: millrace broker remove " + node.id())
                 .at(List.of(node.id())));
       } else if (!answers(node.id())) {
         found.add(
             Problem.of(
                     ProblemKind.BROKER_SILENT,
-                    named(List.of(node.id())) + " does not answer this machine",
+                    named(List.of(node.id())) + " does not respond to this machine",
                     remedyForSilent(node.id()))
                 .at(List.of(node.id())));
       }
@@ -113,8 +113,9 @@ final class BrokerHealth {
       return "start it";
     }
     return quorum.silentMs(broker) > SILENT_VOTER_MS
-        ? "the controller does not hear it either: is it frozen, or cut off?"
-        : "the controller hears it: is its advertised.listeners an address that clients reach?";
+        ? "the controller gets no heartbeats from it either: check its process and its network"
+        : "the controller gets its heartbeats: check that clients can reach its"
+            + " advertised.listeners";
   }
 
   /// Since when the controller has not heard of it, where it can tell.
@@ -146,11 +147,11 @@ final class BrokerHealth {
     found.add(
         Problem.of(
                 ProblemKind.VOTER_SILENT,
-                "the quorum does not hear "
+                "the quorum has no contact with "
                     + (silent.size() == 1 ? "voter " : "voters ")
                     + names
-                    + (spare > 0 ? "" : "; with one more away, no controller is active"),
-                "start it; where its disk is lost: millrace quorum remove ID, then add it anew")
+                    + (spare > 0 ? "" : "; if one more fails, there is no active controller"),
+                "start it; if its disk is lost: millrace quorum remove ID, then add it again")
             .at(silent));
   }
 
@@ -166,7 +167,7 @@ final class BrokerHealth {
                       + Durations.rounded(Math.abs(offMs))
                       + (offMs > 0 ? " ahead of" : " behind")
                       + " this machine's",
-                  "let both follow a time server: retention and timestamps go by the clock")
+                  "synchronize both clocks with NTP: retention and timestamps depend on them")
               .at(List.of(quorum.leader())));
     }
   }

@@ -115,8 +115,8 @@ final class PartitionHealth {
                   ProblemKind.LEADER_SILENT,
                   count(
                       silentlyLed,
-                      "has a leader that does not answer",
-                      "have leaders that do not answer"),
+                      "has a leader that does not respond",
+                      "have leaders that do not respond"),
                   (brokers.hasQuorum() ? "look after " : "start ") + brokers.named(silentLeaders))
               .on(silentlyLed)
               .at(silentLeaders));

@@ -28,8 +28,7 @@ public final class PatternSearch {
     stepsLeft -= programSize * (text.length() + 1L);
     if (stepsLeft < 0) {
       throw new InvalidRegularExpression(
-          "The regular expression takes too long for all that it is matched with: it needs to be"
-              + " simpler.");
+          "The regular expression takes too long to evaluate. Simplify it.");
     }
     return pattern.matches(text);
   }

@@ -78,7 +78,7 @@ class DiagnosisTest {
     assertThat(judge().problems().getFirst().remedy()).contains("advertised.listeners");
 
     voterLastFetchMs = NOW_MS - 7_000;
-    assertThat(judge().problems().getFirst().remedy()).contains("frozen");
+    assertThat(judge().problems().getFirst().remedy()).contains("no heartbeats");
   }
 
   @Test

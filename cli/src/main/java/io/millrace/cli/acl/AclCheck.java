@@ -60,7 +60,7 @@ final class AclCheck extends AdminCommand {
   protected void check() {
     AclWords.principal(user);
     if (AclWords.host(host).contains("/")) {
-      throw CommandFailure.usage("a client comes from one address", "for example: --host 10.0.0.7");
+      throw CommandFailure.usage("specify only one client address", "for example: --host 10.0.0.7");
     }
     for (ResourcePattern resource : asked()) {
       AclWords.operations(operations, resource.resourceType());
@@ -140,8 +140,7 @@ final class AclCheck extends AdminCommand {
           case NO_ACL ->
               "not allowed  "
                   + what
-                  + ": no ACL is for it; allowed where the nodes set"
-                  + " allow.everyone.if.no.acl.found=true";
+                  + ": no ACL matches; allowed only if the nodes set allow.everyone.if.no.acl.found=true";
         });
     AclText.lines(verdict.by()).forEach(line -> console.line("  by: " + line));
     AclText.lines(verdict.elsewhere()).forEach(line -> console.line("  but: " + line));

@@ -90,7 +90,7 @@ final class AclRemove extends AdminCommand {
       if (found.isEmpty()) {
         console.note("There is no such ACL: millrace acl list shows all.");
       } else if (!execute) {
-        console.note("Nothing was changed: --execute does it.");
+        console.note("Nothing was changed. Add --execute to apply it.");
       }
     }
     return ExitCode.OK;

@@ -36,8 +36,9 @@ final class Acls {
             .get(MetadataVersion.FEATURE_NAME);
     if (version == null || version.maxVersionLevel() < MetadataVersion.IBP_4_4_IV1.featureLevel()) {
       throw CommandFailure.failed(
-          "the cluster's metadata version knows addresses only, no networks",
-          "name each address by --host, or raise it: kafka-features upgrade --release-version 4.4");
+          "the cluster's metadata version supports only single addresses in ACLs, not networks",
+          "pass each address with --host, or upgrade the version: kafka-features upgrade"
+              + " --release-version 4.4");
     }
   }
 

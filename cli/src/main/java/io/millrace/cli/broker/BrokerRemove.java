@@ -45,7 +45,7 @@ public final class BrokerRemove extends ReviewedCommand {
     }
     if (!force && !node.isFenced()) {
       throw CommandFailure.failed(
-          "broker " + id + " runs and would register again", "stop it first");
+          "broker " + id + " is running and would register again", "stop it first");
     }
     if (replicas > 0) {
       review(admin, new RemoveBroker(id), true);

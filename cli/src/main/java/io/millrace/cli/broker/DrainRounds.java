@@ -52,7 +52,7 @@ final class DrainRounds {
     for (int look = 1; !isDone(plan); look++) {
       if (look > MOST_LOOKS) {
         throw CommandFailure.failed(
-            "broker " + broker + " still holds replicas, or again",
+            "broker " + broker + " still holds replicas, or was assigned new ones",
             "see whether it is cordoned: millrace broker list");
       }
       plan = look();

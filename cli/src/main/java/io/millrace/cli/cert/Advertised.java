@@ -49,7 +49,7 @@ record Advertised(
     }
     if (found.isEmpty()) {
       throw CommandFailure.failed(
-          file + " has no listener with TLS", "listener.security.protocol.map says which have it");
+          file + " has no listener with TLS", "check listener.security.protocol.map");
     }
     return found;
   }
@@ -59,7 +59,7 @@ record Advertised(
       return InetAddress.getLocalHost().getCanonicalHostName();
     } catch (UnknownHostException e) {
       throw new CommandFailure(
-          ExitCode.FAILED, "this host does not know its name", "set advertised.listeners", e);
+          ExitCode.FAILED, "cannot determine the name of this host", "set advertised.listeners", e);
     }
   }
 

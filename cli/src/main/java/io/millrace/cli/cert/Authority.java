@@ -141,7 +141,7 @@ public final class Authority {
     } catch (IOException e) {
       throw unwritten(e);
     } catch (GeneralSecurityException e) {
-      throw new CommandFailure(ExitCode.FAILED, "no certificate could be made: " + e, "", e);
+      throw new CommandFailure(ExitCode.FAILED, "cannot create the certificate: " + e, "", e);
     }
   }
 

@@ -76,7 +76,8 @@ final class CertCreate implements Callable<Integer> {
     Path file = directory.resolve(name + ".pem");
     if (Files.exists(file) && !replace) {
       throw CommandFailure.failed(
-          file + " exists", "--replace makes another one; millrace cert show " + file);
+          file + " exists",
+          "add --replace to overwrite it, or inspect it: millrace cert show " + file);
     }
     Authority authority = new Authority(directory);
     boolean first = !authority.exists();
@@ -98,7 +99,8 @@ final class CertCreate implements Callable<Integer> {
 
   private void tell(Authority authority, Path file, boolean first) {
     if (first) {
-      console.line(authority.certificate() + "  the new authority, which all must trust");
+      console.line(
+          authority.certificate() + "  the new CA, which all nodes and clients must trust");
     }
     console.line(file + "  key and certificate of " + name + ", for " + days + " days");
     console.note(
@@ -111,7 +113,7 @@ final class CertCreate implements Callable<Integer> {
         """
             .formatted(file.toAbsolutePath(), authority.certificate().toAbsolutePath()));
     if (hosts.isEmpty()) {
-      console.note("It names no host, so that it serves a client, but no node.");
+      console.note("It has no host name, so only a client can use it, not a node.");
     }
   }
 }

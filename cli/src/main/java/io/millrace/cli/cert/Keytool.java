@@ -70,13 +70,14 @@ final class Keytool {
       process.getOutputStream().close();
       String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (process.waitFor() != 0) {
-        throw CommandFailure.failed("keytool made no certificate: " + said.strip(), "");
+        throw CommandFailure.failed(
+            "keytool failed to create the certificate: " + said.strip(), "");
       }
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.FAILED,
           "keytool cannot run: " + e.getMessage(),
-          "it belongs to every Java runtime: see JAVA_HOME",
+          "keytool is part of the Java runtime: check JAVA_HOME",
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

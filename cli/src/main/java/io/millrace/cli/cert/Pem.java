@@ -80,10 +80,10 @@ final class Pem {
             .generatePrivate(new PKCS8EncodedKeySpec(keys.getFirst()));
       }
     } catch (GeneralSecurityException | IllegalArgumentException _) {
-      throw CommandFailure.failed("the key in " + file + " does not fit its certificate", "");
+      throw CommandFailure.failed("the key in " + file + " does not match its certificate", "");
     }
     throw CommandFailure.failed(
-        "there is no plain key in " + file, "a PEM file has -----BEGIN PRIVATE KEY-----");
+        "there is no unencrypted key in " + file, "a PEM file has -----BEGIN PRIVATE KEY-----");
   }
 
   /// Whether a file has a key, of whatever form.

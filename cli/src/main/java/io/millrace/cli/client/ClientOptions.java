@@ -140,7 +140,7 @@ public final class ClientOptions {
     return new CommandFailure(
         ExitCode.UNREACHABLE,
         "timed out after " + limit.toSeconds() + " s waiting for " + bootstrap,
-        "see what is wrong: millrace health; --timeout waits longer");
+        "check the cluster with millrace health, or raise --timeout");
   }
 
   /// Whether the user gave `--timeout`.

@@ -42,9 +42,10 @@ public final class ClientWarnings implements AutoCloseable {
     /// What the user can do.
     public String remedy() {
       return switch (error) {
-        case null -> "see whether it runs, or name another server by -b HOST:PORT";
+        case null -> "check that it is running, or specify another server with -b HOST:PORT";
         case NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND ->
-            "start the missing brokers: min.insync.replicas of the topic asks for more";
+            "start the missing brokers: the topic has fewer in-sync replicas than"
+                + " min.insync.replicas";
         case KAFKA_STORAGE_ERROR -> "make room on the broker's disk, or see its log";
         case LEADER_NOT_AVAILABLE, NOT_LEADER_OR_FOLLOWER ->
             "start the brokers that hold it: millrace topic describe";
@@ -93,7 +94,7 @@ public final class ClientWarnings implements AutoCloseable {
   /// The reason where a client waits and has nothing to complain about: a frozen broker.
   public Warning silence() {
     return new Warning(
-        System.nanoTime(), null, bootstrap + " takes connections, but has not answered");
+        System.nanoTime(), null, bootstrap + " accepts connections, but has not responded");
   }
 
   /// The failure for what a client threw. A timeout gets the reason behind it.

@@ -105,16 +105,16 @@ public final class Failures {
   private static String remedy(Throwable thrown) {
     return switch (thrown) {
       case UnknownTopicOrPartitionException _ ->
-          "see what there is: millrace topic list; make it: millrace topic create NAME";
-      case TopicExistsException _ -> "--if-not-exists makes this a success";
-      case GroupIdNotFoundException _ -> "see what there is: millrace group list";
-      case GroupNotEmptyException _ -> "end the group's consumers first";
+          "list the topics: millrace topic list; create it: millrace topic create NAME";
+      case TopicExistsException _ -> "add --if-not-exists to ignore this";
+      case GroupIdNotFoundException _ -> "list the groups: millrace group list";
+      case GroupNotEmptyException _ -> "stop the group's consumers first";
       case InvalidReplicationFactorException _ ->
           "a replication factor needs that many running brokers";
-      case TimeoutException _ -> "see what is wrong: millrace health; --timeout waits longer";
+      case TimeoutException _ -> "check the cluster with millrace health, or raise --timeout";
       case AuthenticationException _ -> "give credentials by --command-config FILE";
       case AuthorizationException _ -> "ask for the missing ACL, or use other credentials";
-      case UnsupportedVersionException _ -> "the cluster does not offer this yet";
+      case UnsupportedVersionException _ -> "the cluster does not support this request";
       case ConfigException _ -> "check -X and --command-config";
       default -> "";
     };

@@ -45,7 +45,7 @@ final class ClusterRestart implements Callable<Integer> {
     List<ClusterNode> nodes = selection.in(cluster);
     for (ClusterNode killed : Shutdown.run(console, nodes, timeoutSeconds)) {
       console.note(
-          "node " + killed.id() + " did not end within " + timeoutSeconds + " s and was killed");
+          "node " + killed.id() + " did not stop within " + timeoutSeconds + " s and was killed");
     }
     var startup = new Startup(console, timeoutSeconds);
     List<ClusterNode> started = selection.in(startup.run(cluster, nodes));

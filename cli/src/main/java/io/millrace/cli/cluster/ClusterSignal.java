@@ -81,7 +81,7 @@ final class ClusterSignal implements Callable<Integer> {
     while (node.process().state() != fault.effect) {
       if (System.nanoTime() - deadline > 0) {
         throw CommandFailure.failed(
-            "node " + node.id() + " shows no effect of SIG" + fault.signal,
+            "node " + node.id() + " did not react to SIG" + fault.signal,
             "see: ps " + node.process().pid());
       }
       TimeUnit.MILLISECONDS.sleep(2);

@@ -134,7 +134,8 @@ final class ClusterStart implements Callable<Integer> {
   private static void requireFree(int port) {
     if (!Ports.isFree(port)) {
       throw CommandFailure.failed(
-          "port " + port + " is in use", "end what listens there, or choose another --base-port");
+          "port " + port + " is in use",
+          "stop the process that uses it, or choose another --base-port");
     }
   }
 

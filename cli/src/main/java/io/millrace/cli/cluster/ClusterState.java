@@ -41,7 +41,7 @@ record ClusterState(Path directory, List<ClusterNode> nodes, Regions regions) {
     Path file = directory.resolve(FILE);
     if (!Files.exists(file)) {
       throw CommandFailure.usage(
-          "no cluster lies in " + directory,
+          "no local cluster found in " + directory,
           "start one: millrace cluster start --nodes 1 --dir " + directory);
     }
     try {
@@ -62,7 +62,7 @@ record ClusterState(Path directory, List<ClusterNode> nodes, Regions regions) {
     } catch (IOException | IllegalArgumentException | ClassCastException e) {
       throw CommandFailure.failed(
           file + " cannot be read: " + e.getMessage(),
-          "end its processes and start anew in another directory");
+          "stop its processes, and start a new cluster in another directory");
     }
   }
 

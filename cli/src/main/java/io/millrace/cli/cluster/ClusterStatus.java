@@ -105,7 +105,7 @@ final class ClusterStatus implements Callable<Integer> {
     try {
       return ClusterHealth.ask(client.connect(String.join(",", answering)));
     } catch (CommandFailure failure) {
-      console.err().println("the cluster does not answer: " + failure.message());
+      console.err().println("the cluster does not respond: " + failure.message());
       return null;
     }
   }

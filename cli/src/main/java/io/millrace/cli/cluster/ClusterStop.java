@@ -63,7 +63,7 @@ final class ClusterStop implements Callable<Integer> {
     }
     for (ClusterNode node : killed) {
       console.note(
-          "node " + node.id() + " did not end within " + timeoutSeconds + " s and was killed");
+          "node " + node.id() + " did not stop within " + timeoutSeconds + " s and was killed");
     }
     if (json.wanted()) {
       Map<String, Object> result = new LinkedHashMap<>();

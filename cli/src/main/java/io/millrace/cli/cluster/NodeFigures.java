@@ -94,6 +94,8 @@ public record NodeFigures(Map<String, Double> sums) {
         count(TRAFFIC + "messagesin_total"),
         count(TRAFFIC + "bytesin_total") / 1e6,
         count(TRAFFIC + "bytesout_total") / 1e6,
-        faults() == 0 ? "" : "; " + faults() + " requests met a bug, see its output");
+        faults() == 0
+            ? ""
+            : "; " + faults() + " requests failed with an internal error, see its output");
   }
 }

@@ -49,7 +49,8 @@ record Ports(int client, int controller, int metrics) {
       }
       return ports;
     } catch (IOException e) {
-      throw CommandFailure.failed("no free ports: " + e.getMessage(), "give some by --base-port");
+      throw CommandFailure.failed(
+          "no free ports: " + e.getMessage(), "choose ports with --base-port");
     }
   }
 

@@ -28,7 +28,7 @@ final class Shutdown {
     }
     List<ClusterNode> killed = new ArrayList<>();
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
-    try (var _ = Progress.show(console, () -> "waiting for nodes to end")) {
+    try (var _ = Progress.show(console, () -> "waiting for nodes to stop")) {
       for (ClusterNode node : nodes) {
         long leftMs = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
         if (!node.process().awaitEnd(Math.max(0, leftMs))) {

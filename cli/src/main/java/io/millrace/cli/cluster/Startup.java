@@ -80,7 +80,7 @@ final class Startup {
       return current;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CommandFailure(ExitCode.FAILED, "interrupted", "the nodes go on starting", e);
+      throw new CommandFailure(ExitCode.FAILED, "interrupted", "the nodes continue to start", e);
     }
   }
 
@@ -94,7 +94,7 @@ final class Startup {
         return;
       }
       if (!node.process().isAlive()) {
-        throw failed(cluster, node, "ended instead of starting");
+        throw failed(cluster, node, "exited during startup");
       }
       long passedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs);
       List<Integer> down = cluster.down();
@@ -117,7 +117,7 @@ final class Startup {
         throw failed(
             cluster,
             node,
-            "runs, but does not serve after " + timeoutMs / 1000 + " s; it waits for " + waitsFor);
+            "is running, but not ready after " + timeoutMs / 1000 + " s; it waits for " + waitsFor);
       }
       TimeUnit.MILLISECONDS.sleep(PROBE_INTERVAL_MS);
     }

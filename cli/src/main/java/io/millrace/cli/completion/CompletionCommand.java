@@ -41,7 +41,7 @@ public final class CompletionCommand implements Callable<Integer> {
           case "fish" -> FishCompletion.of(commands.get());
           default ->
               throw CommandFailure.usage(
-                  "there is no completion for " + shell, "there is one for bash, zsh and fish");
+                  "there is no completion for " + shell, "supported shells: bash, zsh and fish");
         };
     console.out().print(script);
     return ExitCode.OK;

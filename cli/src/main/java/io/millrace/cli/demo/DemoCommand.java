@@ -133,11 +133,11 @@ public final class DemoCommand implements Callable<Integer> {
     long unclean = nodes.stream().mapToLong(NodeFigures::uncleanElections).sum();
     if (faults + unclean > 0) {
       console.note(
-          "By their own figures the nodes met "
+          "The nodes' metrics show "
               + faults
-              + " bugs and "
+              + " internal errors and "
               + unclean
-              + " unclean elections. That must not happen.");
+              + " unclean elections. That is a bug.");
     }
     return faults + unclean == 0;
   }
@@ -179,7 +179,7 @@ public final class DemoCommand implements Callable<Integer> {
     console.line(
         verdict.isClean()
             ? "Every acknowledged order arrived exactly once and in order."
-            : "That must not happen. Please report it with the nodes' output.");
+            : "That is a bug. Please report it with the nodes' output.");
   }
 
   private static String account(OrderLedger.Verdict verdict) {

@@ -80,7 +80,8 @@ final class Story {
         };
     TimeUnit.MILLISECONDS.sleep(CALM_MS);
     Outcome outcome = new Outcome(scene, node, gaps.millis(System.nanoTime()));
-    watch.say("The longest gap was " + outcome.longestMs() + " ms. The replicas are whole again.");
+    watch.say(
+        "The longest gap was " + outcome.longestMs() + " ms. All replicas are in sync again.");
     return outcome;
   }
 
@@ -151,7 +152,7 @@ final class Story {
     while (!reached.test(watch.latest())) {
       if (System.nanoTime() - deadline > 0) {
         throw CommandFailure.failed(
-            "waited in vain until " + what, "the nodes' output lies in the demo's directory");
+            "timed out waiting until " + what, "the nodes' output is in the demo's directory");
       }
       TimeUnit.MILLISECONDS.sleep(LOOK_MS);
     }

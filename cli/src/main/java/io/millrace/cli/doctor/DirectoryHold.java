@@ -48,7 +48,7 @@ final class DirectoryHold implements AutoCloseable {
     if (!taken) {
       throw CommandFailure.failed(
           directory + " is in use by a running node",
-          "stop the node first, or look at a copy; files that are being written tell nothing");
+          "stop the node first, or check a copy; files cannot be checked while they are written");
     }
   }
 

@@ -58,7 +58,8 @@ public final class DoctorCommand implements Callable<Integer> {
     for (Path path : paths) {
       if (!Files.isDirectory(path)) {
         throw CommandFailure.usage(
-            path + " is not a directory", "name what log.dirs in server.properties names");
+            path + " is not a directory",
+            "specify the directories in log.dirs of server.properties");
       }
     }
     Disk disk = LocalFiles.disk();

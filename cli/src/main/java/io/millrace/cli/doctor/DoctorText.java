@@ -104,7 +104,7 @@ final class DoctorText {
           case CLEAN ->
               "cleanly"
                   + (report.brokerEpoch() < 0 ? "" : ", by broker epoch " + report.brokerEpoch());
-          case KILLED -> "killed; this machine has run on since, so all that was written is there";
+          case KILLED -> "killed; the machine has not rebooted since, so no written data was lost";
           case UNKNOWN -> "not cleanly, or never used";
         });
     line(
@@ -138,7 +138,7 @@ final class DoctorText {
                 report.segments() == 1 ? "" : "s",
                 report.walkedBytes() == 0
                     ? ""
-                    : ", walked at the next start: " + ByteCount.text(report.walkedBytes())));
+                    : ", scanned at the next start: " + ByteCount.text(report.walkedBytes())));
   }
 
   private void print(Finding.Severity severity, List<Finding> findings) {
@@ -146,7 +146,7 @@ final class DoctorText {
       console.line(
           switch (severity) {
             case NOTE -> "notes";
-            case MENDED -> "mended by the next start";
+            case MENDED -> "repaired by the next start";
             case DAMAGE -> "DAMAGE";
           });
       findings.forEach(it -> console.line("  " + it.path() + ": " + it.what()));
@@ -162,8 +162,8 @@ final class DoctorText {
     List<PartitionReport> walked = examination.walked();
     console.line(
         walked.isEmpty()
-            ? "a start takes every log as it is"
-            : "a start walks %s%d logs, %s, and goes on"
+            ? "a start loads every log without recovery"
+            : "a start scans %s%d logs, %s, and succeeds"
                 .formatted(
                     examination.walksHeadersOnly() ? "the headers of " : "",
                     walked.size(),

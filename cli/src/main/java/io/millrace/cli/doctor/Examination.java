@@ -88,7 +88,7 @@ final class Examination {
             new Finding(
                 Finding.Severity.MENDED,
                 directory.resolve(MetadataLog.FOLDER),
-                "%d bytes behind offset %d are no whole batch: a torn tail is cut, damage in the"
+                "%d bytes after offset %d are not a complete batch: a torn tail is truncated, damage in the"
                         .formatted(stored.extent().unreadBytes(), stored.extent().endOffset() - 1)
                     + " middle stops the start"));
       }
@@ -103,7 +103,8 @@ final class Examination {
               : new Finding(
                   Finding.Severity.NOTE,
                   folder,
-                  "is sound and too new to be read here, so the folders are not held against it"));
+                  "is valid but too new for this version, so the partition folders are not"
+                      + " compared with it"));
     }
   }
 
@@ -120,7 +121,7 @@ final class Examination {
                         new Finding(
                             Finding.Severity.NOTE,
                             directories.getFirst(),
-                            "topic %s has %s=%s, which stays in force and could not be set today"
+                            "topic %s has %s=%s, which still applies but is no longer a valid setting"
                                 .formatted(resource.name(), name, value))));
           }
         });
@@ -134,8 +135,8 @@ final class Examination {
           damage(
               file,
               e.getMessage()
-                  + ": a start stops here. Where this node is the only voter, delete the file. Else"
-                  + " it may vote a second time in an epoch: remove it from the quorum, empty its"
+                  + ": the node cannot start. If it is the only voter, delete the file. Otherwise"
+                  + " it could vote twice in one epoch: remove it from the quorum, empty its"
                   + " metadata directory and let it join again"));
     }
   }
@@ -151,7 +152,7 @@ final class Examination {
           findings.add(
               damage(
                   partition.folder(),
-                  "is a second folder of what lies in " + twin + ": a start stops here"));
+                  "duplicates the partition folder in " + twin + ": the node cannot start"));
         }
         if (metadata != null && !metadata.isEmpty()) {
           compare(metadata, directory.path(), partition);
@@ -180,8 +181,8 @@ final class Examination {
           mended(
               found.folder(),
               (other
-                      ? "is of an earlier topic of this name (id " + found.topicId() + ")"
-                      : "is of a topic that the metadata does not know")
+                      ? "belongs to an earlier topic of this name (id " + found.topicId() + ")"
+                      : "belongs to a topic that is not in the metadata")
                   + " and is renamed to -stray"));
     } else if (partition == null || (owner != null && !hosts(partition, owner))) {
       findings.add(
@@ -220,7 +221,7 @@ final class Examination {
                         new Finding(
                             Finding.Severity.NOTE,
                             directories.getFirst().resolve(id.toString()),
-                            "is not there although the metadata places it on this node: it begins"
+                            "is missing although the metadata assigns it to this node: it starts"
                                 + (only ? " empty" : " empty and is copied from its leader")));
                   }
                 }));

@@ -60,7 +60,7 @@ public final class GroupLag extends AdminCommand {
     problems.forEach(console::failure);
     boolean whole = found.stream().allMatch(row -> row.progress.isComplete());
     if (!whole) {
-      console.note("Some partitions' leaders do not answer: millrace health");
+      console.note("Some partitions' leaders do not respond: millrace health");
     }
     if (groups.isEmpty()) {
       GroupList.requireAllCoordinators(admin);

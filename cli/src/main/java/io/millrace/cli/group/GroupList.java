@@ -59,7 +59,7 @@ public final class GroupList extends AdminCommand {
       throw new CommandFailure(
           ExitCode.FAILED,
           "groups may be missing: a group coordinator is unavailable",
-          "see what is wrong: millrace health");
+          "check the cluster: millrace health");
     }
   }
 }

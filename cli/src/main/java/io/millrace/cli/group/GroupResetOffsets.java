@@ -131,8 +131,8 @@ public final class GroupResetOffsets extends ReviewedCommand {
           || e.getCause() instanceof GroupNotEmptyException) {
         throw new CommandFailure(
             e.exitCode(),
-            "group " + group + " has members, which would commit over it",
-            "end the group's consumers first: millrace group describe " + group,
+            "group " + group + " has members, which would overwrite the new offsets",
+            "stop the group's consumers first: millrace group describe " + group,
             e);
       }
       throw e;

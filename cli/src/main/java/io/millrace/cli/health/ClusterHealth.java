@@ -161,7 +161,7 @@ public record ClusterHealth(
       if (e.getCause() instanceof TimeoutException) {
         throw new CommandFailure(
             ExitCode.UNREACHABLE,
-            servers + " takes connections, but does not answer",
+            servers + " accepts connections, but does not respond",
             "the broker may be frozen, overloaded or still starting: see its log",
             e);
       }

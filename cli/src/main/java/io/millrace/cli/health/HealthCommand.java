@@ -191,7 +191,7 @@ public final class HealthCommand implements Callable<Integer> {
           }
           progress = failure.message();
         }
-        Reassignment.pause(PAUSE_MS, "the cluster is as it was");
+        Reassignment.pause(PAUSE_MS, "the cluster is unchanged");
       }
     }
   }
@@ -219,7 +219,7 @@ public final class HealthCommand implements Callable<Integer> {
         }
       }
       last = now;
-      Reassignment.pause(PAUSE_MS, "the cluster is as it was");
+      Reassignment.pause(PAUSE_MS, "the cluster is unchanged");
     }
   }
 

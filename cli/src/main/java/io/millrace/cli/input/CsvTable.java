@@ -126,7 +126,7 @@ public final class CsvTable {
       throw DoubtfulInput.from(
           line,
           "the first row has " + cells + " cells, most others " + width,
-          "delete what stands above the names of the columns");
+          "remove the lines above the header row");
     }
     return header;
   }
@@ -150,7 +150,7 @@ public final class CsvTable {
       return null;
     } catch (JsonProcessingException e) {
       throw DoubtfulInput.from(
-          line + 1, "no row of a table: " + e.getOriginalMessage(), "check its quotes");
+          line + 1, "invalid CSV row: " + e.getOriginalMessage(), "check its quotes");
     }
   }
 

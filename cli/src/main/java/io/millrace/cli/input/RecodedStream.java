@@ -50,7 +50,7 @@ final class RecodedStream extends ChunkStream {
       return reader.read(chars, waiting, CHARS);
     } catch (CharacterCodingException e) {
       throw CommandFailure.usage(
-          "the input is not the " + from + " that it seems to be (near line " + lines + ")",
+          "the input is not valid " + from + " (near line " + lines + ")",
           "name its encoding: --encoding NAME; or send its bytes as they are: --encoding binary");
     }
   }

@@ -48,7 +48,7 @@ public final class TextInput {
     return switch (e) {
       case NoSuchFileException _ -> "there is no such file";
       case AccessDeniedException _ -> "permission denied";
-      case CharacterCodingException _ -> "it is no text in UTF-8";
+      case CharacterCodingException _ -> "it is not valid UTF-8 text";
       default -> e.getMessage() == null ? e.toString() : e.getMessage();
     };
   }

@@ -177,7 +177,7 @@ final class AotTrainCluster {
         LockSupport.parkNanos(PACE_NANOS);
       }
     } catch (IOException e) {
-      System.err.println("the writer of the training takes no more: " + e.getMessage());
+      System.err.println("the training's producer closed its input: " + e.getMessage());
     }
   }
 }

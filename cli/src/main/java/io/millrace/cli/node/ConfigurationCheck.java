@@ -129,6 +129,9 @@ final class ConfigurationCheck {
     }
     return Files.isWritable(there)
         ? null
-        : "CANNOT BE WRITTEN by " + System.getProperty("user.name") + ": give it " + there;
+        : "CANNOT BE WRITTEN by "
+            + System.getProperty("user.name")
+            + ": grant that user write access to "
+            + there;
   }
 }

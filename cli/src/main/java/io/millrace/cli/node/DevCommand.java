@@ -147,7 +147,7 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
       } catch (IOException e) {
         throw CommandFailure.failed(
             "cannot create " + folder + ": " + TextInput.reason(e),
-            "name another place with --dir");
+            "specify another directory with --dir");
       }
     }
     if (Files.isDirectory(folder)) {

@@ -91,7 +91,8 @@ final class NodeProcess {
   /// recovers them.
   private static void haltExhausted() {
     try {
-      System.err.println("millrace: the heap is used up, the node ends (-Xmx in MILLRACE_OPTS)");
+      System.err.println(
+          "millrace: out of heap memory, the node exits (raise -Xmx in MILLRACE_OPTS)");
     } finally {
       Runtime.getRuntime().halt(ExitCode.FAILED);
     }
@@ -132,7 +133,7 @@ final class NodeProcess {
       throw new CommandFailure(
           ExitCode.USAGE,
           "logs and metrics cannot be sent: " + e.getMessage(),
-          "correct what begins with export., or remove it",
+          "correct or remove the export.* settings",
           e);
     }
   }

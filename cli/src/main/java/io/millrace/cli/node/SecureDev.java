@@ -76,8 +76,8 @@ final class SecureDev {
       if (!Files.exists(password())) {
         if (Files.exists(data())) {
           throw CommandFailure.failed(
-              password() + " is missing, and the node knows the password by its hash only",
-              "restore the file, or delete " + home + " to begin anew");
+              password() + " is missing, and the node stores only a hash of the password",
+              "restore the file, or delete " + home + " to start over");
         }
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);

@@ -66,7 +66,7 @@ public final class PartitionBalance extends PlannedCommand {
     TrafficMeter traffic = new TrafficMeter();
     if (sampleSeconds > 0) {
       traffic.sample(System.nanoTime(), cluster.sizes());
-      progress = "watching what is written";
+      progress = "measuring write traffic";
       Reassignment.pause(TimeUnit.SECONDS.toMillis(sampleSeconds), "nothing was changed");
       cluster = ObservedCluster.of(admin);
       traffic.sample(System.nanoTime(), cluster.sizes());

@@ -56,7 +56,7 @@ public final class PartitionElect extends ReviewedCommand {
   protected int run(Admin admin) {
     if (unclean && partitions.isEmpty()) {
       throw CommandFailure.usage(
-          "--unclean loses records and wants the partitions named",
+          "--unclean can lose records, so the partitions must be named",
           "for example: partition elect --unclean orders:0");
     }
     ObservedCluster cluster = ObservedCluster.of(admin);
@@ -96,11 +96,11 @@ public final class PartitionElect extends ReviewedCommand {
     }
     if (!json.wanted()) {
       console.line(
-          elected + " elected, " + (chosen.size() - elected - failed) + " as they should be");
+          elected + " elected, " + (chosen.size() - elected - failed) + " needed no election");
     }
     if (failed > 0) {
       throw CommandFailure.failed(
-          failed + " partitions got no other leader", "see: millrace broker list");
+          "the election failed for " + failed + " partitions", "see: millrace broker list");
     }
     return ExitCode.OK;
   }

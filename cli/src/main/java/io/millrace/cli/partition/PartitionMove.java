@@ -47,7 +47,8 @@ public final class PartitionMove extends PlannedCommand {
     if (target.isEmpty()) {
       throw CommandFailure.failed(
           "none of these partitions can move from broker " + from + " to broker " + to,
-          "a replica must be on the one and not on the other; see: millrace topic describe");
+          "a replica must be on the source broker and not on the target; see: millrace"
+              + " topic describe");
     }
     return finish(admin, ManualPlan.of(cluster, target));
   }

@@ -47,7 +47,8 @@ public final class PartitionStatus extends AdminCommand {
       }
     }
     if (shown == 0 && !json.wanted()) {
-      console.line("All " + partitions.size() + " partitions are whole, none is being reassigned.");
+      console.line(
+          "All " + partitions.size() + " partitions are healthy, none is being reassigned.");
     }
     return ExitCode.OK;
   }

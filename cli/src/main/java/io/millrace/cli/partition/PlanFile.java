@@ -66,7 +66,7 @@ final class PlanFile {
     try {
       return Integer.parseInt(value.toString().strip());
     } catch (NumberFormatException _) {
-      throw new IllegalArgumentException("\"" + value + "\" is no whole number");
+      throw new IllegalArgumentException("\"" + value + "\" is not an integer");
     }
   }
 

@@ -75,7 +75,10 @@ final class ProfileSet implements Callable<Integer> {
     console.line("profile " + name + " is " + bootstrap);
     if (!use && !profiles.current().equals(name)) {
       console.note(
-          "Commands take it by --profile " + name + ", all by: millrace profile use " + name);
+          "Use it with --profile "
+              + name
+              + ", or make it the default: millrace profile use "
+              + name);
     }
     return ExitCode.OK;
   }

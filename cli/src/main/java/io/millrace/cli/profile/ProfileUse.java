@@ -29,7 +29,7 @@ final class ProfileUse implements Callable<Integer> {
     console.line("commands go to " + at);
     String given = System.getenv("MILLRACE_BOOTSTRAP");
     if (given != null && !given.isEmpty()) {
-      console.note("In this shell $MILLRACE_BOOTSTRAP wins: " + given);
+      console.note("In this shell $MILLRACE_BOOTSTRAP takes precedence: " + given);
     }
     return ExitCode.OK;
   }

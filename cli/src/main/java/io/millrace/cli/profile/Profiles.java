@@ -44,10 +44,11 @@ public record Profiles(Path file, String current, SortedMap<String, Profile> byN
     } catch (IOException e) {
       throw CommandFailure.usage(
           "cannot read the profiles in " + file + ": " + e.getMessage(),
-          "mend the file, or delete it and make them anew: millrace profile set");
+          "correct the file, or delete it and create the profiles again: millrace profile set");
     }
     throw CommandFailure.usage(
-        "there are no profiles in " + file, "delete the file: millrace profile set makes it anew");
+        "there are no profiles in " + file,
+        "delete the file: millrace profile set creates a new one");
   }
 
   /// The profile of this name.
@@ -57,7 +58,7 @@ public record Profiles(Path file, String current, SortedMap<String, Profile> byN
       throw CommandFailure.usage(
           "there is no profile " + name,
           byName.isEmpty()
-              ? "make it: millrace profile set " + name + " -b HOST:PORT"
+              ? "create it: millrace profile set " + name + " -b HOST:PORT"
               : "there are: " + String.join(", ", byName.keySet()));
     }
     return profile;

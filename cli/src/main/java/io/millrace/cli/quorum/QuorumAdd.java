@@ -115,7 +115,7 @@ public final class QuorumAdd extends AdminCommand {
 
   /// The directory with which the node observes the quorum now.
   private Uuid fetchingDirectory(Admin admin, QuorumInfo quorum) {
-    progress = "looking which directory node " + id + " has";
+    progress = "looking up the directory id of node " + id;
     Looks looks = new Looks(admin, quorum);
     while (true) {
       requireNoVoter(looks.last);
@@ -134,8 +134,7 @@ public final class QuorumAdd extends AdminCommand {
 
   private Uuid only(List<Uuid> fetching) {
     if (fetching.isEmpty()) {
-      throw CommandFailure.failed(
-          "node " + id + " has observed the quorum and does not any more", START_IT);
+      throw CommandFailure.failed("node " + id + " has stopped fetching from the quorum", START_IT);
     }
     if (fetching.size() > 1) {
       throw CommandFailure.failed(
@@ -161,8 +160,8 @@ public final class QuorumAdd extends AdminCommand {
     while (!votes(looks.last, directory, looks.sinceMs())) {
       if (System.nanoTime() - deadline > 0) {
         throw CommandFailure.failed(
-            "node " + id + " was made a voter with directory " + directory + ", but is silent",
-            "see: millrace quorum describe; take it out again: millrace quorum remove " + id);
+            "node " + id + " was made a voter with directory " + directory + ", but does not fetch",
+            "see: millrace quorum describe; to undo: millrace quorum remove " + id);
       }
       looks.again("node " + id + " was made a voter");
     }

@@ -45,7 +45,7 @@ public final class QuorumRemove extends AdminCommand {
             .toList();
     if (matching.size() != 1) {
       throw CommandFailure.failed(
-          matching.isEmpty() ? "node " + id + " is no voter" : "node " + id + " votes twice",
+          matching.isEmpty() ? "node " + id + " is not a voter" : "node " + id + " votes twice",
           "see: millrace quorum describe");
     }
     if (quorum.voters().size() == 1) {

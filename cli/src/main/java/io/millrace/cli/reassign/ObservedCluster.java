@@ -135,7 +135,7 @@ public record ObservedCluster(
       if (found.size() == names.size()) {
         return found;
       }
-      Reassignment.pause(LOOK_MS, "what was begun goes on");
+      Reassignment.pause(LOOK_MS, "reassignments that have started continue");
     }
   }
 

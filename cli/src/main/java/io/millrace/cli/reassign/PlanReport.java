@@ -53,8 +53,8 @@ final class PlanReport {
               + String.join("; ", change.reasons()));
     }
     plan.stuck()
-        .forEach(
-            partition -> console.line(partition + "  stays: no open broker can take its replica"));
+        .forEach(partition ->
+            console.line(partition + "  stays: no eligible broker can take its replica"));
     plan.notes().forEach(console::line);
     if (!strayed.isEmpty()) {
       console.line(
@@ -81,7 +81,7 @@ final class PlanReport {
       what += (what.isEmpty() ? "" : " ") + strayed + (strayed == 1 ? " leader" : " leaders");
       what += " to go back to the first replica.";
     }
-    return executed ? what : what + " Nothing was changed yet: --execute carries it out.";
+    return executed ? what : what + " Nothing was changed yet. Add --execute to apply the plan.";
   }
 
   static Map<String, Object> json(

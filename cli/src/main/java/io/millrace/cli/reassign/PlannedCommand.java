@@ -54,7 +54,7 @@ public abstract class PlannedCommand extends ReviewedCommand {
     report(plan, review, strayed, outcome);
     if (!plan.stuck().isEmpty()) {
       throw CommandFailure.failed(
-          plan.stuck().size() + " partitions have a replica that no open broker can take",
+          plan.stuck().size() + " partitions have a replica that no eligible broker can take",
           "add a broker, or uncordon one: millrace broker list");
     }
     if (!outcome.outdated().isEmpty()) {
@@ -99,7 +99,8 @@ public abstract class PlannedCommand extends ReviewedCommand {
     } else if (!execution.execute) {
       PlanReport.print(console, plan, strayed, false);
     } else if (outcome.pending() > 0) {
-      console.line(outcome.pending() + " partitions still copy: millrace partition status");
+      console.line(
+          outcome.pending() + " partitions are still being copied: millrace partition status");
     } else if (outcome.partitions() + strayed.size() > 0) {
       console.line("Done.");
     }

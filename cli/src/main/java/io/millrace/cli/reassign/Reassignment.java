@@ -140,7 +140,7 @@ public final class Reassignment {
             "timed out: " + left + " reassignments wait for a broker that is down",
             "they continue when it returns; see: millrace partition status");
       } else {
-        sleep(POLL_MS, "the copying goes on");
+        sleep(POLL_MS, "the reassignment continues");
       }
     }
   }
@@ -153,7 +153,7 @@ public final class Reassignment {
 
   /// Waits a moment for the cluster, which copies meanwhile.
   public static void pause() {
-    pause(POLL_MS, "the copying goes on");
+    pause(POLL_MS, "the reassignment continues");
   }
 
   /// @param leaves what an interruption leaves behind, in words

@@ -261,7 +261,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         ? new CommandFailure(
             ExitCode.UNREACHABLE,
             "timed out " + step,
-            "see what is wrong: millrace health; --timeout waits longer")
+            "check the cluster with millrace health, or raise --timeout")
         : new CommandFailure(
             cause.exitCode(), "timed out " + step + ": " + cause.text(), cause.remedy());
   }

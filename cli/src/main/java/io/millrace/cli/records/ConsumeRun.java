@@ -84,7 +84,7 @@ final class ConsumeRun {
     offsets.forEach((each, offset) -> outside.add(offset == wanted ? "" : each + " at " + offset));
     outside.removeIf(String::isEmpty);
     if (!outside.isEmpty()) {
-      console.note("offset " + wanted + " is not there; beginning " + String.join(", ", outside));
+      console.note("offset " + wanted + " is out of range; starting " + String.join(", ", outside));
     }
   }
 

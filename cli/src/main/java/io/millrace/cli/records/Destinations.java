@@ -99,7 +99,7 @@ final class Destinations {
       ConfigEntry creates = settings == null ? null : settings.get("auto.create.topics.enable");
       if (creates != null && "false".equals(creates.value())) {
         throw CommandFailure.failed(
-            "topic " + topic + " does not exist", "make it: millrace topic create " + topic);
+            "topic " + topic + " does not exist", "create it: millrace topic create " + topic);
       }
     } catch (ExecutionException | KafkaException _) {
       // Who may not see the setting waits for the topic.

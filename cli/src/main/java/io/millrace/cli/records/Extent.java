@@ -96,7 +96,7 @@ final class Extent {
   void requireEnough(long printed) {
     if (maxMessages != null && printed < maxMessages && end == null) {
       throw CommandFailure.failed(
-          "only " + printed + " of " + maxMessages + " records came",
+          "only " + printed + " of " + maxMessages + " records arrived",
           "--idle-timeout waits longer");
     }
   }

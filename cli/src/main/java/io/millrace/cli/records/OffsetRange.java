@@ -36,7 +36,7 @@ record OffsetRange(@Nullable Mark from, @Nullable Mark until) {
         ago || text.contains("@") ? times(ago ? "@" + text : text, now) : offsets(text);
     if (range == null) {
       throw CommandFailure.usage(
-          "--offset " + text + " is no place in a topic",
+          "--offset " + text + " is not a valid position",
           "an offset, -N for the last N, beginning, end, or @TIME such as @2026-12-21T10:00");
     }
     return range;

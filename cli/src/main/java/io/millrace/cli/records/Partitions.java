@@ -42,12 +42,12 @@ final class Partitions {
     }
     if (!missing.isEmpty()) {
       throw CommandFailure.failed(
-          String.join("; ", missing), "see what there is: millrace topic list");
+          String.join("; ", missing), "list the topics: millrace topic list");
     }
     if (!silent.isEmpty()) {
       throw new CommandFailure(
           ExitCode.UNREACHABLE,
-          "no broker that runs has " + String.join(", ", silent),
+          "no running broker has " + String.join(", ", silent),
           "start that broker, or name other partitions by -p");
     }
     return partitions;

@@ -169,10 +169,10 @@ public final class ProduceCommand implements Callable<Integer> {
     input.resolve();
     List<String> wrong = new ArrayList<>();
     if (!CODECS.contains(compression)) {
-      wrong.add("--compression " + compression + " is none of none, gzip, snappy, lz4, zstd");
+      wrong.add("--compression " + compression + " is not one of none, gzip, snappy, lz4, zstd");
     }
     if (!ACKS.contains(acks)) {
-      wrong.add("--acks " + acks + " is none of all, 1, 0");
+      wrong.add("--acks " + acks + " is not one of all, 1, 0");
     }
     if (topic == null && !input.namesTopics()) {
       wrong.add("the topic is missing: millrace produce TOPIC");

@@ -83,8 +83,9 @@ final class ProduceRun {
     if (record.size() > maxBytes) {
       throw DoubtfulInput.at(
           record.line(),
-          String.format(Locale.ROOT, "%,d bytes, at most %,d are sent", record.size(), maxBytes),
-          "-X max.request.size=BYTES sends more; max.message.bytes of the topic must allow it");
+          String.format(Locale.ROOT, "%,d bytes, but the limit is %,d", record.size(), maxBytes),
+          "raise the limit with -X max.request.size=BYTES; max.message.bytes of the topic"
+              + " must allow it");
     }
   }
 
@@ -116,7 +117,7 @@ final class ProduceRun {
     } catch (DoubtfulInput doubt) {
       String where = "line " + doubt.line() + ": " + doubt.message();
       if (!console.typed() || doubt.isLast()) {
-        throw CommandFailure.failed(where + "; what stood before it was written", doubt.remedy());
+        throw CommandFailure.failed(where + "; the records before it were written", doubt.remedy());
       }
       console.note("millrace: not sent: " + where);
       return true;

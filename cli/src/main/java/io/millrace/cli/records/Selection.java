@@ -30,8 +30,8 @@ final class Selection {
       pattern = grep == null ? null : Pattern.compile(grep);
     } catch (PatternSyntaxException e) {
       throw CommandFailure.usage(
-          "--grep " + grep + " is no regular expression: " + e.getDescription(),
-          "put a \\ before a character that stands for itself");
+          "--grep " + grep + " is not a valid regular expression: " + e.getDescription(),
+          "escape special characters with \\");
     }
   }
 

@@ -44,7 +44,7 @@ public final class SimMain {
         console.note("  " + failure.remedy());
         return failure.exitCode();
       }
-      console.note("millrace: the simulator itself failed; please report it with what follows");
+      console.note("millrace: the simulator itself failed; please report it with the output below");
       thrown.printStackTrace(console.err());
       return ExitCode.FAILED;
     });

@@ -173,7 +173,7 @@ record RestoreTarget(Admin admin, String clusterId) {
     while (offset(partition, OffsetSpec.latest()) < stored.end()) {
       if (System.nanoTime() - deadline > 0) {
         throw CommandFailure.failed(
-            "the leader of " + partition + " does not take up its remote segments",
+            "the leader of " + partition + " has not loaded its remote segments",
             "check that the brokers' tier.store names this store, and run this command again");
       }
       Deadline.current().renew();

@@ -41,7 +41,7 @@ final class StoreOptions {
     for (String key : properties.keySet()) {
       if (!StoreSettings.DEFINITIONS.names().contains(key)) {
         throw CommandFailure.usage(
-            key + " is no setting of a store",
+            key + " is not a tier store setting",
             "known are " + String.join(", ", StoreSettings.DEFINITIONS.names()));
       }
     }

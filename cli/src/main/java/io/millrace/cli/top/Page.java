@@ -155,7 +155,7 @@ record Page(int width, int height, Look look) {
 
   private void addHidden(Figures figures, List<String> lines) {
     if (figures.hidden() > 0) {
-      lines.add("and " + figures.hidden() + " groups that did not tell how far they are");
+      lines.add("and " + figures.hidden() + " groups with unknown lag");
     }
   }
 

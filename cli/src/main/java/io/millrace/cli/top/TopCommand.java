@@ -138,7 +138,7 @@ public final class TopCommand implements Callable<Integer> {
   }
 
   private void pause() {
-    Reassignment.pause(intervalMs(), "the cluster is as it was");
+    Reassignment.pause(intervalMs(), "the cluster is unchanged");
   }
 
   private long intervalMs() {

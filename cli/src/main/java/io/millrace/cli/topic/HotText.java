@@ -75,7 +75,7 @@ final class HotText {
       return idle;
     }
     if (!traffic.isEnough()) {
-      return "too little to judge: "
+      return "too little traffic to analyze: "
           + ByteCount.text(traffic.bytesIn())
           + " came into "
           + traffic.partitions()
@@ -105,7 +105,7 @@ final class HotText {
           "  "
               + silent
               + (silent == 1 ? " partition is" : " partitions are")
-              + " left out: no leader, or no answer from it");
+              + " skipped: no leader, or no response from it");
     }
   }
 

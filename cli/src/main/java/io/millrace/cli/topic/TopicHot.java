@@ -49,7 +49,7 @@ public final class TopicHot extends AdminCommand {
   protected void check() {
     if (topic != null && !Topic.isValid(topic)) {
       throw CommandFailure.usage(
-          "no topic can have the name " + topic, "see what there is: millrace topic list");
+          "invalid topic name " + topic, "list the topics: millrace topic list");
     }
     if (plan == null) {
       return;
@@ -104,7 +104,7 @@ public final class TopicHot extends AdminCommand {
         throw new CommandFailure(
             ExitCode.FAILED,
             what + ": these brokers do not count traffic by key",
-            "only Millrace's do; a rolling upgrade has to be over",
+            "this needs Millrace on all brokers; finish the rolling upgrade first",
             e);
       }
       return Failures.await(what, answer);

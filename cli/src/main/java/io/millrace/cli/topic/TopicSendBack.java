@@ -85,7 +85,7 @@ public final class TopicSendBack extends AdminCommand {
                 });
         if (survey.homeless() > 0) {
           throw CommandFailure.failed(
-              survey.homeless() + " records do not say where they came from",
+              survey.homeless() + " records have no header with their original topic",
               "name a topic by --to, or choose records by --query");
         }
         var unverified = RoutePolicy.unverified(admin, letters, survey.counts().keySet(), allowed);
@@ -124,7 +124,7 @@ public final class TopicSendBack extends AdminCommand {
       throw CommandFailure.failed("The topic cannot be read: " + e.getMessage(), "");
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw CommandFailure.failed("Interrupted", "begin again to go on");
+      throw CommandFailure.failed("Interrupted", "run the command again to continue");
     }
   }
 
@@ -163,7 +163,9 @@ public final class TopicSendBack extends AdminCommand {
       console.note(
           survey.total() == 0
               ? "Nothing is left to send back."
-              : execute ? sent + " records went back." : "Nothing was written: --execute does it.");
+              : execute
+                  ? sent + " records went back."
+                  : "Nothing was written. Add --execute to send the records.");
     }
   }
 }

@@ -66,7 +66,8 @@ public final class TopicTrim extends ReviewedCommand {
       }
       long first = Objects.requireNonNull(offset);
       if (first < -1) {
-        throw CommandFailure.usage("--to-offset " + offset + " is no offset", "-1 is the end");
+        throw CommandFailure.usage(
+            "--to-offset " + offset + " is not a valid offset", "-1 is the end");
       }
       return first == -1 ? new OffsetTarget.Latest() : new OffsetTarget.Offset(first);
     }
@@ -112,7 +113,7 @@ public final class TopicTrim extends ReviewedCommand {
       console.note(
           deletion.records() == 0
               ? "There is nothing to delete."
-              : "Nothing was deleted: --execute does it.");
+              : "Nothing was deleted. Add --execute to delete the records.");
     }
     return status == ExitCode.OK ? ExitCode.OK : ExitCode.FAILED;
   }

@@ -50,7 +50,7 @@ final class TxnAbort extends AdminCommand {
     }
     int status = hanging ? abortHanging(admin) : abortKnown(admin);
     if (!execute && !json.wanted()) {
-      console.note("Nothing was changed: --execute does it.");
+      console.note("Nothing was changed. Add --execute to apply it.");
     }
     return status;
   }

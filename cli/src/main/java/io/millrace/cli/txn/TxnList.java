@@ -39,12 +39,12 @@ final class TxnList extends AdminCommand {
     List<OpenTransaction> hanging = search.find(List.of());
     hanging.forEach(this::print);
     if (!hanging.isEmpty() && !json.wanted()) {
-      console.line("  end them: millrace txn abort --hanging");
+      console.line("  abort them: millrace txn abort --hanging");
     }
     if (!search.silent().isEmpty()) {
       console.note(
           search.silent().size()
-              + " partitions do not tell whether a transaction is open: millrace health");
+              + " partitions did not report their open transactions: millrace health");
     }
     if (!onlyHanging) {
       listKnown(admin);

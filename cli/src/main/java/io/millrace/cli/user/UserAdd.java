@@ -65,7 +65,7 @@ final class UserAdd extends AdminCommand {
     String name = UserChange.name(user);
     if (Users.all(admin).containsKey(name)) {
       throw CommandFailure.failed(
-          "user " + name + " exists", "another password: millrace user password " + name);
+          "user " + name + " exists", "to change the password: millrace user password " + name);
     }
     List<ScramCredentialInfo> credentials =
         mechanisms.stream()

@@ -42,7 +42,8 @@ final class UserPassword extends AdminCommand {
     String name = UserChange.name(user);
     List<ScramCredentialInfo> credentials = Users.all(admin).get(name);
     if (credentials == null) {
-      throw CommandFailure.failed("there is no user " + name, "make it: millrace user add " + name);
+      throw CommandFailure.failed(
+          "there is no user " + name, "create it: millrace user add " + name);
     }
     Users.set(admin, name, credentials, password);
     if (json.wanted()) {

@@ -44,8 +44,7 @@ final class UserRemove extends AdminCommand {
     String name = UserChange.name(user);
     List<ScramCredentialInfo> credentials = Users.all(admin).get(name);
     if (credentials == null) {
-      throw CommandFailure.failed(
-          "there is no user " + name, "see who there is: millrace user list");
+      throw CommandFailure.failed("there is no user " + name, "list the users: millrace user list");
     }
     if (execute) {
       List<UserScramCredentialAlteration> deletions =
@@ -64,7 +63,7 @@ final class UserRemove extends AdminCommand {
       console.note(
           "Any ACLs of this user remain, and apply to a new user with the name: see millrace acl remove.");
       if (!execute) {
-        console.note("Nothing was changed: --execute does it.");
+        console.note("Nothing was changed. Add --execute to apply it.");
       }
     }
     return ExitCode.OK;

@@ -138,7 +138,7 @@ class AclWordsTest {
     "allow alice write group billing, there is no operation write on a group",
     "allow alice read topic orders-1 orders-2, 'START*'",
     "allow alice read topic, which topic?",
-    "allow alice read topic or*ders, no topic can be called",
+    "allow alice read topic or*ders, invalid topic name",
     "allow alice consumer topic orders, a consumer needs a topic and a group",
     "allow alice producer group billing, a producer needs a topic",
     "allow alice read topic orders --host app1, neither an address nor a network",
@@ -148,7 +148,7 @@ class AclWordsTest {
     "remove alice read topik orders, there is no resource of type topik",
     "check alice read topic orders-*, check takes whole names",
     "check alice read topic orders --host 10.0.0.0/8, one address",
-    "list --topic a/b, no topic can be called"
+    "list --topic a/b, invalid topic name"
   })
   void wrongWordsAreToldBeforeTheClusterIsAsked(String line, String told) {
     String[] words = ("acl " + line + " -b 127.0.0.1:1").split(" ");

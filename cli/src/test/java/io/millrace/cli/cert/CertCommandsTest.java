@@ -77,9 +77,9 @@ class CertCommandsTest {
   @Test
   void aListenerIsJudgedByItsNamesItsEndAndItsSigner() throws Exception {
     assertThat(create("node1", "127.0.0.1", "node1.example.com").out())
-        .contains("the new authority", "node1.pem");
+        .contains("the new CA", "node1.pem");
     assertThat(create("node2", "node2.example.com", "--days", "5").out())
-        .doesNotContain("the new authority");
+        .doesNotContain("the new CA");
     String authority = directory.resolve("ca.pem").toString();
     try (ServerSocket first = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         ServerSocket second = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {

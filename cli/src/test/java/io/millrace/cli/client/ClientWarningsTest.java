@@ -56,7 +56,7 @@ class ClientWarningsTest {
     var timeout = new TimeoutException("Expiring 1 record(s)");
     try (var warnings = ClientWarnings.listen("h:9092")) {
       assertThat(warnings.failure("topic t", timeout))
-          .hasMessage("h:9092 takes connections, but has not answered");
+          .hasMessage("h:9092 accepts connections, but has not responded");
 
       LOG.warn("x topic-partition t-0, x Error: KAFKA_STORAGE_ERROR. Error Message: disk full");
       LOG.warn("x Connection to node 3 (h3/10.0.0.3:9092) could not be established. x");

@@ -22,6 +22,7 @@ class NodeFiguresTest {
     assertThat(figures.faults()).isEqualTo(2);
     assertThat(figures.count("kafka_server_brokertopicmetrics_messagesin_total")).isEqualTo(12);
     assertThat(figures.uncleanElections()).isZero();
-    assertThat(figures.toString()).contains("12 records", "2 requests met a bug");
+    assertThat(figures.toString())
+        .contains("12 records", "2 requests failed with an internal error");
   }
 }

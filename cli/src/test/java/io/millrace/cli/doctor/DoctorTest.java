@@ -124,8 +124,8 @@ class DoctorTest {
             "3 partitions of 2 topics",
             "flights-1",
             "offsets 0 to 20",
-            "a start takes every log as it is")
-        .doesNotContain("DAMAGE", "mended");
+            "a start loads every log without recovery")
+        .doesNotContain("DAMAGE", "repaired by the next start");
   }
 
   @Test
@@ -160,7 +160,8 @@ class DoctorTest {
     CommandRun run = CommandRun.of("doctor", data.toString());
 
     assertThat(run.status()).isZero();
-    assertThat(run.out()).contains("this machine has run on since", "a start walks the headers of");
+    assertThat(run.out())
+        .contains("the machine has not rebooted since", "a start scans the headers of");
     assertThat(json(0).path("start").path("headers_only").asBoolean()).isTrue();
   }
 
@@ -173,8 +174,8 @@ class DoctorTest {
 
     assertThat(run.status()).isZero();
     assertThat(run.out())
-        .contains("not cleanly", "a start walks")
-        .doesNotContain("headers", "has run on since");
+        .contains("not cleanly", "a start scans")
+        .doesNotContain("headers", "has not rebooted since");
     assertThat(json(0).path("start").path("headers_only").asBoolean(true)).isFalse();
   }
 
@@ -208,7 +209,7 @@ class DoctorTest {
     }
 
     assertThat(json(ExitCode.FAILED).path("findings").toString())
-        .contains(segment.toString(), "no whole batch at position 0");
+        .contains(segment.toString(), "no valid batch at position 0");
   }
 
   @Test
@@ -217,8 +218,8 @@ class DoctorTest {
     Files.move(data.resolve("flights-0"), data.resolve("flights-7"));
 
     assertThat(json(0).path("findings").toString())
-        .contains("topic that the metadata does not know", "not assigned to this directory")
-        .contains("empty-0", "is not there although the metadata places it on this node");
+        .contains("topic that is not in the metadata", "not assigned to this directory")
+        .contains("empty-0", "is missing although the metadata assigns it to this node");
   }
 
   @Test
@@ -241,7 +242,7 @@ class DoctorTest {
 
     assertThat(run.status()).isEqualTo(ExitCode.FAILED);
     assertThat(run.out())
-        .contains("is sound and too new", "would be REFUSED", "metadata.version is level 999")
+        .contains("is valid but too new", "would be REFUSED", "metadata.version is level 999")
         .doesNotContain("DAMAGE");
   }
 

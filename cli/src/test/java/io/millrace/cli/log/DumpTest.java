@@ -79,7 +79,7 @@ class DumpTest {
     CommandRun run = CommandRun.of("log", "dump", segment.toString());
 
     assertThat(run.status()).isEqualTo(ExitCode.FAILED);
-    assertThat(run.out()).contains("are no whole batch");
+    assertThat(run.out()).contains("are not a complete batch");
     assertThat(Files.readAllBytes(segment)).isEqualTo(torn);
   }
 

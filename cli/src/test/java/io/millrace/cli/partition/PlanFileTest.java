@@ -61,7 +61,7 @@ class PlanFileTest {
       strings = {
         "{\"partitions\":[{\"topic\":\"t\",\"partition\":0}]};without \"replicas\"",
         "{\"partitions\":[{“topic”:\"t\"}]};line 1, column",
-        "{\"partitions\":[{\"topic\":\"t\",\"partition\":1.5,\"replicas\":[1]}]};\"1.5\" is no whole",
+        "{\"partitions\":[{\"topic\":\"t\",\"partition\":1.5,\"replicas\":[1]}]};\"1.5\" is not an integer",
         "{\"partitions\":[{\"topic\":\"t\",\"partition\":1,\"replicas\":[1]},"
             + "{\"topic\":\"t\",\"partition\":1,\"replicas\":[2]}]};t-1 twice",
         ";no list"

@@ -49,11 +49,11 @@ class QuotaWordsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "producer_byte_rate=1 | whom is the quota for?",
+        "producer_byte_rate=1 | specify the user",
         "user | which user?",
         "user a | which quota?",
         "user a user b producer_byte_rate=1 | one user",
-        "user a ip 10.0.0.1 producer_byte_rate=1 | for nobody else",
+        "user a ip 10.0.0.1 producer_byte_rate=1 | cannot be combined",
         "user a rate=1 | no quota rate for user a",
         "ip 10.0.0.1 producer_byte_rate=1 | no quota producer_byte_rate for ip 10.0.0.1",
         "user a producer_byte_rate | producer_byte_rate is no quota",

@@ -62,8 +62,8 @@ class PlanReportTest {
                  2            2             1          50 %               20.0 MB  300.0 GB
                  3       2 -> 3             1    40 -> 55 %     1.0 MB -> 20.0 MB  300.0 GB -> 450.0 GB
             orders-0  [1, 2] -> [3, 2]  copies 150.0 GB  broker 1's disk is 91 % full; broker 3 has 600.0 GB free
-            orders-2  [3, 1] -> [1, 3]  broker 3 is to lead more partitions than broker 1
-            2 partitions, 150.0 GB to copy. Nothing was changed yet: --execute carries it out.
+            orders-2  [3, 1] -> [1, 3]  broker 3 would lead more partitions than broker 1
+            2 partitions, 150.0 GB to copy. Nothing was changed yet. Add --execute to apply the plan.
             """);
   }
 
@@ -89,7 +89,7 @@ class PlanReportTest {
         .endsWith(
             """
             not led by their first replicas, which are in sync: orders-0
-            1 leader to go back to the first replica. Nothing was changed yet: --execute carries it out.
+            1 leader to go back to the first replica. Nothing was changed yet. Add --execute to apply the plan.
             """);
   }
 }

@@ -56,7 +56,7 @@ class CsvRecordsTest {
         "id,id\\na,b|1|two columns named id",
         ",name\\na,b\\nc,d|1|without a name",
         "id,\\na,b\\nc,d|1|without a name",
-        "by,me\\nid,name,n\\na,b,1\\nc,d,2|1|delete what stands above"
+        "by,me\\nid,name,n\\na,b,1\\nc,d,2|1|remove the lines above"
       },
       delimiter = '|')
   void aRowThatDoesNotFitIsNamed(String saved, long line, String why) {

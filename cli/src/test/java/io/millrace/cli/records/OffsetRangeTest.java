@@ -73,7 +73,7 @@ class OffsetRangeTest {
   void whatIsNoPlaceIsRefused(String text) {
     assertThatThrownBy(() -> OffsetRange.parse(text, NOW))
         .isInstanceOf(CommandFailure.class)
-        .hasMessageContaining("no place in a topic");
+        .hasMessageContaining("not a valid position");
   }
 
   private static Mark at(String instant) {

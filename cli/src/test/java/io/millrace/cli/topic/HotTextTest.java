@@ -39,7 +39,7 @@ class HotTextTest {
             "   63.0 % ± 1.8  partition 0  a/b", "   18.0 % ± 1.8  partition 0  DFW")
         .anyMatch(line -> line.endsWith("The keys of 2 of 3 partitions were not sampled."))
         .contains("    millrace topic alter flights --partitions 6")
-        .endsWith("  1 partition is left out: no leader, or no answer from it");
+        .endsWith("  1 partition is skipped: no leader, or no response from it");
   }
 
   @Test
@@ -50,7 +50,7 @@ class HotTextTest {
                 + " even");
     assertThat(HotText.lines(report(5_000, 10)).getFirst())
         .isEqualTo(
-            "flights: too little to judge: 5.0 kB came into 3 partitions in the last minutes");
+            "flights: too little traffic to analyze: 5.0 kB came into 3 partitions in the last minutes");
   }
 
   @Test
@@ -95,7 +95,7 @@ class HotTextTest {
     "t --plan 0,1 to 20 keys",
     "t --plan 21,1 to 20 keys",
     "t --plan 5 --json,exclude each other",
-    "a/b,no topic can have the name a/b"
+    "a/b,invalid topic name a/b"
   })
   void wrongWordsAreRefusedBeforeTheClusterIsAsked(String words, String reason) {
     CommandRun run = CommandRun.of(("topic hot " + words + " -b 127.0.0.1:1").split(" "));

@@ -62,6 +62,6 @@ class PasswordInputTest {
   @ValueSource(strings = {"User:", "*", ""})
   void namesAreJudgedBeforeTheClusterIsAsked(String name) {
     assertThat(CommandRun.of("user", "remove", name, "-b", "127.0.0.1:1").err())
-        .contains("is no user's name");
+        .contains("is not a valid user name");
   }
 }

@@ -111,7 +111,8 @@ final class GroupPlanners {
             .filter(it -> visitor.may(AclOperation.READ, ResourceType.TOPIC, it.topic()))
             .toList();
     if (partitions.isEmpty()) {
-      throw CallFailure.badRequest("The group has committed nothing there that you may read");
+      throw CallFailure.badRequest(
+          "The group has no committed offsets there that you are authorized to read");
     }
     return partitions;
   }
@@ -123,7 +124,8 @@ final class GroupPlanners {
       case "time" -> new OffsetTarget.Time(Instant.ofEpochMilli(number(request, "time")));
       case "offset" -> new OffsetTarget.Offset(number(request, "offset"));
       case "skip" -> new OffsetTarget.Shift(1);
-      default -> throw CallFailure.badRequest("to is start, end, time, offset or skip");
+      default ->
+          throw CallFailure.badRequest("The parameter to must be start, end, time, offset or skip");
     };
   }
 

@@ -100,7 +100,8 @@ public final class Plans {
     if (kept == null
         || !kept.principal.equals(visitor.principal())
         || System.nanoTime() - kept.nanos > KEPT_NANOS) {
-      throw new CallFailure(409, "This plan is too old, or was done already: look at it again");
+      throw new CallFailure(
+          409, "This plan has expired or was already applied. Review the change again");
     }
     if (kept.plan.blocked() != null) {
       throw new CallFailure(409, kept.plan.blocked());

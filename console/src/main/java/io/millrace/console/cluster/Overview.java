@@ -93,7 +93,7 @@ final class Overview implements CallHandler {
       troubles.add(
           new Trouble(
               "warn",
-              String.format(Locale.ROOT, "%,d groups in all do not keep up.", stuck.size()),
+              String.format(Locale.ROOT, "%,d groups in total are falling behind.", stuck.size()),
               null,
               "See them",
               "/groups?only=behind"));
@@ -116,7 +116,7 @@ final class Overview implements CallHandler {
           unwritable > 0
               ? "Writes to %,d of %,d partitions are refused."
                   .formatted(unwritable, diagnosis.partitions())
-              : "Everything is served still, but not for long.");
+              : "All partitions are available, but an outage is likely soon.");
     }
     if (troubles == 0 && !complete) {
       return new Verdict("ok", "Everything is served.");

@@ -139,7 +139,7 @@ final class TopicCalls {
       return 0;
     }
     if (!text.matches("\\d{1,9}")) {
-      throw CallFailure.badRequest("after is a number of rows");
+      throw CallFailure.badRequest("The parameter after must be a number of rows");
     }
     return Integer.parseInt(text);
   }

@@ -107,7 +107,7 @@ public final class Kept<T> {
       try {
         find();
       } catch (InterruptedException | RuntimeException e) {
-        LOG.warn("The console's figures are not renewed: {}", e.toString());
+        LOG.warn("Cannot refresh the console's data: {}", e.toString());
       } finally {
         finding.unlock();
       }

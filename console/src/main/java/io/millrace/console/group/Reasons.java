@@ -64,18 +64,16 @@ final class Reasons {
       return null;
     }
     if (signs.members == 0) {
-      return "Nobody reads: the group has no members";
+      return "The group has no members";
     }
     if (signs.memberChanges >= RESTLESS) {
-      return "Members come and go: the group has rebalanced "
-          + signs.memberChanges
-          + " times in the last minutes";
+      return "The group has rebalanced " + signs.memberChanges + " times in the last minutes";
     }
     if (signs.withheld) {
-      return "A quota holds it back: it has to wait before it gets more of" + where;
+      return "A quota throttles its fetches from" + where;
     }
     if (signs.stands < STANDS_MS) {
-      return signs.falling ? "More is written than it reads, most of all in" + where : null;
+      return signs.falling ? "Producers write faster than it reads, mostly in" + where : null;
     }
     if (signs.stable == signs.committed) {
       return "It waits for a transaction that is open in" + where;
@@ -84,7 +82,7 @@ final class Reasons {
       return "It commits nothing for" + where;
     }
     if (signs.idleMs > BUSY_MS) {
-      return "It is busy with the records it has of" + where + ", and fetches no more";
+      return "It is still processing records from" + where + ", and has stopped fetching";
     }
     return signs.fetched == signs.committed
         ? "It fetches the record at offset "

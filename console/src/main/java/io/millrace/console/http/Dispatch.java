@@ -61,7 +61,7 @@ final class Dispatch {
   void run(String name, Flow flow, Work work) {
     if (!calls.tryAcquire()) {
       flow.send(
-          failure(503, "The node answers as many calls as it takes at a time")
+          failure(503, "The node has too many concurrent requests. Try again")
               .with(HttpHeaderNames.RETRY_AFTER, "1"));
       return;
     }
@@ -108,15 +108,15 @@ final class Dispatch {
     } catch (CallFailure e) {
       fail(flow, e.status(), String.valueOf(e.getMessage()));
     } catch (InterruptedException _) {
-      fail(flow, 504, "That took too long");
+      fail(flow, 504, "The request timed out");
     } catch (TimeoutException _) {
-      fail(flow, 504, "The cluster does not answer");
+      fail(flow, 504, "The cluster does not respond");
     } catch (RuntimeException e) {
       if (Thread.interrupted() || e instanceof org.apache.kafka.common.errors.InterruptException) {
-        fail(flow, 504, "That took too long");
+        fail(flow, 504, "The request timed out");
       } else {
         LOG.warn("the console's call {} failed", name, e);
-        fail(flow, 500, "The node cannot answer that; its log says why");
+        fail(flow, 500, "The request failed; see the node's log");
       }
     }
   }

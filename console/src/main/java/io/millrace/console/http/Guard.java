@@ -52,7 +52,7 @@ final class Guard {
     }
     if (!isKnown(host)) {
       return new Refusal(
-          421, "This node does not have that name. console.host.names can list further ones");
+          421, "The Host header is not a name of this node. Add it to console.host.names");
     }
     boolean management = head.path().startsWith(Operation.PREFIX);
     if (!management && !head.path().startsWith(Reception.CALLS)) {
@@ -60,11 +60,11 @@ final class Guard {
     }
     boolean changes = head.method().equals(HttpMethod.POST);
     if (!head.reads() && !changes) {
-      return new Refusal(405, "Calls are GET or POST");
+      return new Refusal(405, "Requests must use GET or POST");
     }
     // Scripts need no header of ours: another site can neither read a response nor post JSON.
     if (!(management || "1".equals(head.header(OURS))) || !isFromHere(head, host)) {
-      return new Refusal(403, "Calls come from the console's own pages only");
+      return new Refusal(403, "Cross-origin requests are not allowed");
     }
     if (changes && !isJson(head.header(HttpHeaderNames.CONTENT_TYPE))) {
       return new Refusal(415, "Changes are sent as application/json");

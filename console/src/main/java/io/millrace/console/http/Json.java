@@ -41,7 +41,7 @@ final class Json {
     try {
       return MAPPER.writeValueAsBytes(value);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("no JSON can be made of " + value.getClass(), e);
+      throw new IllegalArgumentException("cannot serialize " + value.getClass() + " as JSON", e);
     }
   }
 

@@ -55,7 +55,7 @@ final class ExportCall implements CallHandler {
         file.finish();
       } catch (CallFailure e) {
         // A browser learns only that its download has failed.
-        LOG.warn("An export of {} is broken off: {}", topic, e.getMessage());
+        LOG.warn("The export of {} was aborted: {}", topic, e.getMessage());
         throw e;
       }
     }

@@ -54,7 +54,11 @@ record Reading(
         && !visitor.may(AclOperation.ALL, ResourceType.TOPIC, from)) {
       throw new CallFailure(
           403,
-          "What is masked in " + from + " could be seen in " + to + ", so you may not send it");
+          "The masked fields of "
+              + from
+              + " would be visible in "
+              + to
+              + ", so you may not send it");
     }
   }
 

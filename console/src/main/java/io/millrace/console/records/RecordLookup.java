@@ -50,7 +50,8 @@ record RecordLookup(StoredRecord record, @Nullable String transaction) {
       }
       reader.refresh();
     }
-    throw new CallFailure(503, "The leader of partition " + place.partition() + " does not answer");
+    throw new CallFailure(
+        503, "The leader of partition " + place.partition() + " does not respond");
   }
 
   private static String why(Place place, Chunk chunk, Chunk.Result result) {

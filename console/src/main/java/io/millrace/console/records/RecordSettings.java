@@ -23,7 +23,7 @@ public record RecordSettings(
     String rate = text(properties, ConsoleSettings.READ_RATE);
     if (!rate.isEmpty() && !rate.matches("[1-9]\\d{3,17}")) {
       throw new IllegalArgumentException(
-          ConsoleSettings.READ_RATE + " must be a number from 1000 on");
+          ConsoleSettings.READ_RATE + " must be a number of at least 1000");
     }
     RegistrySettings registry = RegistrySettings.of(properties);
     try {

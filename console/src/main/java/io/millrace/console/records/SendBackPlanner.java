@@ -134,7 +134,8 @@ final class SendBackPlanner implements Planner {
     }
     if (survey.homeless() > 0) {
       return survey.homeless()
-          + " records do not say where they came from. Choose a topic, or search for some of them";
+          + " records have no header with their original topic. Choose a topic, or search"
+          + " for some of them";
     }
     for (Route route : survey.counts().keySet()) {
       try {

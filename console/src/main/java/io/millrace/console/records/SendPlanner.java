@@ -108,7 +108,10 @@ final class SendPlanner implements Planner {
     JsonNode partition = wish.path("partition");
     if (partition.isNumber() && (partition.asInt() < 0 || partition.asInt() >= partitions)) {
       throw CallFailure.badRequest(
-          "The topic has the partitions 0 to " + (partitions - 1) + ", and no " + partition);
+          "Partition "
+              + partition
+              + " does not exist. The topic has the partitions 0 to "
+              + (partitions - 1));
     }
     return partition.isNumber() ? partition.asInt() : null;
   }

@@ -23,7 +23,7 @@ public interface Door {
   /// @return the cookie that proves it from now on, with its attributes
   /// @throws CallFailure where the password is wrong, or cannot be tried now
   default String signIn(String user, String password, InetAddress address) throws CallFailure {
-    throw new CallFailure(404, "Nobody signs in here");
+    throw new CallFailure(404, "Sign-in is not enabled on this console");
   }
 
   /// Checks a password for a single call, without starting a session. May block.

@@ -72,7 +72,8 @@ public final class OpenIdDoor implements Door {
         || !Utils.isEqualConstantTime(attempt.state().toCharArray(), state.toCharArray())) {
       observer.refused(
           new RefusedSignIn(address, Sessions.LISTENER, null, "expired or foreign OpenID state"));
-      throw new CallFailure(403, "This sign-in is too old, or began elsewhere: try again");
+      throw new CallFailure(
+          403, "This sign-in has expired, or was started in another browser: try again");
     }
     // The user is unknown until the provider responds, so each address counts as an account.
     String from = address.getHostAddress();
@@ -102,7 +103,7 @@ public final class OpenIdDoor implements Door {
 
   private void enter() throws CallFailure {
     if (!asking.tryAcquire()) {
-      throw new CallFailure(503, "Others sign in right now: try again in a second");
+      throw new CallFailure(503, "Too many concurrent sign-ins: try again in a second");
     }
   }
 

@@ -122,7 +122,7 @@ final class OpenIdProvider {
     if (!answer.path("id_token").isTextual()) {
       String error = answer.path("error").asText();
       throw new Refused(
-          "the provider gives no ID token" + (error.matches("\\w{1,40}") ? ": " + error : ""));
+          "the provider returned no ID token" + (error.matches("\\w{1,40}") ? ": " + error : ""));
     }
     return answer.path("id_token").asText();
   }
@@ -156,7 +156,7 @@ final class OpenIdProvider {
       return "is for another client";
     }
     return e.hasErrorCode(ErrorCodes.ISSUER_INVALID)
-        ? "is of another issuer"
+        ? "is from another issuer"
         : "is incomplete, or the provider has not signed it";
   }
 
@@ -172,7 +172,7 @@ final class OpenIdProvider {
     }
     String url = known.document.path(name).asText();
     if (!OpenIdSettings.isSafe(url)) {
-      throw new IOException("its " + name + " is no https:// URL");
+      throw new IOException("its " + name + " is not an https:// URL");
     }
     return URI.create(url);
   }
@@ -185,7 +185,7 @@ final class OpenIdProvider {
     try {
       return JSON.readTree(answer.body());
     } catch (IOException _) {
-      throw new IOException(url + " answers with status " + answer.status() + " and no JSON");
+      throw new IOException(url + " returned status " + answer.status() + " and no JSON");
     }
   }
 

@@ -84,7 +84,7 @@ public final class PasswordDoor implements Door {
   public @Nullable Visitor authenticate(String user, String password, InetAddress address)
       throws CallFailure {
     if (!awaitTurn()) {
-      throw new CallFailure(503, "Others sign in right now: try again in a second");
+      throw new CallFailure(503, "Too many concurrent sign-ins: try again in a second");
     }
     try {
       return check(user, password, address);

@@ -48,7 +48,7 @@ class ReasonsTest {
     standsMs = 1_000;
     assertThat(reason()).isNull();
     falling = true;
-    assertThat(reason()).startsWith("More is written than it reads");
+    assertThat(reason()).startsWith("Producers write faster than it reads");
   }
 
   @Test
@@ -65,16 +65,14 @@ class ReasonsTest {
     fetched = 300;
     assertThat(reason()).isEqualTo("It reads partition 1 of flights, but does not commit");
     idleMs = 20_000;
-    assertThat(reason()).startsWith("It is busy with the records it has");
+    assertThat(reason()).startsWith("It is still processing records");
   }
 
   @Test
   void whoIsHeldBackByAQuotaIsToldSoEvenIfItCommits() {
     withheld = true;
     standsMs = 1_000;
-    assertThat(reason())
-        .isEqualTo(
-            "A quota holds it back: it has to wait before it gets more of partition 1 of flights");
+    assertThat(reason()).isEqualTo("A quota throttles its fetches from partition 1 of flights");
   }
 
   @Test
@@ -83,9 +81,9 @@ class ReasonsTest {
     stable = 100;
     assertThat(reason()).startsWith("It waits for a transaction");
     memberChanges = 7;
-    assertThat(reason()).startsWith("Members come and go");
+    assertThat(reason()).startsWith("The group has rebalanced");
     members = 0;
-    assertThat(reason()).startsWith("Nobody reads");
+    assertThat(reason()).startsWith("The group has no members");
     committed = 10;
     assertThat(reason())
         .isEqualTo("40 records of partition 1 of flights were deleted before they were read");

@@ -260,7 +260,7 @@ class SendTest {
     }
 
     assertThat(plan(ALICE, "{\"kind\":\"send-back\",\"from\":\"lost.dlq\"}").plan().blocked())
-        .startsWith("2 records do not say where they came from");
+        .startsWith("2 records have no header with their original topic");
     PlannedChange some =
         plan(ALICE, "{\"kind\":\"send-back\",\"from\":\"lost.dlq\",\"to\":\"found\",\"q\":\"b\"}");
     assertThat(some.work().run((_, _) -> {}).done()).isEqualTo("1 record went back");

@@ -168,7 +168,7 @@ class OpenIdDoorTest {
     assertThatThrownBy(() -> finish(other)).hasMessageEndingWith("another sign-in");
     for (String cookie : List.of(other.cookie(), "")) {
       assertThatThrownBy(() -> finish(new OpenIdDoor.Detour(detour.url(), cookie)))
-          .hasMessageContaining("began elsewhere");
+          .hasMessageContaining("started in another browser");
     }
   }
 

@@ -81,7 +81,10 @@ final class DeletedTopics {
         .thenRun(() -> {
           if (!failures.isEmpty()) {
             LOG.warn(
-                "Offsets of the deleted topics {} stay until they expire: {}", deleted, failures);
+                "Cannot delete the offsets of the deleted topics {}; they remain until they"
+                    + " expire: {}",
+                deleted,
+                failures);
           }
           if (loading.get() > 0) {
             loop.schedule(RETRY_NANOS, () -> forget(stillDeleted(deleted), done));

@@ -294,7 +294,7 @@ final class LogReplay {
   private void rest(long offset, RuntimeException reason) {
     if (resumeAt != offset) {
       LOG.error(
-          "{} cannot be read from offset {} on, and its groups are not served before it can be",
+          "{} cannot be read from offset {}; its groups are unavailable until it is repaired",
           shard,
           blockedAt,
           reason);

@@ -50,7 +50,8 @@ final class LogWindow {
         case Found.BehindEnd _ -> {
           more = false;
           if (buffer.position() == 0) {
-            throw new CorruptRecordException("Offset " + nextOffset + " lies behind the log's end");
+            throw new CorruptRecordException(
+                "Offset " + nextOffset + " is beyond the log end offset");
           }
           // The checksum of what was read last will tell.
         }

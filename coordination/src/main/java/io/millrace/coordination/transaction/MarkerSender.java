@@ -280,11 +280,11 @@ final class MarkerSender {
       case NONE -> work.left.remove(partition);
       case INVALID_PRODUCER_EPOCH -> {
         // The producer writes there with a later epoch, which it only gets when this is over.
-        LOG.info("{} knows a later epoch than that of {}", partition, work.ending);
+        LOG.info("{} has a newer producer epoch than {}", partition, work.ending);
         work.left.remove(partition);
       }
       case TRANSACTION_COORDINATOR_FENCED -> {
-        LOG.info("{} has heard of a later coordinator than that of {}", partition, work.ending);
+        LOG.info("{} has a newer coordinator epoch than {}", partition, work.ending);
         work.over = true;
         works.remove(work.ending.transactionalId(), work);
         work.waiters.forEach(Runnable::run);

@@ -54,7 +54,7 @@ public final class BulkSink implements Outbox.Sink<Document> {
   private SendResult<Document> sorted(List<Document> batch, byte[] body) throws IOException {
     JsonNode items = mapper.readTree(body).path("items");
     if (items.size() != batch.size()) {
-      throw new IOException("the answer is not that of a bulk request");
+      throw new IOException("invalid response to a bulk request");
     }
     int taken = 0;
     int refused = 0;

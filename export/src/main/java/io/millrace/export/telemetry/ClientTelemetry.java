@@ -202,7 +202,7 @@ public final class ClientTelemetry implements FeatureInstance {
       try {
         manager.updateSubscription(resource.name(), image.configs().configProperties(resource));
       } catch (RuntimeException e) {
-        LOG.error("clients are not asked for the metrics of {}", resource.name(), e);
+        LOG.error("cannot subscribe to the client metrics of {}", resource.name(), e);
       }
     }
   }
@@ -218,7 +218,7 @@ public final class ClientTelemetry implements FeatureInstance {
       try {
         known.close();
       } catch (Exception e) {
-        LOG.warn("clients' telemetry did not end cleanly", e);
+        LOG.warn("client telemetry did not shut down cleanly", e);
       }
     }
   }

@@ -63,7 +63,8 @@ public final class FollowerValidator {
       if (size < BatchHeader.SIZE
           || BatchHeader.magic(bytes, batch) != 2
           || BatchHeader.lastOffsetDelta(bytes, batch) < 0) {
-        return refuse(Errors.CORRUPT_MESSAGE, "The leader sent what is no batch of magic 2");
+        return refuse(
+            Errors.CORRUPT_MESSAGE, "The leader sent data that is not a batch with magic 2");
       }
       if (BatchHeader.leaderEpoch(bytes, batch) > leaderEpoch) {
         break;
@@ -71,7 +72,7 @@ public final class FollowerValidator {
       if (!BatchHeader.checksumHolds(bytes, batch, size, crc)) {
         return refuse(
             Errors.CORRUPT_MESSAGE,
-            "Checksum of the batch at offset " + BatchHeader.baseOffset(bytes, batch));
+            "Checksum mismatch in the batch at offset " + BatchHeader.baseOffset(bytes, batch));
       }
       bytes.clear();
       long base = BatchHeader.baseOffset(bytes, batch);

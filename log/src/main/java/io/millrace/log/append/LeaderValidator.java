@@ -199,7 +199,7 @@ public final class LeaderValidator {
     }
     int second = BatchFraming.sizeAt(given, at + size, at + available);
     if (second == BatchFraming.MALFORMED) {
-      return refuse(Errors.CORRUPT_MESSAGE, "Malformed bytes behind the batch");
+      return refuse(Errors.CORRUPT_MESSAGE, "Malformed bytes after the batch");
     }
     return second == BatchFraming.PARTIAL
         || refuse(
@@ -219,7 +219,7 @@ public final class LeaderValidator {
               + config.maxMessageBytes());
     }
     if (size < BatchHeader.SIZE || !BatchHeader.checksumHolds(given, at, size, crc)) {
-      return refuse(Errors.CORRUPT_MESSAGE, "Record is corrupt: its checksum does not hold");
+      return refuse(Errors.CORRUPT_MESSAGE, "Record is corrupt: checksum mismatch");
     }
     given.clear();
     return true;
@@ -362,7 +362,7 @@ public final class LeaderValidator {
   private boolean refuseUnreadable(UnreadableBatchException e) {
     if (e.reason() == Reason.LONG) {
       isLong = true;
-      return refuse(Errors.REQUEST_TIMED_OUT, "The batch was not opened");
+      return refuse(Errors.REQUEST_TIMED_OUT, "The batch was not decompressed");
     }
     return refuse(
         e.reason() == Reason.NO_CODEC ? Errors.UNSUPPORTED_COMPRESSION_TYPE : Errors.INVALID_RECORD,
@@ -384,7 +384,7 @@ public final class LeaderValidator {
     if (rewritten == null) {
       return refuse(
           Errors.MESSAGE_TOO_LARGE,
-          "The record batch, compressed anew, exceeds the maximum configured value of "
+          "The recompressed record batch exceeds the maximum configured value of "
               + target.maxBytes());
     }
     bytes = rewritten;

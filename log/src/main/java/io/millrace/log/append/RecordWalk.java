@@ -54,10 +54,10 @@ final class RecordWalk {
         }
         int headers = readInt(bytes);
         if (headers != 0 && !skipHeaders(bytes, headers, bodyEnd)) {
-          return "Record " + i + " has unsound headers";
+          return "Record " + i + " has malformed headers";
         }
         if (cursor != bodyEnd) {
-          return "Record " + i + " has not the length that it claims";
+          return "Record " + i + " does not have its declared length";
         }
         if (timestamp > maxTimestamp) {
           maxTimestamp = timestamp;
@@ -69,9 +69,9 @@ final class RecordWalk {
         }
       }
     } catch (IndexOutOfBoundsException e) {
-      return "A record reaches behind the end of its batch";
+      return "A record extends past the end of its batch";
     }
-    return cursor == end ? null : "There are " + (end - cursor) + " bytes behind the last record";
+    return cursor == end ? null : "There are " + (end - cursor) + " bytes after the last record";
   }
 
   /// Moves behind the first records as long as they are small, sound and without headers. Such a

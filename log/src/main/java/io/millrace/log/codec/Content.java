@@ -94,7 +94,7 @@ final class Content implements AutoCloseable {
   /// Throws where so many bytes more are too many.
   void expect(long more) throws UnreadableBatchException {
     if (more > allowed - position()) {
-      throw tooLarge("more than " + allowed + " bytes are claimed, or come out");
+      throw tooLarge("the declared or decompressed size is more than " + allowed + " bytes");
     }
     if (more > most - position()) {
       throw new UnreadableBatchException(Reason.LONG, "more than " + most + " bytes");
@@ -150,7 +150,7 @@ final class Content implements AutoCloseable {
 
   byte readByte() throws UnreadableBatchException {
     if (at == end && !fill()) {
-      throw malformed("the records end in the middle of one");
+      throw malformed("the last record is truncated");
     }
     return buffer[at++];
   }
@@ -187,7 +187,7 @@ final class Content implements AutoCloseable {
   void skip(long length) throws UnreadableBatchException {
     for (long left = length; left > 0; ) {
       if (at == end && !fill()) {
-        throw malformed("the records end in the middle of one");
+        throw malformed("the last record is truncated");
       }
       int n = (int) Math.min(left, end - at);
       at += n;
@@ -203,7 +203,7 @@ final class Content implements AutoCloseable {
     ByteBuffer target = into;
     for (int left = length; left > 0; ) {
       if (at == end && !fill()) {
-        throw malformed("the records end in the middle of one");
+        throw malformed("the last record is truncated");
       }
       int n = Math.min(left, end - at);
       if (target.remaining() < n) {

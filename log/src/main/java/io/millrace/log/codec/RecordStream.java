@@ -184,7 +184,7 @@ public final class RecordStream implements AutoCloseable {
   private boolean begin() throws UnreadableBatchException {
     if (index + 1 >= count) {
       if (!content.isAtEnd()) {
-        throw malformed("there are bytes behind the last of " + count + " records");
+        throw malformed("there are bytes after the last of " + count + " records");
       }
       return false;
     }
@@ -223,7 +223,7 @@ public final class RecordStream implements AutoCloseable {
       reader.header(i, nameBytes, value < 0 ? null : valueBytes, value);
     }
     if (content.position() != recordEnd) {
-      throw malformed("record " + index + " has not the length that it claims");
+      throw malformed("record " + index + " does not have its declared length");
     }
     at = Stage.BETWEEN;
   }

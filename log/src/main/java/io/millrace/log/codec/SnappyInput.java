@@ -100,7 +100,7 @@ final class SnappyInput extends InputStream {
     }
     while (framed && in.hasRemaining()) {
       if (in.remaining() < Integer.BYTES) {
-        throw new IOException("a snappy frame is cut");
+        throw new IOException("a snappy frame is truncated");
       }
       // Streams may have been put together, each with its header.
       if (in.getInt(in.position()) == FRAME_MAGIC_HEAD && startsWithFrame()) {
@@ -164,7 +164,7 @@ final class SnappyInput extends InputStream {
           length = number(length - 59);
         }
         if (length < 0 || length >= blockEnd - in.position()) {
-          throw new IOException("a snappy literal reaches behind its block");
+          throw new IOException("a snappy literal extends past its block");
         }
         literalLeft = length + 1;
       }
@@ -176,7 +176,7 @@ final class SnappyInput extends InputStream {
 
   private void beginCopy(int length, int offset) throws IOException {
     if (offset <= 0 || offset > written) {
-      throw new IOException("a snappy copy refers to what is not there");
+      throw new IOException("a snappy copy has an invalid offset");
     }
     if (offset > BatchLimits.SNAPPY_WINDOW) {
       throw new IOException("a snappy copy refers to more than 16 MiB back");
@@ -233,7 +233,7 @@ final class SnappyInput extends InputStream {
 
   private int next() throws IOException {
     if (in.position() >= blockEnd) {
-      throw new IOException("a snappy block is cut");
+      throw new IOException("a snappy block is truncated");
     }
     return in.get() & 0xff;
   }

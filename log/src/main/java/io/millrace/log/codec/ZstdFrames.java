@@ -76,7 +76,7 @@ final class ZstdFrames {
 
   private long number(int bytes) throws UnreadableBatchException {
     if (bytes > in.remaining()) {
-      throw malformed("a zstd frame is cut");
+      throw malformed("a zstd frame is truncated");
     }
     long value = 0;
     for (int i = 0; i < bytes; i++) {
@@ -87,7 +87,7 @@ final class ZstdFrames {
 
   private void skip(long bytes) throws UnreadableBatchException {
     if (bytes > in.remaining()) {
-      throw malformed("a zstd frame is cut");
+      throw malformed("a zstd frame is truncated");
     }
     in.position(in.position() + (int) bytes);
   }

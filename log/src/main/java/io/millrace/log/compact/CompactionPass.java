@@ -105,7 +105,7 @@ public final class CompactionPass {
       // One line a pass: a client may have sent thousands.
       if (++unreadable == 1) {
         LOG.warn(
-            "{} keeps the records from offset {} to {} as they are: {}",
+            "{}: compaction skipped offsets {} to {}: {}",
             partition,
             batch.baseOffset(),
             batch.lastOffset(),

@@ -104,7 +104,7 @@ final class DirectoryCheckpoints {
     try {
       return OffsetCheckpoint.read(disk, file);
     } catch (MalformedFileException e) {
-      LOG.warn("{} cannot be used and will be written anew", file, e);
+      LOG.warn("{} cannot be used and will be rewritten", file, e);
       return null;
     }
   }

@@ -109,8 +109,8 @@ final class DirectoryLoad {
             "{} was not closed: {}",
             directory.path(),
             lastStop == LastStop.KILLED
-                ? "the machine has run on since, so all that was written is there"
-                : "what was not known to be durable is checked");
+                ? "the machine has not rebooted since, so no written data was lost"
+                : "unflushed data will be checked");
       }
     } catch (IOException e) {
       failed(directory, e);
@@ -170,7 +170,7 @@ final class DirectoryLoad {
       owner.trash().load(directory, path);
       owner.unlisted().load(path);
     } else if (partitionOf(name) == null) {
-      LOG.warn("{} is not the folder of a partition: left alone", path);
+      LOG.warn("{} is not a partition folder and is ignored", path);
     }
   }
 
@@ -412,7 +412,7 @@ final class DirectoryLoad {
   private void mendTopicId(Path folder, Uuid topicId) throws IOException {
     try {
       PartitionMetadata.replace(world.disk(), folder, topicId);
-      LOG.warn("{} had lost its topic id, and has {} again", folder, topicId);
+      LOG.warn("{} had lost its topic id, which was restored to {}", folder, topicId);
     } catch (DiskFullException e) {
       LOG.warn("{} has lost its topic id, and the disk has no room to write it", folder);
     }
@@ -459,7 +459,7 @@ final class DirectoryLoad {
     if (twin != null) {
       log.abandon();
       throw new IOException(
-          partition + " lies in " + twin.log().dir() + " and in " + folder.path());
+          partition + " exists in both " + twin.log().dir() + " and " + folder.path());
     }
     owner.add(hosted);
     synchronized (guard) {

@@ -40,7 +40,8 @@ record DirectoryStart(
     }
     if (replayed.state() == JournalReplay.State.DAMAGED && lastStop == LastStop.UNKNOWN) {
       LOG.error(
-          "{} is damaged: acknowledged records may be missing until other replicas bring them",
+          "{} is damaged: acknowledged records may be missing until they are fetched from"
+              + " other replicas",
           directory.resolve(Journal.FILE));
       BootNote.remove(disk, directory);
     }

@@ -86,7 +86,7 @@ final class FolderRemoval {
   /// Sets a folder aside that the metadata does not place here, and returns its new path.
   Path markStray(LogDirectory directory, Path folder, TopicPartition partition) throws IOException {
     Path marked = rename(directory, folder, partition, STRAY_SUFFIX);
-    LOG.warn("{} does not belong to this broker by the metadata: set aside as {}", folder, marked);
+    LOG.warn("{} is not assigned to this broker in the metadata: renamed to {}", folder, marked);
     return marked;
   }
 

@@ -183,7 +183,7 @@ public final class LogDirectories {
       try {
         lock.close();
       } catch (Exception e) {
-        LOG.warn("a directory lock cannot be given back", e);
+        LOG.warn("cannot release a directory lock", e);
       }
     }
     locks.clear();

@@ -54,7 +54,7 @@ public final class CheckpointLines {
     }
     String behind = new String(content, end, content.length - end, StandardCharsets.UTF_8);
     if (behind.length() > 1 && !behind.equals(checksum(content, end) + '\n')) {
-      throw new MalformedFileException(file, "does not hold its checksum");
+      throw new MalformedFileException(file, "has a checksum mismatch");
     }
     List<String> lines = lines(text);
     if (lines.isEmpty()) {

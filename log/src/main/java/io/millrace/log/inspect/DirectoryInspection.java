@@ -84,7 +84,7 @@ public final class DirectoryInspection {
     JournalReplay.Result journal = JournalReplay.inspect(disk, path);
     Path file = path.resolve(Journal.FILE);
     if (journal.state() == JournalReplay.State.DAMAGED) {
-      findings.add(Finding.note(file, "is damaged; the next start replays what is sound"));
+      findings.add(Finding.note(file, "is damaged; the next start replays its valid entries"));
     } else if (!journal.spans().isEmpty()) {
       findings.add(
           Finding.note(
@@ -100,7 +100,7 @@ public final class DirectoryInspection {
     } catch (MalformedFileException e) {
       findings.add(
           Finding.mended(
-              path.resolve(name), "cannot be used and is written anew: " + e.getMessage()));
+              path.resolve(name), "cannot be used and will be rewritten: " + e.getMessage()));
       return new LinkedHashMap<>();
     }
   }
@@ -140,18 +140,18 @@ public final class DirectoryInspection {
     Matcher marked = ON_ITS_WAY.matcher(name);
     Path folder = path.resolve(name);
     if (!marked.matches()) {
-      findings.add(Finding.note(folder, "is not the folder of a partition and is left alone"));
+      findings.add(Finding.note(folder, "is not a partition folder and is ignored"));
       return;
     }
     findings.add(
         Finding.note(
             folder,
             switch (marked.group(1)) {
-              case "delete" -> "is of a deleted topic and is removed";
+              case "delete" -> "belongs to a deleted topic and is removed";
               case "future" -> "is an unfinished move between directories and is left alone";
               default ->
-                  "was set aside because the metadata did not know it; it is left alone: delete it"
-                      + " when nobody misses it";
+                  "was renamed because it is not in the metadata; delete it if its records are"
+                      + " not needed";
             }));
   }
 

@@ -107,7 +107,8 @@ final class PartitionInspection {
             findings.add(Finding.note(file, "is a leftover and is removed"));
           } else if (suffix.endsWith(LogFiles.SWAP)) {
             findings.add(
-                Finding.mended(file, "is the end of a compaction, which the start finishes"));
+                Finding.mended(
+                    file, "belongs to an interrupted compaction, which the next start completes"));
           }
         }
       }
@@ -135,7 +136,8 @@ final class PartitionInspection {
       findings.add(
           Finding.damage(
               folder,
-              "relies on a journal that is damaged or missing: acknowledged records may be lost. Other replicas bring them back"));
+              "relies on a journal that is damaged or missing: acknowledged records may be"
+                  + " lost. They are fetched from other replicas"));
     }
   }
 
@@ -147,7 +149,7 @@ final class PartitionInspection {
         findings.add(
             Finding.damage(
                 LogFiles.file(folder, bases.get(i), LogFiles.LOG),
-                "begins at an offset that the segment before it holds, too"));
+                "overlaps with the previous segment"));
       }
       boolean last = i + 1 == bases.size();
       walk.run(last, recoveryPoint);
@@ -173,7 +175,7 @@ final class PartitionInspection {
       findings.add(
           Finding.mended(
               folder.resolve(LogFiles.PARTITION_METADATA),
-              "cannot be read and is written anew: " + e.getMessage()));
+              "cannot be read and will be rewritten: " + e.getMessage()));
       return Uuid.ZERO_UUID;
     }
   }
@@ -202,7 +204,8 @@ final class PartitionInspection {
                   disk.read(folder.resolve(name)), LogFiles.offsetOf(name), 0, Long.MAX_VALUE)) {
         findings.add(
             Finding.mended(
-                folder.resolve(name), "cannot be read; producers are found again in the batches"));
+                folder.resolve(name),
+                "cannot be read; the producer state will be rebuilt from the batches"));
       }
     }
   }

@@ -125,7 +125,7 @@ final class SegmentWalk {
       findings.add(
           Finding.damage(
               path,
-              "no whole batch at position %d (offsets %d to %d); whole ones follow. These offsets"
+              "no valid batch at position %d (offsets %d to %d); valid ones follow. These offsets"
                       .formatted(bad, nextOffset, scanner.baseOffset() - 1)
                   + " cannot be read; they can be repaired from another replica, else restore the"
                   + " file from a backup"));
@@ -138,7 +138,7 @@ final class SegmentWalk {
   private Finding corruptTail(long bad, long recoveryPoint) {
     return Finding.damage(
         path,
-        "no whole batch at position %d (offsets %d to %d), although these were flushed. They"
+        "no valid batch at position %d (offsets %d to %d), although these were flushed. They"
                 .formatted(bad, nextOffset, recoveryPoint - 1)
             + " cannot be read; they can be repaired from another replica, else restore the file"
             + " from a backup");
@@ -146,9 +146,9 @@ final class SegmentWalk {
 
   private Finding tail(long bad, boolean last) {
     String what =
-        "%d bytes behind offset %d are no whole batch".formatted(size - bad, nextOffset - 1);
+        "%d bytes after offset %d are not a complete batch".formatted(size - bad, nextOffset - 1);
     return last
-        ? Finding.mended(path, what + ": a torn tail, which is cut")
+        ? Finding.mended(path, what + ": a torn tail, which will be truncated")
         : Finding.damage(path, what + ", and another segment follows");
   }
 
@@ -220,8 +220,8 @@ final class SegmentWalk {
         findings.add(
             Finding.damage(
                 file,
-                "does not fit the segment. Delete it while the node is stopped: the next start"
-                    + " builds it"));
+                "does not match the segment. Delete it while the node is stopped: the next"
+                    + " start builds it"));
       }
     }
   }
@@ -250,8 +250,8 @@ final class SegmentWalk {
         findings.add(
             Finding.damage(
                 file,
-                "does not fit the segment. Delete it while the node is stopped: the next start"
-                    + " builds it"));
+                "does not match the segment. Delete it while the node is stopped: the next"
+                    + " start builds it"));
         return;
       }
       lastTime = time;

@@ -184,7 +184,7 @@ public final class SegmentSearch {
           segment.offsetIndex().file().path()
               + ": entry "
               + entry.index()
-              + " leads out of the segment");
+              + " points outside the segment");
     }
     BatchScanner scanner =
         new BatchScanner(segment.file(), entry.position(), segment.size(), buffer);
@@ -197,7 +197,10 @@ public final class SegmentSearch {
     if (entry.index() >= 0 && !(scanner.next() && scanner.lastOffset() == entry.lastOffset())) {
       throw new CorruptIndexException(
           segment.baseOffset(),
-          segment.offsetIndex().file().path() + ": entry " + entry.index() + " leads to no batch");
+          segment.offsetIndex().file().path()
+              + ": entry "
+              + entry.index()
+              + " does not point to a batch");
     }
     scanner.seek(entry.position());
     return scanner;

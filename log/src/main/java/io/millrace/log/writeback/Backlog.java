@@ -165,7 +165,7 @@ public final class Backlog {
     if (isBraking() && now - nextWarningNanos >= 0) {
       nextWarningNanos = now + WARNING_NANOS;
       LOG.warn(
-          "the disk of {} is {} MB behind: the busiest partitions take records more slowly",
+          "the disk of {} is {} MB behind: writes to the busiest partitions are throttled",
           directory,
           bytes() / 1_000_000);
     }

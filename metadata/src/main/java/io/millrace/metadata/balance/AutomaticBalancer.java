@@ -180,7 +180,8 @@ public final class AutomaticBalancer implements ImageListener {
     switch (outcome) {
       case DirectorySurvey.Outcome.Silent(int broker, String why) ->
           onDecided(
-              new BalanceStep.Rest("broker " + broker + " does not say what it holds: " + why),
+              new BalanceStep.Rest(
+                  "broker " + broker + " did not report its replica sizes: " + why),
               image);
       case DirectorySurvey.Outcome.Told(var answers) -> {
         long now = world.clock().nanos();
@@ -222,7 +223,7 @@ public final class AutomaticBalancer implements ImageListener {
       }
       case BalanceStep.Move move -> advise(move.plan());
       case BalanceStep.Lead lead when settings.mode() == Mode.AUTOMATIC -> {
-        LOG.info("Balancer: {} get their preferred leaders", lead.partitions());
+        LOG.info("Balancer: electing the preferred leaders of {}", lead.partitions());
         ordered();
         orders.lead(lead.partitions());
       }

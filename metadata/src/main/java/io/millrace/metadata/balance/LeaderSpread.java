@@ -77,7 +77,7 @@ final class LeaderSpread {
   }
 
   private void give(Seat start, Seat end, Map<Seat, @Nullable Gift> found) {
-    String reason = "broker " + start.id() + " is to lead more partitions than broker " + end.id();
+    String reason = "broker " + start.id() + " would lead more partitions than broker " + end.id();
     Seat to = end;
     for (Gift gift = found.get(to); gift != null; gift = found.get(to)) {
       assignment.prefer(gift.piece(), to.id(), Plan.Goal.LEADERS, reason);

@@ -37,7 +37,7 @@ record Spread(int regions, boolean coversLeaderRegion, int crossRegionPairs, int
     }
     return better.crossRegionPairs > crossRegionPairs
         ? "replicas are uneven across regions"
-        : "two replicas lie in one rack";
+        : "two replicas are in the same rack";
   }
 
   @Override

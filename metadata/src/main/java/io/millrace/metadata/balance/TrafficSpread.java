@@ -45,7 +45,7 @@ final class TrafficSpread implements Leveling.Load {
     String reason =
         "broker "
             + busiest.id()
-            + " is to lead "
+            + " would lead "
             + ByteCount.text(busiest.leaderTraffic)
             + "/s, broker "
             + other.id()

@@ -172,7 +172,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   public void retractCleanStop(Uuid newIncarnation) {
     loop.execute(() -> {
       if (identity.previousBrokerEpoch() >= 0) {
-        LOG.warn("Broker {} registers as one that stopped uncleanly", identity.brokerId());
+        LOG.warn("Broker {} registers with an unclean shutdown", identity.brokerId());
         identity = identity.unclean(newIncarnation);
         registered = false;
         communicateAfter(0);
@@ -208,8 +208,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
       patience.cancel();
     }
     patience =
-        loop.schedule(
-            SHUTDOWN_PATIENCE_MS * 1_000_000, () -> shutDown("no controller answers any more"));
+        loop.schedule(SHUTDOWN_PATIENCE_MS * 1_000_000, () -> shutDown("no controller responds"));
   }
 
   /// Ends the heartbeats at once; who waits for a controlled shutdown is told.
@@ -395,7 +394,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
         switch (reply) {
           case ControllerReply.Answered answered -> onAnswer.handle(answered.response());
           case ControllerReply.Unanswered unanswered -> {
-            LOG.info("The controller did not answer: {}", unanswered.reason());
+            LOG.info("The controller did not respond: {}", unanswered.reason());
             sendAgainAtOnce = false;
             yield retryMs();
           }
@@ -508,7 +507,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
 
   private void onHeartbeatWhileStarting(BrokerHeartbeatResponseData response) {
     if (state == BrokerState.STARTING && response.isCaughtUp()) {
-      to(BrokerState.RECOVERY, "the metadata is read");
+      to(BrokerState.RECOVERY, "it has caught up with the metadata log");
       caughtUp = true;
       runAll(onCaughtUp);
     }

@@ -113,7 +113,7 @@ public final class ProducerIds {
         && block.errorCode() == Errors.NONE.code()) {
       take(block.producerIdStart(), block.producerIdLen());
     } else {
-      LOG.info("No block of producer ids: {}", reply);
+      LOG.info("Cannot allocate a block of producer ids: {}", reply);
       loop.schedule(RETRY_NANOS, this::fetch);
     }
   }

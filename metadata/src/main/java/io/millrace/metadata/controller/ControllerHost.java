@@ -285,7 +285,7 @@ public final class ControllerHost implements AutoCloseable {
 
   private static final FaultHandler NON_FATAL =
       (message, cause) -> {
-        LOG.error("The controller met a fault and goes on: {}", message, cause);
+        LOG.error("Non-fatal controller fault: {}", message, cause);
         return new IllegalStateException(message, cause);
       };
 

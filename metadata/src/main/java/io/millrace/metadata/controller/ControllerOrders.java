@@ -61,7 +61,7 @@ public final class ControllerOrders implements BalanceOrders {
         .thenCompose(_ -> reassignments.alter(CONTEXT, request(changes)))
         .whenComplete((answer, failure) -> {
           if (failure != null) {
-            LOG.info("Balancer: the controller refuses: {}", failure.toString());
+            LOG.info("Balancer: the controller rejected the change: {}", failure.toString());
           } else {
             answer.responses().forEach(ControllerOrders::tellRefusal);
           }
@@ -159,7 +159,7 @@ public final class ControllerOrders implements BalanceOrders {
         .electLeaders(CONTEXT, request)
         .whenComplete((_, failure) -> {
           if (failure != null) {
-            LOG.info("Balancer: no preferred leaders: {}", failure.toString());
+            LOG.info("Balancer: the preferred leader election failed: {}", failure.toString());
           }
         });
   }

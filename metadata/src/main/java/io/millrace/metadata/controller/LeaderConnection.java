@@ -60,7 +60,8 @@ public final class LeaderConnection {
     Node leader = closed || leaderId < 0 ? null : locator.locate(leaderId);
     if (leader == null) {
       handler.onFailure(
-          new PeerFailure(PeerFailure.Kind.UNREACHABLE, "no way to controller " + leaderId));
+          new PeerFailure(
+              PeerFailure.Kind.UNREACHABLE, "no known endpoint for controller " + leaderId));
       return;
     }
     PeerConnection current = connection;

@@ -93,7 +93,7 @@ public final class LocalController {
                               .data());
           case IncrementalAlterConfigsRequestData links ->
               LinkRecords.write(controller, context(request, version, 0), links);
-          default -> throw new IllegalArgumentException("no request of a broker: " + request);
+          default -> throw new IllegalArgumentException("not a broker request: " + request);
         };
     response.thenAccept(onAnswer::accept);
   }

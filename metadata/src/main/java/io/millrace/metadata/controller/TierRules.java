@@ -35,7 +35,7 @@ final class TierRules {
       throw new InvalidConfigurationException(
           "The internal topic "
               + topic
-              + " cannot be tiered: brokers need it when the store is out of reach.");
+              + " cannot be tiered: brokers need it when the store is unreachable.");
     }
     if (config.compact) {
       own.put(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE);

@@ -164,8 +164,8 @@ public final class BrokerEvidence implements ImageListener {
       }
     } else if (fenced.remove(broker.id(), broker.epoch())) {
       LOG.warn(
-          "Broker {} refused connections at {}:{} and yet it lives: from now on only its silence"
-              + " fences it",
+          "Broker {} refused connections at {}:{} but is alive: from now on, only missed"
+              + " heartbeats will fence it",
           broker.id(),
           broker.endpoint().host(),
           broker.endpoint().port());

@@ -110,7 +110,7 @@ public final class LeaderEvidence implements ImageListener {
     List<Integer> successors =
         controllers.stream().filter(id -> id != leaderId && locator.locate(id) != null).toList();
     LOG.info(
-        "Leader {} of epoch {} is dead: its listener refuses connections; {} may follow",
+        "Leader {} of epoch {} is dead: its listener refuses connections; {} may succeed it",
         leaderId,
         epoch,
         successors);

@@ -244,7 +244,9 @@ public final class DirectoryChecks {
       return stored;
     } catch (IOException e) {
       problems.add(
-          "The directories cannot be read: " + e.getMessage() + ". `millrace doctor` says more.");
+          "The directories cannot be read: "
+              + e.getMessage()
+              + ". Run `millrace doctor` for details.");
       return null;
     }
   }

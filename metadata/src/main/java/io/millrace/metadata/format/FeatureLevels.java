@@ -103,7 +103,7 @@ final class FeatureLevels {
               + wanted
               + (dynamicQuorum
                   ? " needs controller.quorum.voters; without it the level is 1"
-                  : " does not go with controller.quorum.voters; the level is 0 there"));
+                  : " is incompatible with controller.quorum.voters, which requires level 0"));
     }
     return wanted == null ? natural : wanted;
   }

@@ -98,7 +98,7 @@ record FormatPlan(
               .orElse(null);
       Integer nodeId = owner != null ? Integer.valueOf(owner.nodeId()) : request.nodeId();
       if (nodeId == null) {
-        problems.add("node.id is not set and no directory says which node this is. Set node.id.");
+        problems.add("node.id is not set, and no log directory records one. Set node.id.");
         return null;
       }
       if (request.controller()
@@ -163,8 +163,8 @@ record FormatPlan(
                 + owner.clusterId()
                 + ". If a disk is not mounted, mount it. "
                 + (metadataLost
-                    ? "The metadata log is among what is missing: restore it, or let this node join"
-                        + " its quorum again with --cluster-id "
+                    ? "The metadata log is missing too: restore it, or let this node join its quorum"
+                        + " again with --cluster-id "
                         + owner.clusterId()
                         + " --no-initial-controllers."
                     : "If the directory is new, start once with --cluster-id "
@@ -181,7 +181,8 @@ record FormatPlan(
             metadataScan().path()
                 + " is empty, but this node has data of cluster "
                 + owner.clusterId()
-                + ": its metadata log is lost, and it must not vote as if it had nothing to lose. "
+                + ": its metadata log is lost, and voting with an empty log could lose committed"
+                + " metadata. "
                 + MetadataLog.RECOVERY_ADVICE);
         return null;
       }
@@ -201,8 +202,8 @@ record FormatPlan(
       if (request.clusterId() == null && !mayFound) {
         problems.add(
             emptyDirectories()
-                + " empty, and this node is to join a cluster that its configuration does not name."
-                + " Start it once with --cluster-id ID"
+                + " empty, and this node must join a cluster whose id is not configured. Start it"
+                + " once with --cluster-id ID"
                 + (request.controller() && request.staticVoters().isEmpty()
                     ? " and --no-initial-controllers (the quorum exists) or --initial-controllers"
                         + " LIST (it is new). An ID for a new cluster: "
@@ -223,7 +224,7 @@ record FormatPlan(
       if (!request.staticVoters().isEmpty()) {
         if (wanted != null && !(wanted instanceof InitialControllers.None && others)) {
           problems.add(
-              "--initial-controllers and --no-initial-controllers do not go with"
+              "--initial-controllers and --no-initial-controllers cannot be combined with"
                   + " controller.quorum.voters, which already names the voters. Remove one of the"
                   + " two.");
           return null;

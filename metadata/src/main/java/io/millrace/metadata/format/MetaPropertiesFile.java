@@ -29,7 +29,7 @@ public record MetaPropertiesFile(String clusterId, int nodeId, @Nullable Uuid di
     try {
       properties.load(new ByteArrayInputStream(disk.read(file)));
     } catch (IllegalArgumentException e) {
-      throw new Malformed(file + " is no properties file: " + e.getMessage());
+      throw new Malformed(file + " is not a properties file: " + e.getMessage());
     }
     String version = properties.getProperty("version", "0").trim();
     if (!version.equals("1")) {

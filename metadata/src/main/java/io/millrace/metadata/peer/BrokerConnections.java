@@ -44,7 +44,7 @@ public final class BrokerConnections {
     PeerConnection to = closed ? null : connectionTo(broker);
     if (to == null) {
       handler.onFailure(
-          new PeerFailure(PeerFailure.Kind.UNREACHABLE, "no way to broker " + broker));
+          new PeerFailure(PeerFailure.Kind.UNREACHABLE, "no known endpoint for broker " + broker));
     } else {
       to.send(request, timeoutMs, handler);
     }

@@ -29,7 +29,7 @@ public interface ResponseHandler {
     try {
       message.read(new ByteBufferAccessor(body), version);
     } catch (RuntimeException e) {
-      throw new MalformedResponseException("an answer to " + api + " version " + version, e);
+      throw new MalformedResponseException("a response to " + api + " version " + version, e);
     }
     return message;
   }

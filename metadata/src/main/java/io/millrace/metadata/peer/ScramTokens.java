@@ -72,7 +72,7 @@ final class ScramTokens implements SaslTokens {
 
   private byte[] prove(ServerFirstMessage challenge) throws SaslException {
     if (!challenge.nonce().startsWith(begun.nonce())) {
-      throw new SaslException("the answer is for another sign-in");
+      throw new SaslException("the response belongs to another authentication attempt");
     }
     int iterations = challenge.iterations();
     if (iterations < mechanism.minIterations() || iterations > mechanism.maxIterations()) {

@@ -35,7 +35,7 @@ final class FollowWatch {
     long now = clock.nanos();
     if (lags && heardNanos != null) {
       LOG.info(
-          "This node follows the metadata log again, after {} ms; it knows it up to offset {}",
+          "This node follows the metadata log again, after {} ms; it has reached offset {}",
           (now - heardNanos) / 1_000_000,
           highWatermark.orElse(0));
     }
@@ -55,11 +55,11 @@ final class FollowWatch {
       loggedNanos = now;
       lags = true;
       LOG.warn(
-          "This node does not follow the metadata log: {} for {} ms. It works with what it knows, up"
-              + " to offset {}{}",
+          "This node does not follow the metadata log: {} for {} ms. It uses its metadata"
+              + " up to offset {}{}",
           leaderId < 0
               ? "no controller has named a leader"
-              : "controller " + leaderId + ", the leader, has not answered",
+              : "controller " + leaderId + ", the leader, has not responded",
           (now - heardNanos) / 1_000_000,
           highWatermark.orElse(0),
           loggedReasons);

@@ -42,7 +42,7 @@ final class JsonText {
     ObjectNode object = reader.object(1);
     reader.skipBlanks();
     if (reader.at < reader.text.length()) {
-      throw new IOException("there is more behind the JSON object");
+      throw new IOException("unexpected text after the JSON object");
     }
     return object;
   }

@@ -54,13 +54,13 @@ final class Pace implements ControllerLinks {
       link.toldNanos = link.heardNanos;
       if (slow) {
         LOG.warn(
-            "Controller {} takes {} ms to answer: changes of the metadata come later, and time-outs"
-                + " are longer",
+            "Controller {} takes {} ms to respond: metadata changes are delayed, and quorum"
+                + " timeouts are extended",
             nodeId,
             usualNanos / 1_000_000);
       } else {
         LOG.info(
-            "Controller {} answers within {} ms again: time-outs are as configured",
+            "Controller {} responds within {} ms again: quorum timeouts are as configured",
             nodeId,
             Math.max(1, usualNanos / 1_000_000));
       }

@@ -155,16 +155,16 @@ final class PeerClaims {
     if (answer instanceof BeginQuorumEpochResponseData
         && error == Errors.NONE
         && !quorum.reachesVoter(from)) {
-      return "it is no voter any more";
+      return "it is no longer a voter";
     }
     if (answer instanceof FetchResponseData
         && !refusesEpoch
         && !quorum.follows()
         && !introduces(word)) {
-      return "it says " + error + ", and this node follows nobody";
+      return "it reports " + error + ", and this node follows no leader";
     }
     return refusesEpoch && word.leaderId() == nodeId
-        ? "it says " + error + " and that this node leads"
+        ? "it reports " + error + " with this node as the leader"
         : null;
   }
 
@@ -204,7 +204,7 @@ final class PeerClaims {
       return null;
     }
     if (claim.leaderId() == nodeId) {
-      return "it tells this node what it leads itself";
+      return "it names this node as the leader";
     }
     String objection = toClaim(claim);
     return objection != null ? objection : toEpoch(claim.epoch());
@@ -260,7 +260,7 @@ final class PeerClaims {
       return null;
     }
     if (request.replicaId() == nodeId) {
-      return "it fetches this node's snapshot under its own name";
+      return "it fetches a snapshot with this node's own id";
     }
     return toReplica(request.replicaId(), partition.replicaDirectoryId());
   }

@@ -46,7 +46,9 @@ public final class RunningClock implements Clock {
       leftOutNanos += late;
       if (late >= WORTH_A_LINE_NANOS) {
         LOG.warn(
-            "{} did not run for {} ms, which count as nobody's silence", name, late / 1_000_000);
+            "{} was paused for {} ms; that time does not count toward the timeouts of other nodes",
+            name,
+            late / 1_000_000);
       }
     }
     told = true;

@@ -67,8 +67,8 @@ final class SnapshotFiles {
               + directory
               + " begins at offset "
               + logStartOffset
-              + ", but no snapshot covers what came before. Restore the missing .checkpoint file,"
-              + " or empty the directory and let this node join the cluster again.");
+              + ", but no snapshot covers the earlier records. Restore the missing .checkpoint"
+              + " file, or empty the directory and let this node join the cluster again.");
     }
     for (Path leftover : leftovers) {
       disk.delete(leftover);

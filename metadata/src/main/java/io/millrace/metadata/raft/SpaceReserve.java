@@ -51,7 +51,7 @@ final class SpaceReserve {
     } catch (IOException e) {
       if (!warned) {
         warned = true;
-        LOG.warn("{} cannot be made: a full disk will stop this node", file, e);
+        LOG.warn("{} cannot be created: a full disk will stop this node", file, e);
       }
     }
   }
@@ -101,8 +101,8 @@ final class SpaceReserve {
     disk.delete(file);
     spent = true;
     LOG.error(
-        "{} is full. The metadata log has used its reserve: nothing changes in the metadata until"
-            + " {} bytes are free",
+        "{} is full. The metadata log has used its reserve: metadata changes are"
+            + " blocked until {} bytes are free",
         file.getParent(),
         ENOUGH_BYTES);
     return true;

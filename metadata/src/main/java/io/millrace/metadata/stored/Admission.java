@@ -82,8 +82,8 @@ public final class Admission {
       problems.add(
           "The metadata log in "
               + directory
-              + " names no metadata.version: it is of Kafka before 3.3. Let Kafka 3.9 run on it and"
-              + " upgrade: kafka-features.sh upgrade --metadata 3.9.");
+              + " names no metadata.version: it was written by Kafka before 3.3. Let Kafka 3.9"
+              + " run on it and upgrade: kafka-features.sh upgrade --metadata 3.9.");
     } else if (version != null && version < MetadataVersion.MINIMUM_VERSION.featureLevel()) {
       problems.add(
           "metadata.version is "
@@ -147,9 +147,9 @@ public final class Admission {
       problems.add(
           "remote.storage.enable is true for "
               + String.join(", ", stored.remoteTopics())
-              + ": a part of these logs lies in an object store, and this node names none. Set"
-              + " tier.store as it was, or remote.log.storage.system.enable=true with the plugin"
-              + " that wrote the segments.");
+              + ": part of these logs is in an object store, and this node has none configured."
+              + " Set tier.store as it was, or remote.log.storage.system.enable=true with the"
+              + " plugin that wrote the segments.");
     }
   }
 
@@ -159,8 +159,8 @@ public final class Admission {
       if (!staticVoters) {
         problems.add(
             "The quorum of this directory is a static one (kraft.version 0), and"
-                + " controller.quorum.voters is not set: nobody could vote. Set it as it was in"
-                + " Kafka's configuration, "
+                + " controller.quorum.voters is not set: there would be no voters. Set it as it"
+                + " was in Kafka's configuration, "
                 + nodeId
                 + "@host:port.");
       }
@@ -173,11 +173,11 @@ public final class Admission {
       problems.add(
           "This node, "
               + nodeId
-              + ", is no voter: the metadata log names "
+              + ", is not a voter: the metadata log names "
               + voters.voterIds().stream().sorted().toList()
               + ", and the configuration names no other controller. Set"
-              + " controller.quorum.bootstrap.servers to theirs and process.roles=broker, if this"
-              + " is a broker of their cluster.");
+              + " controller.quorum.bootstrap.servers to theirs and process.roles=broker, if"
+              + " this is a broker of their cluster.");
     } else if (voters.voterIds().size() == 1 && !voters.isVoter(self)) {
       problems.add(
           "The only voter is node "
@@ -186,8 +186,8 @@ public final class Admission {
               + stored.directoryId().map(Uuid::toString).orElse("(none)")
               + ", and the metadata directory has the directory.id "
               + directoryId
-              + ": nobody could be elected. Restore meta.properties as it was when the metadata log"
-              + " was written.");
+              + ": no leader could be elected. Restore meta.properties as it was when the"
+              + " metadata log was written.");
     }
   }
 }

@@ -44,7 +44,7 @@ public final class StoredImage implements RecordVisitor {
     try {
       return delta.apply(new MetadataProvenance(extent.endOffset(), extent.lastEpoch(), 0, true));
     } catch (RuntimeException e) {
-      throw new IOException("the metadata log makes no sense: " + e.getMessage(), e);
+      throw new IOException("the metadata log is inconsistent: " + e.getMessage(), e);
     }
   }
 

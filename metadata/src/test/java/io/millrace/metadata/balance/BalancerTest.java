@@ -255,7 +255,7 @@ class BalancerTest {
         .allSatisfy(change -> {
           assertThat(change.goal()).isEqualTo(Plan.Goal.TRAFFIC);
           assertThat(change.reasons())
-              .containsExactly("broker 1 is to lead 30.0 MB/s, broker 2 4.0 MB/s");
+              .containsExactly("broker 1 would lead 30.0 MB/s, broker 2 4.0 MB/s");
         });
   }
 

@@ -162,7 +162,7 @@ class AdmissionTest {
                 .problems())
         .singleElement()
         .asString()
-        .contains("9, is no voter", "[1]");
+        .contains("9, is not a voter", "[1]");
   }
 
   private void formatted() {

@@ -257,7 +257,7 @@ class ClusterFormatterTest {
     assertThat(refused(FormatRequests.in(A, B).cluster(CLUSTER)))
         .singleElement()
         .asString()
-        .contains("must not vote", "--no-initial-controllers");
+        .contains("voting with an empty log", "--no-initial-controllers");
     FormatOutcome.Ready joining =
         ready(FormatRequests.in(A, B).cluster(CLUSTER).initial(new InitialControllers.None()));
     assertThat(joining.identity().metadataDirectoryId())

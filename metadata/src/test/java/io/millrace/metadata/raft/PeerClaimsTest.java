@@ -37,7 +37,7 @@ class PeerClaimsTest {
   @Test
   void nobodyElseSaysWhatThisNodeDoes() {
     assertThat(claims.objectionTo(vote(1, 8))).contains("vote for itself");
-    assertThat(claims.objectionTo(begin(1, 8))).contains("leads itself");
+    assertThat(claims.objectionTo(begin(1, 8))).contains("names this node as the leader");
     assertThat(claims.objectionToAnswer(answer(1, 7), 2)).contains("does not lead");
     quorum.leaderId = OptionalInt.of(1);
     assertThat(claims.objectionToAnswer(answer(1, 7), 2)).isNull();
@@ -85,7 +85,7 @@ class PeerClaimsTest {
     assertThat(claims.objectionToAnswer(ended(-1, 8, Errors.FENCED_LEADER_EPOCH), 2)).isNull();
     assertThat(claims.objectionToAnswer(ended(1, 6, Errors.UNKNOWN_LEADER_EPOCH), 2)).isNull();
     assertThat(claims.objectionToAnswer(ended(1, 7, Errors.FENCED_LEADER_EPOCH), 2))
-        .contains("and that this node leads");
+        .contains("with this node as the leader");
     assertThat(claims.objectionToAnswer(ended(2, 7, Errors.NONE), 2)).contains("is led by 1");
   }
 
@@ -94,7 +94,7 @@ class PeerClaimsTest {
   void onlyVotersAcknowledgeALeader() {
     quorum.leaderId = OptionalInt.of(1);
     assertThat(claims.objectionToAnswer(begun(1, 7), 3)).isNull();
-    assertThat(claims.objectionToAnswer(begun(1, 7), 4)).contains("no voter any more");
+    assertThat(claims.objectionToAnswer(begun(1, 7), 4)).contains("no longer a voter");
     assertThat(claims.objectionToAnswer(begun(2, 8), 4)).isNull();
   }
 
@@ -102,11 +102,11 @@ class PeerClaimsTest {
   void whoFollowsNobodyHearsOfLeadersOnly() {
     Errors fault = Errors.UNKNOWN_SERVER_ERROR;
     assertThat(claims.objectionToAnswer(answer(2, 7, fault), 2)).isNull();
-    assertThat(claims.objectionToAnswer(answer(-1, 7, fault), 2)).contains("follows nobody");
+    assertThat(claims.objectionToAnswer(answer(-1, 7, fault), 2)).contains("follows no leader");
     assertThat(claims.objectionToAnswer(answer(-1, 7, Errors.NOT_LEADER_OR_FOLLOWER), 2)).isNull();
     quorum.leaderId = OptionalInt.of(2);
     assertThat(claims.objectionToAnswer(answer(2, 7), 2)).isNull();
-    assertThat(claims.objectionToAnswer(answer(2, 7, fault), 2)).contains("follows nobody");
+    assertThat(claims.objectionToAnswer(answer(2, 7, fault), 2)).contains("follows no leader");
     quorum.follows = true;
     assertThat(claims.objectionToAnswer(answer(2, 7, fault), 2)).isNull();
   }

@@ -126,14 +126,14 @@ final class Exchange extends ChannelInboundHandlerAdapter {
     closeIn(channel, limits.requestMs());
     int broken = brokenBy(request.decoderResult());
     if (broken != 0) {
-      refuse(channel, Answer.text(broken, "This is no request that can be answered"));
+      refuse(channel, Answer.text(broken, "The HTTP request is malformed"));
       return;
     }
     HttpRoute.Decision decision;
     try {
       decision = routes.admit(Head.of(request), address);
     } catch (IllegalArgumentException _) {
-      refuse(channel, Answer.text(400, "The address cannot be read"));
+      refuse(channel, Answer.text(400, "The request URL is malformed"));
       return;
     }
     switch (decision) {
@@ -163,7 +163,7 @@ final class Exchange extends ChannelInboundHandlerAdapter {
       return;
     }
     if (!content.decoderResult().isSuccess()) {
-      refuse(channel, Answer.text(400, "The request broke off"));
+      refuse(channel, Answer.text(400, "The request body is incomplete"));
       return;
     }
     ByteBuf bytes = content.content();

@@ -168,16 +168,16 @@ public final class Flow {
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while the browser took nothing");
+      throw new InterruptedIOException("interrupted while waiting for the client to read");
     } finally {
       lock.unlock();
     }
     if (!isOpen()) {
-      throw new IOException("the browser is gone");
+      throw new IOException("the client has disconnected");
     }
     if (!channel.isWritable()) {
       channel.close();
-      throw new IOException("the browser takes nothing");
+      throw new IOException("the client has stopped reading");
     }
   }
 

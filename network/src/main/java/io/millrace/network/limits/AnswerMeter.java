@@ -27,9 +27,9 @@ public final class AnswerMeter {
     bytes += part.size(new ObjectSerializationCache(), version);
     if (bytes > limit) {
       throw new InvalidRequestException(
-          "The answer would be larger than "
+          "The response would be larger than "
               + limit
-              + " bytes, an eighth of the heap: ask for less at a time.");
+              + " bytes, an eighth of the heap. Request less at a time.");
     }
   }
 }

@@ -104,9 +104,9 @@ public final class RequestMeter {
     charged += heapBytes;
     if (charged > limit) {
       throw new TooMuch(
-          "decoded it would take more than "
+          "decoding it would take more than "
               + limit
-              + " bytes of memory, the most that one request may (a sixteenth of the heap)");
+              + " bytes of memory, the limit per request (a sixteenth of the heap)");
     }
   }
 

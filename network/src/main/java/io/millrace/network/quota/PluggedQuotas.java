@@ -51,7 +51,7 @@ public final class PluggedQuotas implements QuotaRules, AutoCloseable {
     try {
       return tell(delta, image);
     } catch (RuntimeException e) {
-      LOG.error("{} did not take in a change of quotas", callback.getClass().getName(), e);
+      LOG.error("{} failed to apply a quota change", callback.getClass().getName(), e);
       return true;
     }
   }
@@ -113,7 +113,8 @@ public final class PluggedQuotas implements QuotaRules, AutoCloseable {
         reset |= callback.quotaResetRequired(type);
       }
     } catch (RuntimeException e) {
-      LOG.error("{} did not tell whether quotas have changed", callback.getClass().getName(), e);
+      LOG.error(
+          "{} failed to report whether quotas have changed", callback.getClass().getName(), e);
     }
     return reset;
   }

@@ -24,6 +24,6 @@ class AnswerMeterTest {
 
     assertThatThrownBy(() -> aByteLess.add(topic))
         .isInstanceOf(InvalidRequestException.class)
-        .hasMessageContaining("ask for less at a time");
+        .hasMessageContaining("Request less at a time");
   }
 }

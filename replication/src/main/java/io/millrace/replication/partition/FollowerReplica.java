@@ -204,7 +204,7 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
     long end = replica.log.logEndOffset();
     if (target < replica.highWatermark()) {
       LOG.warn(
-          "{}: cut from {} to {}, below the high watermark {}, by {}",
+          "{}: truncated from {} to {}, below the high watermark {}, by {}",
           replica,
           end,
           target,
@@ -213,7 +213,7 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
     } else if (target == end) {
       LOG.info("{}: {}", replica, point);
     } else {
-      LOG.info("{}: cut from {} to {} by {}", replica, end, target, point);
+      LOG.info("{}: truncated from {} to {} by {}", replica, end, target, point);
     }
     return target;
   }

@@ -140,7 +140,7 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
         // waits for the repair.
         return FetchedOutcome.REFUSED;
       }
-      LOG.warn("{}: {} is not what the leader sends: {}", replica, corrupt, fit.misfit());
+      LOG.warn("{}: {} differs from the leader's data: {}", replica, corrupt, fit.misfit());
       return fit.sound() ? FetchedOutcome.UNLIKE : FetchedOutcome.REFUSED;
     }
     replica.traffic.replicationBytesIn += fetched.recordsLength;

@@ -392,7 +392,7 @@ public final class CorruptionRepairs implements ScrubListener {
     } else if (batches == null) {
       // A follower that has not heard yet that the records are committed sends none.
       repair.unheard |= !repair.asLeader;
-      onUnfit(repair, source, "it has nothing there");
+      onUnfit(repair, source, "it has no records in that range");
     } else if (copy == null) {
       write(repair, source, batches);
     } else {
@@ -405,7 +405,7 @@ public final class CorruptionRepairs implements ScrubListener {
       if (copy.add(batches, 0, batches.limit())) {
         onCopy(repair, source, copy);
       } else {
-        onUnfit(repair, source, "its batches are not whole, or reach over the range's end");
+        onUnfit(repair, source, "its batches are corrupt, or extend past the range");
       }
     } catch (IOException e) {
       onCopyFailed(repair, e);
@@ -510,9 +510,10 @@ public final class CorruptionRepairs implements ScrubListener {
   private void giveUp(Repair repair) {
     if (!repair.unheard && !repair.range.lost()) {
       LOG.error(
-          "{}: offsets {} to {} in {} are corrupt, and no other replica has them whole: they cannot"
-              + " be read. Restore {} from a backup while the node is"
-              + " stopped. Or delete the records up to there (kafka-delete-records), or the topic",
+          "{}: offsets {} to {} in {} are corrupt, and no other replica has an intact"
+              + " copy: they cannot be read. Restore {} from a backup while the node is"
+              + " stopped. Or delete the records up to there (kafka-delete-records), or the"
+              + " topic",
           repair.partition,
           repair.range.firstOffset(),
           repair.range.nextOffset() - 1,

@@ -144,13 +144,13 @@ final class IsrReports {
 
   private void onReply(Map<Key, Asked> asked, ControllerReply reply) {
     if (reply instanceof ControllerReply.Unanswered unanswered) {
-      LOG.warn("AlterPartition not answered, will repeat: {}", unanswered.reason());
+      LOG.warn("AlterPartition got no response, will retry: {}", unanswered.reason());
     } else if (reply instanceof ControllerReply.Answered answered) {
       if (answered.response() instanceof AlterPartitionResponseData response
           && response.errorCode() == Errors.NONE.code()) {
         take(asked, response);
       } else {
-        LOG.warn("AlterPartition refused, will repeat: {}", answered.response());
+        LOG.warn("AlterPartition failed, will retry: {}", answered.response());
       }
     }
     if (asked.isEmpty()) {

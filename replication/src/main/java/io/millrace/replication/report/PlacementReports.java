@@ -58,7 +58,7 @@ public final class PlacementReports {
       return;
     }
     LOG.warn(
-        "{} begins anew in {}: log directory {}, where it was, is gone",
+        "{} starts empty in {}: its previous log directory {} is gone",
         partition.topicPartition(),
         partition.hosted().directory().path(),
         named);

@@ -229,7 +229,7 @@ final class NettyNetwork implements Network {
   private @Nullable Throwable reason(
       @Nullable Throwable cause, InetSocketAddress address, int timeoutMs) {
     if (cause instanceof ConnectTimeoutException) {
-      return new SocketTimeoutException("no answer from " + address + " in " + timeoutMs + " ms");
+      return new SocketTimeoutException("no response from " + address + " in " + timeoutMs + " ms");
     }
     if (cause instanceof ConnectException failed && !transport.isRefusal(failed)) {
       SocketException other = new SocketException(failed.getMessage());

@@ -34,7 +34,7 @@ final class Threads {
     while (true) {
       try {
         if (!thread.join(PATIENCE)) {
-          LOG.warn("{} does not end; leaving it behind", thread.getName());
+          LOG.warn("{} did not stop; continuing without it", thread.getName());
         }
         break;
       } catch (InterruptedException e) {

@@ -89,7 +89,7 @@ final class NodeNetwork implements Network {
         () ->
             client.failToConnect(
                 new SocketTimeoutException(
-                    "no answer from " + remote + " in " + timeoutMs + " ms"));
+                    "no response from " + remote + " in " + timeoutMs + " ms"));
     client.connecting(on.schedule(timeoutMs * 1_000_000L, giveUp));
     if (!wire.link().dropsConnects()) {
       wire.send("connect", 0, port, () -> knock(target, port, client));

@@ -172,8 +172,8 @@ public final class ReplicaAdmission implements Forwarder {
       underWay.addAndGet(-replicas);
       admitted -= replicas;
       return String.format(
-          "Broker %d would have %d replicas and takes %d, since its heap has %d MB. Raise"
-              + " that limit (-Xmx in MILLRACE_OPTS), or delete topics.",
+          "Broker %d would have %d replicas but its limit is %d, because its heap has %d"
+              + " MB. Raise that limit (-Xmx in MILLRACE_OPTS), or delete topics.",
           brokerId, then, most, heapBytes >> 20);
     }
 

@@ -226,7 +226,7 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
     long now = world.clock().nanos();
     if (quietUntilNanos == Long.MIN_VALUE || now - quietUntilNanos >= 0) {
       quietUntilNanos = now + SILENCE_NANOS;
-      LOG.warn("The audit log loses events: {}", e.getMessage());
+      LOG.warn("The audit log is dropping events: {}", e.getMessage());
     }
   }
 

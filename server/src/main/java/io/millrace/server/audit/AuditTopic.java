@@ -111,7 +111,7 @@ public final class AuditTopic {
     int partition = nodeId % topic.partitions().size();
     PartitionRegistration state = topic.partitions().get(partition);
     if (state == null || !state.hasLeader()) {
-      retry("nobody leads its partition " + partition);
+      retry("its partition " + partition + " has no leader");
       return;
     }
     List<SimpleRecord> sent = new ArrayList<>();
@@ -176,7 +176,7 @@ public final class AuditTopic {
   }
 
   private void retry(String why) {
-    complain("Audit events for the topic {} wait: {}", why);
+    complain("Audit events for the topic {} are delayed: {}", why);
     loop.schedule(RETRY_NANOS, this::send);
   }
 

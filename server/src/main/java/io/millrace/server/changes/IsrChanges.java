@@ -60,8 +60,9 @@ final class IsrChanges {
         alike.forEach(change -> lines.add(change + ", " + reason));
       } else {
         lines.add(
-            alike.size()
-                + " partitions have another ISR, "
+            "the ISR of "
+                + alike.size()
+                + " partitions changed, "
                 + reason
                 + "; the first is "
                 + alike.getFirst());
@@ -101,7 +102,7 @@ final class IsrChanges {
     } else if (registration.fenced()) {
       return " is fenced";
     } else if (!Replicas.contains(change.now.replicas, broker)) {
-      return " is no replica any more";
+      return " is no longer a replica";
     } else if (!registration.hasOnlineDir(change.now.directory(broker))) {
       return " has lost its log directory";
     }
@@ -109,7 +110,7 @@ final class IsrChanges {
     return lags.foundSince(
             new TopicPartition(change.topic, change.index), change.before.partitionEpoch)
         ? " lags behind"
-        : " is taken out by the controller";
+        : " was removed by the controller";
   }
 
   private static List<Integer> sorted(int[] brokers) {

@@ -27,7 +27,7 @@ final class SettingChanges {
     boolean first = delta.image().isEmpty();
     long offset = image.highestOffsetAndEpoch().offset();
     String why =
-        first ? ", as the metadata has it" : ", by a request (metadata offset " + offset + ")";
+        first ? ", as stored in the metadata" : ", by a request (metadata offset " + offset + ")";
     List<String> lines = new ArrayList<>();
     int more = 0;
     for (ConfigResource resource : delta.configsDelta().changes().keySet()) {
@@ -48,7 +48,7 @@ final class SettingChanges {
       }
     }
     if (more > 0) {
-      lines.add("and " + more + " more with other settings" + why);
+      lines.add("and " + more + " more with changed settings" + why);
     }
     return lines;
   }

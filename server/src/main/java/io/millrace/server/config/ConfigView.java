@@ -111,7 +111,8 @@ public final class ConfigView implements ImageListener {
     try {
       now = before.with(cluster, broker);
     } catch (ConfigException e) {
-      LOG.error("The cluster's broker settings do not go together; the former stay in force", e);
+      LOG.error(
+          "The dynamic broker settings conflict with each other; the previous ones still apply", e);
       return;
     }
     current = now;
@@ -143,7 +144,7 @@ public final class ConfigView implements ImageListener {
     try {
       result.sockets().requirePlaces();
     } catch (NumberFormatException e) {
-      throw new ConfigException("A limit of connections is no number: " + e.getMessage());
+      throw new ConfigException("A connection limit is not a number: " + e.getMessage());
     }
     Features.ALL.forEach(feature -> feature.validateChange(result.values()));
     checks.forEach(check -> check.check(result));

@@ -63,7 +63,7 @@ final class CrossChecks {
           BalancerSettings.MODE,
           values.originals().get(BalancerSettings.MODE),
           "cannot be used: " + e.getMessage(),
-          "Remove what begins with balancer. to have replicas moved by command only");
+          "Remove the balancer.* settings to disable automatic balancing");
     }
   }
 
@@ -76,7 +76,7 @@ final class CrossChecks {
           AuditSettings.FILE,
           values.originals().get(AuditSettings.FILE),
           "cannot be used: " + e.getMessage(),
-          "Remove what begins with audit.log. to have no audit log");
+          "Remove the audit.log.* settings to disable the audit log");
     }
   }
 
@@ -89,7 +89,7 @@ final class CrossChecks {
           ConsoleSettings.LISTENER,
           values.originals().get(ConsoleSettings.LISTENER),
           "cannot be used: " + e.getMessage(),
-          "Set it to 127.0.0.1:9292, or remove what begins with console. to have no console");
+          "Set it to 127.0.0.1:9292, or remove the console.* settings to disable the console");
     }
   }
 
@@ -102,7 +102,7 @@ final class CrossChecks {
           ScrubSettings.INTERVAL,
           values.originals().get(ScrubSettings.INTERVAL),
           "cannot be used: " + e.getMessage(),
-          "Remove what begins with log.scrub. to have all logs read once a week");
+          "Remove the log.scrub.* settings for the default weekly scrub");
     }
   }
 
@@ -146,7 +146,7 @@ final class CrossChecks {
           NodeConfigParser.namesAQuorum(values),
           QuorumConfig.QUORUM_BOOTSTRAP_SERVERS_CONFIG,
           null,
-          "a broker must know where to find the controllers",
+          "a broker needs the addresses of the controllers",
           "Set it to host:port of the controllers");
       problems.require(
           !values.getBoolean(QuorumConfig.QUORUM_AUTO_JOIN_ENABLE_CONFIG),
@@ -164,7 +164,7 @@ final class CrossChecks {
             problems.add(
                 ServerLogConfigs.LOG_DIRS_CONFIG,
                 directory,
-                "quotation marks and comments behind a value are a part of it",
+                "quotation marks and trailing comments are part of a value",
                 "Write the bare path, and comments on lines of their own"));
     problems.require(
         !values.logDirs().isEmpty(),
@@ -188,7 +188,7 @@ final class CrossChecks {
         values.retentionMs() >= 1 || values.retentionMs() == -1,
         ServerLogConfigs.LOG_RETENTION_TIME_MILLIS_CONFIG,
         values.retentionMs(),
-        "must be at least 1, or -1 for ever",
+        "must be at least 1, or -1 for no limit",
         "Set one of these");
     int threads = values.getInt(CleanerConfig.LOG_CLEANER_THREADS_PROP);
     long dedupeBytes = values.getLong(CleanerConfig.LOG_CLEANER_DEDUPE_BUFFER_SIZE_PROP);
@@ -227,7 +227,7 @@ final class CrossChecks {
         ReplicationConfigs.REPLICA_FETCH_WAIT_MAX_MS_CONFIG,
         fetchWaitMs,
         "must not exceed " + ReplicationConfigs.REPLICA_LAG_TIME_MAX_MS_CONFIG,
-        "Lower it, or followers leave the in-sync set for nothing");
+        "Lower it, or healthy followers will drop out of the ISR");
     int socketTimeoutMs = values.getInt(ReplicationConfigs.REPLICA_SOCKET_TIMEOUT_MS_CONFIG);
     problems.require(
         fetchWaitMs <= socketTimeoutMs,
@@ -245,7 +245,7 @@ final class CrossChecks {
               + KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG
               + "="
               + sessionMs
-              + ": one late heartbeat loses the broker its lease");
+              + ": one late heartbeat can fence the broker");
     }
   }
 
@@ -279,7 +279,7 @@ final class CrossChecks {
                   Utils.validHostPattern(host),
                   overridesKey,
                   overrides,
-                  host + " is no host name or address",
+                  host + " is not a host name or address",
                   "Correct it"));
     } catch (IllegalArgumentException e) {
       problems.add(
@@ -298,7 +298,7 @@ final class CrossChecks {
         PROTOCOLS.containsAll(protocols) && protocols.contains("classic"),
         key,
         protocols,
-        "must hold classic, and may hold consumer, streams and share",
+        "must include classic, and may include consumer, streams and share",
         "Remove the property for the default classic,consumer,streams");
   }
 
@@ -313,7 +313,7 @@ final class CrossChecks {
     int inSync = values.getInt(ServerLogConfigs.MIN_IN_SYNC_REPLICAS_CONFIG);
     if (controllers >= SAFE_COPIES && (copies < SAFE_COPIES || inSync < SAFE_COPIES - 1)) {
       warnings.add(
-          "Topics made without settings of their own would lose records with one node: "
+          "Topics with default settings can lose records if one node fails: "
               + ReplicationConfigs.DEFAULT_REPLICATION_FACTOR_CONFIG
               + "="
               + copies

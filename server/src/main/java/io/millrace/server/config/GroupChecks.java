@@ -29,7 +29,10 @@ final class GroupChecks {
         String message = String.valueOf(e.getMessage());
         String key = keyIn(message, values);
         problems.add(
-            key, values.originals().get(key), message, "Change it, or the one that it must fit");
+            key,
+            values.originals().get(key),
+            message,
+            "Change it, or the setting that it conflicts with");
       }
     }
   }

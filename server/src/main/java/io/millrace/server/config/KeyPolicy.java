@@ -36,7 +36,7 @@ final class KeyPolicy {
                                   .DEFAULT_REMOTE_LOG_METADATA_MANAGER_CLASS_NAME),
                   "the metadata of remote segments is kept in __remote_log_metadata only")),
           Map.entry(
-              "security.providers", new Refusal(SET, "security providers are not there yet")));
+              "security.providers", new Refusal(SET, "security providers are not supported")));
 
   /// Known to Kafka, but without effect here: threads and buffers that this design does not have,
   /// and features that are not there yet and harm nobody by their absence.
@@ -105,7 +105,7 @@ final class KeyPolicy {
         new ConfigProblem(
             key,
             value,
-            refusal.what + ", and a node that ignored this would not do what you rely on",
+            refusal.what + ", and ignoring this property would be unsafe",
             "Remove the property, or wait for a version that has it"));
   }
 

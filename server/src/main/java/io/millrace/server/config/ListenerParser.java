@@ -238,7 +238,7 @@ final class ListenerParser {
           !WILDCARD.equals(endpoint.host()),
           ADVERTISED,
           endpoint.listener() + "://" + WILDCARD + ":" + endpoint.port(),
-          "nobody can connect to " + WILDCARD,
+          "clients cannot connect to " + WILDCARD,
           "Set " + ADVERTISED + " to an address that clients reach this node by");
     }
   }

@@ -193,7 +193,8 @@ public final class ModuleKeys {
         throw new ConfigException(key, value, "names no server");
       }
       if (url.getUserInfo() != null) {
-        throw new ConfigException(key, "[hidden]", "user and password have keys of their own");
+        throw new ConfigException(
+            key, "[hidden]", "set the user and password in their own properties");
       }
     } catch (URISyntaxException e) {
       throw new ConfigException(key, value, String.valueOf(e.getMessage()));

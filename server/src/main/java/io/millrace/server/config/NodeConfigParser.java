@@ -76,7 +76,7 @@ final class NodeConfigParser {
               + String.join(", ", unknown));
     }
     if (!ignored.isEmpty()) {
-      warnings.add("These properties mean nothing here: " + String.join(", ", ignored));
+      warnings.add("These properties do not apply to Millrace: " + String.join(", ", ignored));
     }
     if (listeners == null || sockets == null || !problems.none()) {
       throw new InvalidConfiguration(problems.list());
@@ -122,8 +122,8 @@ final class NodeConfigParser {
     problems.add(
         name,
         properties.get(name),
-        "this file is of a broker that keeps its metadata in ZooKeeper, which Kafka 4 and Millrace"
-            + " do not use",
+        "this file is for a broker that keeps its metadata in ZooKeeper, which Kafka 4"
+            + " and Millrace do not use",
         "For a new cluster, remove the zookeeper properties and set process.roles, node.id,"
             + " controller.listener.names and controller.quorum.bootstrap.servers. A cluster with"
             + " data moves to KRaft with Kafka 3.9 first (docs/migrate-from-kafka.md)");
@@ -280,10 +280,7 @@ final class NodeConfigParser {
       problems.add(
           key,
           null,
-          "Kafka does not know this property, and without "
-              + meant.get()
-              + " the node would not do"
-              + " what you rely on",
+          "this property is unknown, and running without " + meant.get() + " would be unsafe",
           "Write " + meant.get() + ", or remove the property");
     } else {
       warnings.add(

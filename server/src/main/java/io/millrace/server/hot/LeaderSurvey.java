@@ -106,7 +106,7 @@ final class LeaderSurvey {
     }
 
     private void onFailure(int id, String why) {
-      LOG.info("broker {} does not tell its partitions' traffic: {}", id, why);
+      LOG.info("broker {} did not report its partitions' traffic: {}", id, why);
       countResponse();
     }
 

@@ -83,7 +83,7 @@ class ReplicaAdmissionTest {
     assertThat(answer.topics().find("fits").errorCode()).isZero();
     assertThat(answer.topics().find("more").errorCode()).isEqualTo(Errors.POLICY_VIOLATION.code());
     assertThat(answer.topics().find("more").errorMessage())
-        .contains("21 replicas and takes 20")
+        .contains("21 replicas but its limit is 20")
         .contains("-Xmx");
   }
 

@@ -103,7 +103,7 @@ class ChangeLinesTest {
 
     assertThat(commit(isr(0, 1)))
         .containsExactly(
-            "orders-0: ISR from [1, 2] to [1], broker 2 is taken out by the controller");
+            "orders-0: ISR from [1, 2] to [1], broker 2 was removed by the controller");
   }
 
   @Test
@@ -131,7 +131,7 @@ class ChangeLinesTest {
     }
     assertThat(commit(all))
         .containsExactly(
-            "6 partitions have another ISR, broker 2 is gone; the first is orders-0: ISR from"
+            "the ISR of 6 partitions changed, broker 2 is gone; the first is orders-0: ISR from"
                 + " [1, 2] to [1]");
   }
 

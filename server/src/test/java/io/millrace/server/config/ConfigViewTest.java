@@ -104,11 +104,11 @@ class ConfigViewTest {
         .hasMessageContaining("node.id");
     assertThatThrownBy(() -> view.validate(Map.of("listeners", "PLAINTEXT://127.0.0.1:1"), true))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("take a restart");
+        .hasMessageContaining("require a restart");
     assertThatThrownBy(
             () -> view.validate(Map.of("listener.name.x.plain.sasl.jaas.config", "y"), true))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("take a restart");
+        .hasMessageContaining("require a restart");
     assertThatThrownBy(() -> view.validate(Map.of("max.connections", "-1"), false))
         .isInstanceOf(ConfigException.class);
     assertThatThrownBy(() -> view.validate(Map.of("max.connections.per.ip", "0"), true))

@@ -164,7 +164,7 @@ public final class Catalog {
     if (shard == null) {
       then.onFailed(notRead());
     } else if (leaderEpoch >= 0 && shard.of(partition).leaderEpoch() > leaderEpoch) {
-      then.onFailed(new IOException("another broker leads the partition by now"));
+      then.onFailed(new IOException("another broker now leads the partition"));
     } else {
       append(shard, leaderEpoch, changes, then);
     }
@@ -247,7 +247,7 @@ public final class Catalog {
   }
 
   static IOException notRead() {
-    return new IOException(TOPIC + " is not read yet");
+    return new IOException(TOPIC + " is not loaded yet");
   }
 
   /// Any thread.

@@ -182,7 +182,7 @@ final class CatalogWire {
             api,
             onAnswer,
             failure ->
-                then.onFailed(new IOException(Catalog.TOPIC + " is out of reach: " + failure)));
+                then.onFailed(new IOException(Catalog.TOPIC + " is unreachable: " + failure)));
     loop.execute(() -> links.send(broker, request, TIMEOUT_MS, handler));
   }
 

@@ -108,7 +108,7 @@ final class Shard {
         batch.ensureValid();
         if (batch.baseOffset() > position || batch.lastOffset() < position) {
           throw new CorruptRecordException(
-              "a batch of offset " + batch.baseOffset() + " lies there");
+              "found a batch with offset " + batch.baseOffset() + " instead");
         }
         if (!batch.isControlBatch()) {
           PartitionSegments before = null;
@@ -143,7 +143,7 @@ final class Shard {
     } catch (RuntimeException e) {
       skippedRecords++;
       LOG.warn(
-          "{}-{} has a foreign record at offset {}, which is left out: {}",
+          "{}-{} has an unrecognized record at offset {}, which is skipped: {}",
           Catalog.TOPIC,
           index,
           record.offset(),

@@ -49,7 +49,7 @@ public final class Scratch {
     try {
       deletion.run();
     } catch (IOException e) {
-      LOG.warn("{} stays until the next start: {}", path, e.getMessage());
+      LOG.warn("Cannot delete {}; the next start will: {}", path, e.getMessage());
     }
   }
 }

@@ -165,7 +165,7 @@ public final class Sweeper {
                 failure -> {
                   turns.giveBack();
                   LOG.warn(
-                      "What was deleted of {} stays in remote storage for now: {}",
+                      "Deleted segments of {} cannot be removed from remote storage yet: {}",
                       partition,
                       failure.getMessage());
                   host.control().after(host.settings().longestBackoffMs(), again);

@@ -180,7 +180,7 @@ public final class StoreSettings extends AbstractConfig {
 
   private static void checkEndpoint(String url) {
     if (!url.matches("https?://([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?(/[\\w./-]*)?")) {
-      throw new IllegalArgumentException("is not the plain address of a server");
+      throw new IllegalArgumentException("must be a server URL without credentials or a query");
     }
   }
 }

@@ -27,8 +27,8 @@ record MaskRule(Glob topic, Part part, Glob name, MaskKind kind) {
       throw new IllegalArgumentException(
           "\""
               + text
-              + "\" is no rule such as payments*:value.card.number=last4;"
-              + " the kinds are hide, last4 and hash");
+              + "\" is not a rule such as payments*:value.card.number=last4; the kinds are"
+              + " hide, last4 and hash");
     }
     String name = rule.group(3) == null ? "" : rule.group(3).strip().toLowerCase(Locale.ROOT);
     Part part =

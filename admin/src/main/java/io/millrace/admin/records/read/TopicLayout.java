@@ -77,6 +77,6 @@ public record TopicLayout(String topic, Uuid id, int partitions, Map<Integer, No
 
   private static CallFailure unanswered(ExecutionException e) {
     Throwable cause = e.getCause() == null ? e : e.getCause();
-    return new CallFailure(503, "The cluster does not answer: " + cause.getMessage());
+    return new CallFailure(503, "The cluster does not respond: " + cause.getMessage());
   }
 }

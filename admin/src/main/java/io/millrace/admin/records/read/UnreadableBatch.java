@@ -5,7 +5,7 @@ public record UnreadableBatch(int partition, long firstOffset, long lastOffset) 
 
   /// One sentence, without its full stop.
   public String describe() {
-    return "The batch at partition %d, offsets %d to %d is damaged, or holds more than a broker opens"
+    return "The batch at partition %d, offsets %d to %d is damaged, or exceeds the decompression limit"
         .formatted(partition, firstOffset, lastOffset);
   }
 }

@@ -36,7 +36,7 @@ public final class Cursor {
       }
       return new Cursor(Arrays.copyOf(boundaries, partitions));
     } catch (IllegalArgumentException | BufferUnderflowException _) {
-      throw CallFailure.badRequest("There is no such place to go on");
+      throw CallFailure.badRequest("The page cursor is invalid. Start the search again");
     }
   }
 

@@ -54,7 +54,10 @@ public record Query(
     for (int partition : partitions) {
       if (partition >= count) {
         throw CallFailure.badRequest(
-            "The topic has the partitions 0 to " + (count - 1) + ", and no " + partition);
+            "Partition "
+                + partition
+                + " does not exist. The topic has the partitions 0 to "
+                + (count - 1));
       }
     }
     return IntStream.range(0, count)

@@ -63,7 +63,7 @@ public final class SearchSlots {
       long leftMs = untilMs - System.currentTimeMillis();
       if (leftMs <= 0) {
         throw new CallFailure(
-            429, count + " searches run on this node now. Try again when one has ended");
+            429, count + " searches are running on this node. Try again when one has finished");
       }
       wait(leftMs);
     }

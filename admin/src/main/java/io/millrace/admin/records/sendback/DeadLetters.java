@@ -115,7 +115,8 @@ public record DeadLetters(TopicView view, @Nullable String to, String group, Que
               Collectors.toMap(
                   entry -> entry.getKey().partition(), entry -> entry.getValue().offset()));
     } catch (ExecutionException e) {
-      throw new CallFailure(503, "Nobody knows which records went back already: " + e.getCause());
+      throw new CallFailure(
+          503, "Cannot determine which records were already sent back: " + e.getCause());
     }
   }
 }

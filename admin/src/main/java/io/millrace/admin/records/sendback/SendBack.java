@@ -96,11 +96,11 @@ public final class SendBack {
       progress.tell(total, total);
       return sent;
     } catch (ProducerFencedException | InvalidProducerEpochException e) {
-      throw new CallFailure(
-          409, "Another run has begun to send these records back, and goes on with it");
+      throw new CallFailure(409, "Another run has taken over sending these records back");
     } catch (KafkaException e) {
       throw new CallFailure(
-          503, "Stopped after " + sent + " records: " + e.getMessage() + ". Begin again to go on");
+          503,
+          "Stopped after " + sent + " records: " + e.getMessage() + ". Run it again to continue");
     }
   }
 

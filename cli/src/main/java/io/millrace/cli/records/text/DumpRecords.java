@@ -33,7 +33,7 @@ public final class DumpRecords implements RecordReader {
     TextRules.requireUtf8(values.line(), json);
     try (JsonParser parser = FACTORY.createParser(json)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
-        throw values.damaged(json, ": no record of `consume --json`");
+        throw values.damaged(json, ": not a record from `consume --json`");
       }
       InputRecord record = record(parser, json);
       if (parser.nextToken() != null) {

@@ -45,7 +45,7 @@ final class JsonElements {
     }
     while (!isEnd(at)) {
       if (at < 0) {
-        throw DoubtfulInput.from(start, "the JSON value that begins here does not end", TORN);
+        throw DoubtfulInput.from(start, "the JSON value that starts here is incomplete", TORN);
       }
       element.write(at);
       if (at == '"') {
@@ -75,7 +75,7 @@ final class JsonElements {
   private byte @Nullable [] end() throws IOException {
     ended = true;
     if (array && skipBlanks() >= 0) {
-      throw DoubtfulInput.from(line, "something follows the JSON array", TORN);
+      throw DoubtfulInput.from(line, "unexpected text after the JSON array", TORN);
     }
     return null;
   }
@@ -84,7 +84,7 @@ final class JsonElements {
   private void copyString() throws IOException {
     for (int at = read(); at != '"'; at = read()) {
       if (at < 0) {
-        throw DoubtfulInput.from(start, "a text in this JSON value does not end", TORN);
+        throw DoubtfulInput.from(start, "unterminated string in this JSON value", TORN);
       }
       element.write(at);
       if (at == '\\') {

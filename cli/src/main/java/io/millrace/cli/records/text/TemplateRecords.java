@@ -103,7 +103,7 @@ public final class TemplateRecords implements RecordReader {
     }
     throw DoubtfulInput.at(
         start,
-        "not as --format says: \"" + TextInput.quoted(text.toByteArray(), 0) + "\"",
+        "does not match --format: \"" + TextInput.quoted(text.toByteArray(), 0) + "\"",
         "for example: --format '%k %v\\n' for lines of key, space, value");
   }
 

@@ -25,7 +25,7 @@ final class AvroForm {
     var in = new ByteReader(bytes, from);
     byte[] json = BoundedJson.write(bytes.length, out -> new AvroForm(in, out).value(schema, 0));
     if (!in.isAtEnd()) {
-      throw new IOException("there is more than the schema says");
+      throw new IOException("unexpected data after the last field of the schema");
     }
     return json;
   }

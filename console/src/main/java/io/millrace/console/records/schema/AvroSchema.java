@@ -27,7 +27,7 @@ record AvroSchema(Schema schema) implements CompiledSchema {
       }
       return new AvroSchema(schema);
     } catch (AvroRuntimeException e) {
-      throw new IOException("no schema of Avro: " + e.getMessage(), e);
+      throw new IOException("invalid Avro schema: " + e.getMessage(), e);
     }
   }
 

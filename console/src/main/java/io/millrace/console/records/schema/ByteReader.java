@@ -16,7 +16,7 @@ final class ByteReader {
 
   private void expect(long more) throws IOException {
     if (more < 0 || more > bytes.remaining()) {
-      throw new IOException("it ends too early");
+      throw new IOException("the data is truncated");
     }
   }
 

@@ -38,7 +38,7 @@ record ProtobufSchema(FileDescriptor file) implements CompiledSchema {
         built.put(file.getKey(), last);
       }
     } catch (DescriptorValidationException | IllegalArgumentException e) {
-      throw new IOException("no schema of Protobuf: " + e.getMessage(), e);
+      throw new IOException("invalid Protobuf schema: " + e.getMessage(), e);
     }
     if (last == null) {
       throw new IOException("no schema");

@@ -92,7 +92,7 @@ final class SchemaCache {
     try {
       schema = load(id);
     } catch (IOException e) {
-      LOG.warn("The console gets no schema ({}): {}", id, e.toString());
+      LOG.warn("The console cannot fetch a schema ({}): {}", id, e.toString());
       silent = true;
       silentSinceNanos = System.nanoTime();
       return null;

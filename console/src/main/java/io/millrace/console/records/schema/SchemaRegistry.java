@@ -129,7 +129,7 @@ final class SchemaRegistry {
       return null;
     }
     if (response.status() != 200) {
-      throw new IOException("The schema registry answers with status " + response.status());
+      throw new IOException("The schema registry returned status " + response.status());
     }
     return response.body();
   }

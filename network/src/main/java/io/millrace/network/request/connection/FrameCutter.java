@@ -65,7 +65,7 @@ final class FrameCutter {
       }
       String problem =
           sasl != null && size > sasl.mostBytes()
-              ? "a request of " + size + " bytes before the client has signed in"
+              ? "a request of " + size + " bytes before the client has authenticated"
               : sizes.problem(size);
       if (problem != null) {
         String foreign = ForeignProtocol.describe(bytes, start);

@@ -88,7 +88,7 @@ final class MemoryWatch {
         closed++;
       }
     }
-    report(closed, "unfinished requests and unread answers");
+    report(closed, "unfinished requests and unread responses");
     if (held > limit && !timed) {
       timed = true;
       loop.schedule(
@@ -118,7 +118,7 @@ final class MemoryWatch {
         closed++;
       }
     }
-    report(closed, "large requests or answers, and did not go on while others waited");
+    report(closed, "large requests or responses, and stalled while other connections waited");
     if (path.isMemoryShort()) {
       loop.schedule(SECOND_NANOS, this::closeTooSlow);
     } else {

@@ -116,7 +116,7 @@ final class MessageAnswer extends Answer implements Responder {
             .context()
             .warn(
                 LOG,
-                "{} from {} failed and has no answer for that: closing",
+                "{} from {} failed and has no error response: closing the connection",
                 request.api(),
                 request.peer(),
                 cause);
@@ -153,7 +153,7 @@ final class MessageAnswer extends Answer implements Responder {
 
   private void accept(ApiMessage message) {
     if (answered) {
-      LOG.error("second answer to {} v{} dropped", request.api(), request.version());
+      LOG.error("dropped a duplicate response to {} v{}", request.api(), request.version());
       return;
     }
     answered = true;

@@ -36,7 +36,7 @@ final class SignInDeadline {
       LOG.debug("closing {}: nobody has said anything for {} s", connection.id(), SECONDS);
       connection.close();
     } else if (!sasl.hasSignedIn()) {
-      String reason = "nobody has signed in for " + SECONDS + " s";
+      String reason = "the client did not authenticate within " + SECONDS + " s";
       if (connection.refused(reason)) {
         connection.context().warn(LOG, "closing {}: {}", connection.id(), reason);
       }

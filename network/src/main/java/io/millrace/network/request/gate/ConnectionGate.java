@@ -238,7 +238,7 @@ public final class ConnectionGate {
     line.readyMs = -1;
     long waitMs = countAddress(line, peer, nowMs);
     if (waitMs > 0) {
-      return new Verdict.Refused("the quota for connections of its address a second", waitMs);
+      return new Verdict.Refused("the connection rate quota of its address", waitMs);
     }
     if (openByAddress.getOrDefault(peer, 0) >= limits.maxOf(peer)) {
       return new Verdict.Refused("max.connections.per.ip", 0);

@@ -20,7 +20,7 @@ public final class ClientWarnings {
   public void warn(Logger log, long nowNanos, String format, @Nullable Object... arguments) {
     if (lines < 0 || nowNanos - beganNanos >= SECOND_NANOS) {
       if (leftOut > 0) {
-        log.warn("{} more warnings about clients were left out", leftOut);
+        log.warn("{} more warnings about clients were suppressed", leftOut);
         leftOut = 0;
       }
       beganNanos = nowNanos;

@@ -33,7 +33,7 @@ public final class ForeignProtocol {
           + " their own, metrics.listener)";
     }
     if (text.chars().allMatch(it -> it >= ' ' && it < 0x7F)) {
-      return "no request of Kafka's, but text that begins with \"" + text + "\"";
+      return "not a Kafka request, but text that begins with \"" + text + "\"";
     }
     return null;
   }

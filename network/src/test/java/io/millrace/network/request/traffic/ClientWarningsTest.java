@@ -33,7 +33,7 @@ class ClientWarningsTest {
     warn(1, -4 * SECOND);
     assertThat(lines.written)
         .containsExactly(
-            1000 - ClientWarnings.MOST + " more warnings about clients were left out",
+            1000 - ClientWarnings.MOST + " more warnings about clients were suppressed",
             "bad request 0");
   }
 

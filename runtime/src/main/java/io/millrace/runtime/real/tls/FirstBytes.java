@@ -25,9 +25,10 @@ public final class FirstBytes extends ChannelInboundHandlerAdapter {
   /// Says what has come, which was no handshake.
   public static SSLException describe(Channel channel) {
     return new SSLException(
-        what(channel.attr(HEAD).get())
-            + " has come instead of a handshake; Kafka's clients need security.protocol=SSL or"
-            + " SASL_SSL here");
+        "received "
+            + what(channel.attr(HEAD).get())
+            + " instead of a TLS handshake; clients need security.protocol=SSL or SASL_SSL on"
+            + " this listener");
   }
 
   private static String what(byte @Nullable [] head) {

@@ -343,7 +343,7 @@ public final class ControllerCalls {
     } catch (AuthorizerNotReadyException e) {
       // It has just started, and leads before it has read the ACLs: the broker asks again.
       return CompletableFuture.failedFuture(
-          new NotControllerException("The controller does not know the ACLs yet.", e));
+          new NotControllerException("The controller has not loaded the ACLs yet.", e));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -367,7 +367,7 @@ public final class ControllerCalls {
           Throwable cause = ErrorResponses.unwrap(failure);
           answer.completeExceptionally(
               cause instanceof NotControllerException
-                  ? new OutcomeUnknownException("Ceased to be active: " + cause)
+                  ? new OutcomeUnknownException("The controller is no longer active: " + cause)
                   : cause);
         });
     return answer;

@@ -99,7 +99,8 @@ public final class EnvelopeRoute implements ControllerRoute, ImageListener {
                 new Done(Envelopes.unwrap(request, envelope), Envelopes.committedOffset(envelope)));
         case REQUEST_TIMED_OUT ->
             answer.completeExceptionally(
-                new OutcomeUnknownException("The controller lost its office over the request."));
+                new OutcomeUnknownException(
+                    "The controller lost leadership while it handled the request."));
         case NOT_CONTROLLER, UNSUPPORTED_VERSION -> answer.completeExceptionally(error.exception());
         default ->
             // Errors between brokers and controllers, such as CLUSTER_AUTHORIZATION_FAILED, are

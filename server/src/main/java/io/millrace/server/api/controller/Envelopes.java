@@ -147,7 +147,8 @@ final class Envelopes {
     RequestHeader header = request.header();
     ByteBuffer bytes = envelope.responseData();
     if (bytes == null) {
-      throw new MalformedResponseException("an envelope with neither answer nor error", null);
+      throw new MalformedResponseException(
+          "an envelope with neither a response nor an error", null);
     }
     ByteBuffer buffer = bytes.duplicate();
     try {
@@ -155,10 +156,11 @@ final class Envelopes {
           ResponseHeader.parse(buffer, header.apiKey().responseHeaderVersion(header.apiVersion()))
               .correlationId();
       if (correlationId != header.correlationId()) {
-        throw new MalformedResponseException("an envelope with the answer to another", null);
+        throw new MalformedResponseException(
+            "an envelope with the response to another request", null);
       }
     } catch (BufferUnderflowException e) {
-      throw new MalformedResponseException("an envelope with a cut answer", e);
+      throw new MalformedResponseException("an envelope with a truncated response", e);
     }
     return ResponseHandler.read(header.apiKey(), header.apiVersion(), buffer);
   }

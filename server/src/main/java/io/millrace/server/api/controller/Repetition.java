@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class Repetition {
 
   private static final String MESSAGE =
-      "The request was repeated as its first attempt was not answered, which may have done this.";
+      "The first attempt got no response and may have succeeded, so the outcome is unknown.";
 
   /// The refusals that a request's own success leads to.
   private static final Map<ApiKeys, Set<Errors>> OWN_TRACES = new EnumMap<>(ApiKeys.class);

@@ -66,7 +66,7 @@ final class TierChecks {
         set.test(StoreSettings.S3_ACCESS_KEY) == set.test(StoreSettings.S3_SECRET_KEY),
         StoreSettings.S3_ACCESS_KEY,
         null,
-        "it goes together with " + StoreSettings.S3_SECRET_KEY,
+        "it must be set together with " + StoreSettings.S3_SECRET_KEY,
         "Set both, or neither for the AWS credential chain");
   }
 }

@@ -45,7 +45,7 @@ public final class HotHealth {
               Problem.of(
                       ProblemKind.HOT_PARTITION,
                       text.apply(report, partition),
-                      "see what helps: millrace topic hot " + topic)
+                      "for remedies: millrace topic hot " + topic)
                   .on(List.of(new TopicPartition(topic, partition.partition()))));
         }
       }

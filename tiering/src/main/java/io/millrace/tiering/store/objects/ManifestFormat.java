@@ -79,7 +79,7 @@ final class ManifestFormat {
               .toList());
     } catch (IOException | RuntimeException e) {
       throw new IOException(
-          key + " is no manifest that this Millrace can read: " + e.getMessage(), e);
+          key + " is not a manifest that this version can read: " + e.getMessage(), e);
     }
   }
 }

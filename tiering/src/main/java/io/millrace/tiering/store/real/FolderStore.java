@@ -175,7 +175,7 @@ public final class FolderStore implements ObjectStore {
   private Path path(String key) throws IOException {
     Path path = root.resolve(key);
     if (!path.startsWith(root) || !path.equals(path.normalize())) {
-      throw new IOException(key + " is no key of an object");
+      throw new IOException(key + " is not a valid object key");
     }
     return path;
   }

@@ -176,13 +176,13 @@ public final class PluginStore implements SegmentStore {
         (remote, at) -> {
           batches.read(local.clear().limit(remote.remaining()), at);
           if (!local.flip().equals(remote)) {
-            throw new IOException(name(segment) + " comes back changed behind position " + at);
+            throw new IOException(name(segment) + " differs when read back, after position " + at);
           }
         });
     for (IndexType type : IndexType.values()) {
       if (content.index(type).length > 0
           && !Arrays.equals(index(segment, type), content.index(type))) {
-        throw new IOException(name(segment) + " comes back with a changed index " + type);
+        throw new IOException(name(segment) + " has a different index " + type + " when read back");
       }
     }
   }

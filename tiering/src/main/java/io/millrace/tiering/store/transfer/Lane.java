@@ -106,7 +106,7 @@ public final class Lane {
     private void timeOut() {
       then.onFailed(
           new IOException(
-              subject + ": the store did not answer within " + StoreSettings.TIMEOUT_MS));
+              subject + ": the store did not respond within " + StoreSettings.TIMEOUT_MS));
     }
 
     private void end(Runnable answer) {
