@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -114,11 +113,16 @@ public record AclSync(LinkHost host, Link link) {
     if (!host.ledger(link).hasRemoteChangedSinceMirroring()) {
       return baseline;
     }
-    Set<String> existing =
-        host.image().acls().acls().values().stream()
-            .map(acl -> ApiJson.write(Acl.of(acl.toBinding())))
-            .collect(Collectors.toSet());
+    Set<String> existing = new HashSet<>(existing(host));
     return baseline.stream().filter(acl -> !existing.contains(acl)).toList();
+  }
+
+  /// All ACLs of this cluster, in the form of a baseline.
+  static List<String> existing(LinkHost host) {
+    return host.image().acls().acls().values().stream()
+        .map(acl -> ApiJson.write(Acl.of(acl.toBinding())))
+        .sorted()
+        .toList();
   }
 
   /// Fails unless both clusters have an authorizer, and the link may read the source's ACLs.

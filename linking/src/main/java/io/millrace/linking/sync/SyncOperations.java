@@ -58,7 +58,8 @@ public final class SyncOperations {
       default -> throw new InvalidRequestException("Unknown table.");
     }
     if (!(Link.find(host.image(), request.link) instanceof Link link)) {
-      return List.of();
+      // The ledger was deleted, so the former primary may have revoked any ACL that it lacks.
+      return table.equals(CopiedTables.ACLS) ? AclSync.existing(host) : List.of();
     }
     if (table.equals(CopiedTables.ACLS)) {
       return new AclSync(host, link).baseline();
