@@ -97,6 +97,11 @@ class StaleReplicaTest {
   }
 
   @Test
+  void aHeadIsRegainedBeforeItsLogMoves() {
+    run(LostFileScenes.class, "aHeadIsRegainedBeforeItsLogMoves");
+  }
+
+  @Test
   void aHeadIsRegainedAfterTieringIsEnabled() {
     run(LostFileScenes.class, "aHeadIsRegainedAfterTieringIsEnabled");
   }

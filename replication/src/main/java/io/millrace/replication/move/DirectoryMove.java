@@ -165,6 +165,9 @@ final class DirectoryMove {
   }
 
   private long copyPiece(HostedLog to) throws IOException {
+    if (partition.swap().awaitsHeadComparison()) {
+      return RETRY_NANOS;
+    }
     PartitionLog log = to.log();
     long from = log.logEndOffset();
     Glance glance = new Glance();

@@ -36,6 +36,14 @@ public final class LogSwap {
     this.replica = replica;
   }
 
+  /// Whether other replicas may still show that the log has lost its first segments. A copy would
+  /// record its start offset as confirmed, and those replicas would delete the earlier records.
+  public boolean awaitsHeadComparison() {
+    synchronized (replica) {
+      return replica.log.head().isStartInferred() && !replica.others().isEmpty();
+    }
+  }
+
   /// Whether a copy that an earlier process began is a beginning of the log: it ends within, in the
   /// epoch that the log has there.
   public boolean agrees(PartitionLog copy) {

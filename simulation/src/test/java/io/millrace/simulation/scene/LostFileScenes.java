@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The leader loses files of one of four segments, while the intact replica is down. These scenes
@@ -174,6 +175,41 @@ public final class LostFileScenes {
     pair.start(pair.second);
     pair.clusters.await("the upload", () -> replica(pair.first).tier().remote().lastOffset() > 200);
     expectRepair(pair, pair.written);
+  }
+
+  public static void aHeadIsRegainedBeforeItsLogMoves() {
+    var settings = Map.of("log.dirs", "/data,/data2", "log.journal.bytes", "1048576");
+    ReplicaPair pair = new ReplicaPair(1, new LinkedClusters(2, 1, settings, "east"));
+    pair.set("segment.ms", "1000");
+    move(pair, "/data");
+    for (int i = 0; i < 4; i++) {
+      pair.write(100);
+      pair.run(2);
+    }
+    pair.end(pair.second, "stop");
+    pair.end(pair.first, "stop");
+    pair.first.beforeNextStart(lose(0, "manifest"));
+    pair.start(pair.first);
+    check(replica(pair.first).hosted().log().head().isStartInferred(), "the start is confirmed");
+    move(pair, "/data2");
+    expectRepair(pair, pair.written);
+    pair.clusters.await(
+        "the move", () -> replica(pair.first).hosted().directory().path().endsWith("data2"));
+    pair.expect(pair.written);
+  }
+
+  private static void move(ReplicaPair pair, String path) {
+    var directory = new AlterReplicaLogDirsRequestData.AlterReplicaLogDir().setPath(path);
+    directory
+        .topics()
+        .add(
+            new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
+                .setName(ReplicaPair.ID.topic())
+                .setPartitions(List.of(0)));
+    var request = new AlterReplicaLogDirsRequestData();
+    request.dirs().add(directory);
+    pair.site.send(pair.first, request);
+    pair.run(10);
   }
 
   private static ReplicaPair pairWithStore() {
