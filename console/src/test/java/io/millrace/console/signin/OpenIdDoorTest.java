@@ -128,7 +128,7 @@ class OpenIdDoorTest {
   @CsvSource({
     "aud, shop, for another client",
     "azp, shop, for another client",
-    "iss, other, of another issuer",
+    "iss, other, from another issuer",
     "nonce, , another sign-in",
     "exp, , incomplete",
     "email, , no claim email",
