@@ -355,8 +355,16 @@ final class DirectoryLoad {
     return isListed(directory, folder, topicId)
         && written > owner.checkpoints().logStartAtLoad(directory, partition)
         && !config(partition.topic()).tier().enabled()
-        && world.disk().list(folder.path()).stream()
-            .noneMatch(name -> LogFiles.suffixOf(name).startsWith(LogFiles.LOG));
+        && !hasSegmentOrExpired(folder, written);
+  }
+
+  /// A spare snapshot shows that the records below it were deleted on purpose.
+  private boolean hasSegmentOrExpired(Folder folder, long endOffset) throws IOException {
+    return world.disk().list(folder.path()).stream()
+        .anyMatch(name ->
+            LogFiles.suffixOf(name).startsWith(LogFiles.LOG)
+                || (LogFiles.is(name, LogFiles.SPARE_SNAPSHOT)
+                    && LogFiles.offsetOf(name) >= endOffset));
   }
 
   /// Restored metadata may predate the tiering of a topic. Opening the log would then move its
