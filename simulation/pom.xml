@@ -17,7 +17,7 @@
     <!-- Less time in the compiler, as for `millrace sim`: see io.millrace.cli.sim.Sim. -->
     <simulation.jit>-XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=512m -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=8</simulation.jit>
     <!-- Identity hashes that depend on nothing: see RunLoader. -->
-    <test.jvm.args>-XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -Xms1g ${simulation.jit} -Djava.util.logging.config.file=${project.basedir}/src/test/resources/quiet-logging.properties ${simulation.args}</test.jvm.args>
+    <test.jvm.args>-XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -Xms1g -Xmx2g ${simulation.jit} -Djava.util.logging.config.file=${project.basedir}/src/test/resources/quiet-logging.properties ${simulation.args}</test.jvm.args>
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-server</artifactId></dependency>

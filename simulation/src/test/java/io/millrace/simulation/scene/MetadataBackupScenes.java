@@ -113,7 +113,10 @@ public final class MetadataBackupScenes {
 
   public static void remoteRecordsSurviveABackupFromBeforeTheTiering() {
     var bucket = new Bucket(_ -> {});
-    var clusters = new LinkedClusters(2, 1, TieredWork.SETTINGS, "east");
+    var settings = new TreeMap<>(TieredWork.SETTINGS);
+    // Virtual disks and their backups are on the heap.
+    settings.put("log.journal.bytes", "1048576");
+    var clusters = new LinkedClusters(2, 1, settings, "east");
     var weather = new StoreWeather(clusters.world, new Random(1), clusters.timeline, false);
     clusters.world.objectStores(
         node -> new VirtualObjectStore(clusters.world, node, bucket, weather));
