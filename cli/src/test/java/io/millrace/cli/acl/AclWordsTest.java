@@ -147,7 +147,7 @@ class AclWordsTest {
     "remove alice raed, there is no operation raed",
     "remove alice read topik orders, there is no resource of type topik",
     "check alice read topic orders-*, check takes whole names",
-    "check alice read topic orders --host 10.0.0.0/8, one address",
+    "check alice read topic orders --host 10.0.0.0/8, one client address",
     "list --topic a/b, invalid topic name"
   })
   void wrongWordsAreToldBeforeTheClusterIsAsked(String line, String told) {
