@@ -39,7 +39,8 @@ public record OsProcess(long pid, String started) {
       return isLinux() ? State.GONE : posixState();
     }
     return switch (stat[0]) {
-      case "Z", "X" -> State.GONE;
+      // The main thread can exit first. Ports and locks are held until the last thread has.
+      case "Z", "X" -> Integer.parseInt(stat[17]) > 1 ? State.RUNNING : State.GONE;
       case "T", "t" -> State.PAUSED;
       default -> State.RUNNING;
     };
@@ -104,8 +105,8 @@ public record OsProcess(long pid, String started) {
         .orElse(null);
   }
 
-  /// The fields of `/proc/PID/stat` after the command's name: [0] is the state, [19] the start time
-  /// in clock ticks since boot.
+  /// The fields of `/proc/PID/stat` after the command's name: [0] is the state, [17] the number of
+  /// threads, and [19] the start time in clock ticks since boot.
   private static String @Nullable [] linuxStat(long pid) {
     try {
       String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
