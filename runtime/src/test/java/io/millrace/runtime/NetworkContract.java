@@ -114,6 +114,27 @@ public abstract class NetworkContract {
     stage.await(client.run(c -> assertThat(c.queuedBytes()).isZero()));
   }
 
+  /// A fetch response for many partitions: the first MiB is copied, and the rest waits behind it.
+  @Test
+  void sendsMoreSmallSlicesThanAreCopiedAtOnce() throws IOException {
+    byte[] content = random(1_200_000);
+    DiskFile file = stage.world().disk().open(stage.directory().resolve("f"));
+    file.write(ByteBuffer.wrap(content), 0);
+    Peer server = new Peer();
+    Peer client = connect(server);
+    CompletableFuture<byte[]> arrived = server.received(content.length);
+    stage.await(
+        client.run(c -> {
+          for (int position = 0; position < content.length; position += 1_200) {
+            file.retain();
+            c.write(new FileSlice(file, position, 1_200, true));
+          }
+          c.flush();
+        }));
+    assertThat(Arrays.equals(stage.await(arrived), content)).isTrue();
+    file.release();
+  }
+
   @Test
   void sendsFileSlicesBetweenBytesInOrder() throws IOException {
     Path path = stage.directory().resolve("f");

@@ -292,6 +292,10 @@ final class Output implements ChannelFutureListener {
     ChannelOutboundBuffer left = channel.unsafe().outboundBuffer();
     if (left == null || left.isEmpty()) {
       onUnwatchedSent();
+      // These bytes had no listener that would send the messages behind them.
+      if (!held.isEmpty()) {
+        goOn();
+      }
       onLess();
     } else if (handed.isEmpty()) {
       handOver(Unpooled.EMPTY_BUFFER, 0);
