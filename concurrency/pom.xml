@@ -21,4 +21,16 @@
     <dependency><groupId>org.pastalab.fray.instrumentation</groupId><artifactId>fray-instrumentation-jdk</artifactId><version>${fray.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.pastalab.fray.instrumentation</groupId><artifactId>fray-instrumentation-agent</artifactId><version>${fray.version}</version><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <!-- Without main sources, target/classes is on the class path but does not exist. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.children="append"><arg>-Xlint:-path</arg></compilerArgs>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>
