@@ -14,8 +14,8 @@ import io.millrace.cli.command.QuantityOptions;
 import io.millrace.cli.completion.CompletionCommand;
 import io.millrace.cli.connect.ConnectCommands;
 import io.millrace.cli.demo.DemoCommand;
-import io.millrace.cli.demo.commerce.CommerceDemo;
-import io.millrace.cli.demo.regions.RegionsDemo;
+import io.millrace.cli.demo.commerce.DemoCommerce;
+import io.millrace.cli.demo.regions.DemoRegions;
 import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.link.LinkCommands;
 import io.millrace.cli.log.LogCommands;
@@ -167,8 +167,8 @@ final class CommandLines {
       case "completion" -> new CompletionCommand(console, () -> commandLine(console, ""));
       case "demo" ->
           new CommandLine(new DemoCommand(console))
-              .addSubcommand(new RegionsDemo(console))
-              .addSubcommand(new CommerceDemo(console));
+              .addSubcommand(new DemoRegions(console))
+              .addSubcommand(new DemoCommerce(console));
       case "log" -> LogCommands.commandLine(console);
       case "doctor" -> new DoctorCommand(console);
       case "aot-train" -> new AotTrainCommand(console, Main.class);

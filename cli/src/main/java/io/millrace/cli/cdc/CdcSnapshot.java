@@ -1,6 +1,5 @@
 package io.millrace.cli.cdc;
 
-import io.millrace.admin.text.ShellWords;
 import io.millrace.cli.cdc.database.Capture;
 import io.millrace.cli.cdc.database.CaptureSettings;
 import io.millrace.cli.cdc.database.Database;
@@ -57,11 +56,6 @@ final class CdcSnapshot extends ComparingCommand {
 
   CdcSnapshot(Console console) {
     super(console);
-  }
-
-  static String commandFor(Capture capture, Table table) {
-    return "millrace cdc snapshot "
-        + ShellWords.of(List.of(table.toString(), "--name", capture.name()));
   }
 
   @Override

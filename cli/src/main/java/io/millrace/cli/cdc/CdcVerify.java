@@ -68,7 +68,7 @@ final class CdcVerify extends ComparingCommand {
     for (Table table : selected) {
       TableReport report = verify(running, table);
       if (report.differs()) {
-        console.note("Repair it with: " + CdcSnapshot.commandFor(capture, table));
+        console.note("Repair it with: " + capture.snapshotCommand(table));
       }
       match &= report.matches();
     }

@@ -31,9 +31,7 @@ record SchemaCheck(List<Finding> findings, List<String> problems) {
           .filter(changes -> !changes.isEmpty() && ofTable.stream().noneMatch(Finding::isError))
           .ifPresent(changes ->
               problems.add(
-                  String.join(", and ", changes)
-                      + ": run "
-                      + CdcSnapshot.commandFor(capture, table)));
+                  String.join(", and ", changes) + ": run " + capture.snapshotCommand(table)));
     }
     findings.stream().filter(Finding::isError).forEach(error -> problems.add(error.text()));
     List<String> schemas = List.of(capture.settings().get(WHOLE_SCHEMAS).split(","));
@@ -43,7 +41,7 @@ record SchemaCheck(List<Finding> findings, List<String> problems) {
             Finding.warning(
                 "new_table",
                 table + " was created later, and is not captured",
-                "-- " + CdcSnapshot.commandFor(capture, table) + " --add"));
+                "-- " + capture.snapshotCommand(table) + " --add"));
       }
     }
     if (!capture.settings().hasPlugin()) {

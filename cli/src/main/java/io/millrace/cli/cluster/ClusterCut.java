@@ -48,7 +48,7 @@ final class ClusterCut implements Callable<Integer> {
     List<String> links = selectedLinks(ClusterState.load(directory.absolute()).regions());
     ClusterState cluster = ClusterState.update(directory.absolute(), state -> change(state, links));
     if (cluster.nodes().stream().anyMatch(node -> node.process().isAlive())) {
-      ClusterProxy.ensureRunning(cluster);
+      RegionProxy.ensureRunning(cluster);
     }
     Regions regions = ClusterState.load(cluster.directory()).regions();
     if (json.wanted()) {

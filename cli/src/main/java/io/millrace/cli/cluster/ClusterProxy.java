@@ -1,109 +1,23 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.runtime.real.proxy.DelayProxy;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// `millrace cluster proxy`: the background process that carries all traffic between regions. It
-/// polls `cluster.json`, and confirms the cuts that it has applied in `proxy.status`.
+/// `millrace cluster proxy`.
 @Command(
     name = "proxy",
     hidden = true,
     mixinStandardHelpOptions = true,
     description = "Forward traffic between the regions of a local cluster.")
 final class ClusterProxy implements Callable<Integer> {
-  private static final long POLL_MS = 50;
-  private static final long TIMEOUT_MS = 60_000;
-
   @Mixin DirectoryOption directory = new DirectoryOption();
-
-  private final Map<Regions.Route, DelayProxy> proxies = new HashMap<>();
-
-  /// Starts the process if needed, and waits until it has applied the stored state.
-  static void ensureRunning(ClusterState cluster) throws InterruptedException {
-    if (!cluster.regions().exist()) {
-      return;
-    }
-    ClusterState current =
-        ClusterState.update(
-            cluster.directory(),
-            state ->
-                state.regions().proxy().isAlive()
-                    ? state
-                    : state.withRegions(state.regions().withProxy(NodeLauncher.startProxy(state))));
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
-    while (!isApplied(current)) {
-      if (!current.regions().proxy().isAlive() || System.nanoTime() - deadline > 0) {
-        throw CommandFailure.failed(
-            "the proxy between the regions does not respond",
-            "its output: " + cluster.proxyOutputFile());
-      }
-      TimeUnit.MILLISECONDS.sleep(POLL_MS);
-      current = ClusterState.load(cluster.directory());
-    }
-  }
-
-  static void stop(ClusterState cluster) {
-    OsProcess process = cluster.regions().proxy();
-    if (process.isAlive()) {
-      process.signal("KILL");
-    }
-  }
-
-  private static String status(Regions regions) {
-    return regions.proxy() + " " + regions.cuts();
-  }
-
-  private static boolean isApplied(ClusterState cluster) {
-    try {
-      return Files.readString(cluster.proxyStatusFile()).equals(status(cluster.regions()));
-    } catch (IOException _) {
-      return false;
-    }
-  }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    do {
-      ClusterState cluster = ClusterState.load(directory.absolute());
-      for (Regions.Route route : cluster.regions().routes()) {
-        apply(cluster, route);
-      }
-      if (!isApplied(cluster)) {
-        Files.writeString(cluster.proxyStatusFile(), status(cluster.regions()));
-      }
-      TimeUnit.MILLISECONDS.sleep(POLL_MS);
-    } while (ClusterState.exists(directory.absolute()));
+    new RegionProxy().serve(directory.absolute());
     return ExitCode.OK;
-  }
-
-  private void apply(ClusterState cluster, Regions.Route route) {
-    Duration delay = Duration.ofMillis(cluster.regions().delayMs());
-    DelayProxy proxy =
-        proxies.computeIfAbsent(
-            route, _ -> new DelayProxy(route.proxyPort(), route.targetPort(), delay));
-    boolean cut = cluster.regions().isCut(route);
-    proxy.setCut(cut);
-    try {
-      // Nodes detect a dead peer by a refused connection, but a cut link carries no refusal.
-      if (cut || cluster.node(route.node()).process().isAlive()) {
-        proxy.listen();
-      } else {
-        proxy.refuse();
-      }
-    } catch (IOException e) {
-      throw CommandFailure.failed(
-          "cannot listen on port " + route.proxyPort() + ": " + e.getMessage(),
-          "free the port, then run millrace cluster start again");
-    }
   }
 }

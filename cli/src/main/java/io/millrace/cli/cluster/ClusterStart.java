@@ -83,7 +83,7 @@ final class ClusterStart implements Callable<Integer> {
       }
       cluster = ClusterState.update(cluster.directory(), ClusterState::founded);
     }
-    ClusterProxy.ensureRunning(cluster);
+    RegionProxy.ensureRunning(cluster);
     report(ClusterState.load(cluster.directory()), startup.seconds());
     return 0;
   }

@@ -4,16 +4,10 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
-import java.io.IOException;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -56,10 +50,10 @@ final class ClusterStop implements Callable<Integer> {
     List<ClusterNode> nodes = selection.isEmpty() ? cluster.nodes() : selection.in(cluster);
     List<ClusterNode> killed = Shutdown.run(console, nodes, timeoutSeconds);
     if (cluster.nodes().stream().noneMatch(node -> node.process().isAlive())) {
-      ClusterProxy.stop(cluster);
+      RegionProxy.stop(cluster);
     }
     if (wipe) {
-      delete(cluster);
+      Shutdown.wipe(cluster);
     }
     for (ClusterNode node : killed) {
       console.note(
@@ -78,33 +72,5 @@ final class ClusterStop implements Callable<Integer> {
               + (wipe ? " and wiped" : ""));
     }
     return killed.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
-  }
-
-  /// Deletes what the cluster made, and the directory if nothing else lies in it.
-  static void delete(ClusterState cluster) {
-    try {
-      for (ClusterNode node : cluster.nodes()) {
-        deleteTree(node.dir());
-      }
-      for (Path file : cluster.ownFiles()) {
-        Files.deleteIfExists(file);
-      }
-      Files.deleteIfExists(cluster.directory());
-    } catch (DirectoryNotEmptyException _) {
-      // Somebody else's files stay.
-    } catch (IOException e) {
-      throw CommandFailure.failed("cannot delete all of " + cluster.directory() + ": " + e, "");
-    }
-  }
-
-  private static void deleteTree(Path root) throws IOException {
-    if (!Files.exists(root)) {
-      return;
-    }
-    try (Stream<Path> paths = Files.walk(root)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
   }
 }

@@ -28,11 +28,7 @@ public final class LinkedClusters {
   private final Map<List<String>, DelayProxy> proxies = new HashMap<>();
 
   private final Thread shutdownHook =
-      new Thread(() ->
-          nodes().stream()
-              .map(ClusterNode::process)
-              .filter(OsProcess::isAlive)
-              .forEach(it -> it.signal("KILL")));
+      new Thread(() -> nodes().stream().map(ClusterNode::process).forEach(it -> it.signal("KILL")));
 
   /// Writes the configuration to a new or empty directory, and starts nothing.
   ///
@@ -105,7 +101,7 @@ public final class LinkedClusters {
       proxy.close();
     }
     if (wipe) {
-      clusters.values().forEach(ClusterStop::delete);
+      clusters.values().forEach(Shutdown::wipe);
     }
   }
 

@@ -46,9 +46,7 @@ public final class LocalCluster {
 
   /// Ends a node by SIGKILL.
   public void kill(int id) throws InterruptedException {
-    OsProcess process = node(id).process();
-    process.signal("KILL");
-    process.awaitEnd(TIMEOUT_SECONDS * 1_000L);
+    node(id).process().kill();
   }
 
   /// Freezes a node by SIGSTOP.
@@ -79,7 +77,7 @@ public final class LocalCluster {
   public void stopAndWipe() throws InterruptedException {
     ClusterState cluster = ClusterState.load(directory);
     Shutdown.run(console, cluster.nodes(), TIMEOUT_SECONDS);
-    ClusterStop.delete(cluster);
+    Shutdown.wipe(cluster);
   }
 
   /// Ends all nodes cleanly; data and output stay.

@@ -5,7 +5,11 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A process of this machine that this one need not have started: known by pid and start time, so
@@ -14,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pid the process id
 /// @param started when it started, in the operating system's own form; compared, never read
 public record OsProcess(long pid, String started) {
+  private static final long KILL_TIMEOUT_MS = 60_000;
 
   /// What a process does right now.
   enum State {
@@ -50,8 +55,11 @@ public record OsProcess(long pid, String started) {
     return state() != State.GONE;
   }
 
-  /// Sends a signal by its name without SIG, such as `STOP`.
+  /// Sends a signal by its name without SIG, such as `STOP`, unless the process has exited.
   public void signal(String name) {
+    if (!isAlive()) {
+      return;
+    }
     try {
       // The shell's own kill: the program of that name is not installed everywhere.
       var process =
@@ -64,6 +72,43 @@ public record OsProcess(long pid, String started) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Sends SIGTERM to all processes, and kills those that have not exited after `timeout`.
+  ///
+  /// @return the processes that were killed
+  public static List<OsProcess> stopAll(List<OsProcess> processes, Duration timeout)
+      throws InterruptedException {
+    for (OsProcess process : processes) {
+      process.signal("TERM");
+      if (process.state() == State.PAUSED) {
+        process.signal("CONT");
+      }
+    }
+    List<OsProcess> killed = new ArrayList<>();
+    long deadline = System.nanoTime() + timeout.toNanos();
+    for (OsProcess process : processes) {
+      if (!process.awaitEnd(TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()))) {
+        process.kill();
+        killed.add(process);
+      }
+    }
+    return killed;
+  }
+
+  /// Sends SIGKILL to the process and its descendants, and waits until they have exited.
+  public void kill() throws InterruptedException {
+    if (!isAlive()) {
+      return;
+    }
+    List<ProcessHandle> tree =
+        ProcessHandle.of(pid).stream()
+            .flatMap(handle -> Stream.concat(Stream.of(handle), handle.descendants()))
+            .toList();
+    tree.forEach(ProcessHandle::destroyForcibly);
+    for (ProcessHandle each : tree) {
+      of(each.pid()).awaitEnd(KILL_TIMEOUT_MS);
     }
   }
 

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 /// @param names empty for a cluster without regions
 /// @param delayMs in each direction
 /// @param cuts the links that are cut, named by [#link]
-/// @param proxy the [ClusterProxy] process that was started last
+/// @param proxy the [RegionProxy] process that was started last
 record Regions(
     List<String> names, int delayMs, List<Route> routes, List<String> cuts, OsProcess proxy) {
   static final Regions NONE = new Regions(List.of(), 0, List.of(), List.of(), new OsProcess(0, ""));

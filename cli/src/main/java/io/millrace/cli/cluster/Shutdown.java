@@ -1,15 +1,19 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Progress;
-import java.util.ArrayList;
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/// Ends nodes cleanly, and by force what does not end in time.
+/// Stops the nodes of a local cluster, and deletes its files on request.
 final class Shutdown {
-  private static final long KILL_TIMEOUT_MS = 10_000;
-
   private Shutdown() {}
 
   /// Asks all nodes to end and waits.
@@ -17,27 +21,40 @@ final class Shutdown {
   /// @return the nodes that had to be killed
   static List<ClusterNode> run(Console console, List<ClusterNode> nodes, int timeoutSeconds)
       throws InterruptedException {
-    for (ClusterNode node : nodes) {
-      OsProcess.State state = node.process().state();
-      if (state != OsProcess.State.GONE) {
-        node.process().signal("TERM");
-      }
-      if (state == OsProcess.State.PAUSED) {
-        node.process().signal("CONT");
-      }
-    }
-    List<ClusterNode> killed = new ArrayList<>();
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
     try (var _ = Progress.show(console, () -> "waiting for nodes to stop")) {
-      for (ClusterNode node : nodes) {
-        long leftMs = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-        if (!node.process().awaitEnd(Math.max(0, leftMs))) {
-          node.process().signal("KILL");
-          node.process().awaitEnd(KILL_TIMEOUT_MS);
-          killed.add(node);
-        }
+      List<OsProcess> killed =
+          OsProcess.stopAll(
+              nodes.stream().map(ClusterNode::process).toList(),
+              Duration.ofSeconds(timeoutSeconds));
+      return nodes.stream().filter(node -> killed.contains(node.process())).toList();
+    }
+  }
+
+  /// Deletes what the cluster made, and the directory if nothing else lies in it.
+  static void wipe(ClusterState cluster) {
+    try {
+      for (ClusterNode node : cluster.nodes()) {
+        deleteTree(node.dir());
+      }
+      for (Path file : cluster.ownFiles()) {
+        Files.deleteIfExists(file);
+      }
+      Files.deleteIfExists(cluster.directory());
+    } catch (DirectoryNotEmptyException _) {
+      // Somebody else's files stay.
+    } catch (IOException e) {
+      throw CommandFailure.failed("cannot delete all of " + cluster.directory() + ": " + e, "");
+    }
+  }
+
+  private static void deleteTree(Path root) throws IOException {
+    if (!Files.exists(root)) {
+      return;
+    }
+    try (Stream<Path> paths = Files.walk(root)) {
+      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
       }
     }
-    return killed;
   }
 }

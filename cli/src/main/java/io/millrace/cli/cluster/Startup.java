@@ -4,9 +4,6 @@ import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Progress;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class Startup {
   private static final int PROBE_TIMEOUT_MS = 1_000;
   private static final int PROBE_INTERVAL_MS = 4;
-  private static final int SHOWN_OUTPUT_LINES = 15;
 
   /// The quorum may be smaller than the cluster: so long a node looks for it where most are down.
   private static final long GRACE_MS = 5_000;
@@ -54,9 +50,8 @@ final class Startup {
     } catch (CommandFailure e) {
       ClusterState.load(cluster.directory()).nodes().stream()
           .map(ClusterNode::process)
-          .filter(OsProcess::isAlive)
           .forEach(process -> process.signal("KILL"));
-      ClusterProxy.stop(ClusterState.load(cluster.directory()));
+      RegionProxy.stop(ClusterState.load(cluster.directory()));
       throw e;
     }
   }
@@ -69,11 +64,11 @@ final class Startup {
     String who = nodes.size() == 1 ? "node " + nodes.getFirst().id() : nodes.size() + " nodes";
     try (var _ = Progress.show(console, () -> who + ": waiting for " + waitsFor)) {
       for (ClusterNode node : nodes) {
-        ClusterNode running = node.withProcess(NodeLauncher.start(cluster, node, jvmOptions));
+        ClusterNode running = node.withProcess(launch(cluster, node));
         started.add(running);
         current = ClusterState.update(cluster.directory(), state -> state.withNode(running));
       }
-      ClusterProxy.ensureRunning(current);
+      RegionProxy.ensureRunning(current);
       for (ClusterNode node : started) {
         await(current, node, started.stream().map(ClusterNode::id).toList());
       }
@@ -82,6 +77,21 @@ final class Startup {
       Thread.currentThread().interrupt();
       throw new CommandFailure(ExitCode.FAILED, "interrupted", "the nodes continue to start", e);
     }
+  }
+
+  private OsProcess launch(ClusterState cluster, ClusterNode node) {
+    List<String> arguments =
+        new ArrayList<>(List.of("start", "-c", cluster.propertiesFile(node).toString()));
+    arguments.addAll(node.formatOptions());
+    List<String> options = new ArrayList<>(jvmOptions);
+    if (cluster.regions().exist()) {
+      options.add(cluster.regions().routesFrom(node.id()).toJvmOption());
+    }
+    return new Launcher("node " + node.id(), Launcher.millrace(arguments), cluster.outputFile(node))
+        .in(cluster.directory())
+        .withJvmOptions(options)
+        .start()
+        .process();
   }
 
   private void await(ClusterState cluster, ClusterNode node, List<Integer> started)
@@ -135,19 +145,9 @@ final class Startup {
         + started.stream().filter(id -> !answer.brokers().contains(id)).toList();
   }
 
-  private CommandFailure failed(ClusterState cluster, ClusterNode node, String what) {
-    Path output = cluster.outputFile(node);
-    lastLines(output).forEach(line -> console.note("  | " + line));
-    return CommandFailure.failed("node " + node.id() + " " + what, "its output: " + output);
-  }
-
-  private static List<String> lastLines(Path file) {
-    try {
-      List<String> lines = Files.readAllLines(file);
-      return lines.subList(Math.max(0, lines.size() - SHOWN_OUTPUT_LINES), lines.size());
-    } catch (IOException _) {
-      return List.of();
-    }
+  private static CommandFailure failed(ClusterState cluster, ClusterNode node, String problem) {
+    return new BackgroundProcess("node " + node.id(), node.process(), cluster.outputFile(node))
+        .failure(problem);
   }
 
   /// From the first exec to the first complete metadata answer.

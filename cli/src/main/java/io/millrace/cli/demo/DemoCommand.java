@@ -1,7 +1,5 @@
 package io.millrace.cli.demo;
 
-import io.millrace.cli.cluster.LocalCluster;
-import io.millrace.cli.cluster.NodeFigures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.ExitCode;
@@ -9,9 +7,7 @@ import io.millrace.cli.command.Json;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,71 +71,18 @@ public final class DemoCommand implements Callable<Integer> {
       throw CommandFailure.usage("--orders-per-second " + ordersPerSecond, "allowed: 1 or more");
     }
     html.validate();
-    Path at =
-        directory == null
-            ? Files.createTempDirectory("millrace-demo")
-            : directory.toAbsolutePath().normalize();
-    console.note("Three brokers are started in " + at + ".");
-    LocalCluster cluster = LocalCluster.start(console, at, 3, assignments);
-    boolean clean = false;
-    try {
-      clean = tell(cluster);
-      return clean ? ExitCode.OK : ExitCode.FAILED;
-    } finally {
-      if (directory == null && clean) {
-        cluster.stopAndWipe();
-      } else {
-        cluster.stop();
-        console.note("Data and output of the nodes: " + at);
-      }
-    }
+    var demo = new FailoverDemo(console, scenes, ordersPerSecond, assignments);
+    return demo.run(directory, this::present) ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private boolean tell(LocalCluster cluster) throws IOException, InterruptedException {
-    DemoTopic topic = new DemoTopic(cluster.bootstrap());
-    try {
-      topic.create();
-      console.note(
-          "order-events has 3 partitions of 3 replicas; 3 shops place "
-              + ordersPerSecond
-              + " orders a second each, 2 consumers fulfil them.");
-      Story story = new Story(console, cluster, topic, ordersPerSecond);
-      List<Story.Outcome> outcomes = new ArrayList<>();
-      OrderLedger ledger;
-      try {
-        story.begin();
-        for (Scene scene : scenes) {
-          outcomes.add(story.play(scene));
-        }
-        ledger = story.finish();
-      } catch (CommandFailure e) {
-        story.end();
-        throw e;
-      }
-      boolean sound = judge(cluster.figures());
-      report(outcomes, ledger);
-      boolean clean = sound && ledger.verdict().isClean();
-      html.maybeWrite(
-          () -> DemoPage.of(account(ledger.verdict()), clean, outcomes, story.timeline()));
-      return clean;
-    } finally {
-      topic.close();
-    }
-  }
-
-  /// What only the nodes themselves can tell.
-  private boolean judge(List<NodeFigures> nodes) {
-    long faults = nodes.stream().mapToLong(NodeFigures::faults).sum();
-    long unclean = nodes.stream().mapToLong(NodeFigures::uncleanElections).sum();
-    if (faults + unclean > 0) {
-      console.note(
-          "The nodes' metrics show "
-              + faults
-              + " internal errors and "
-              + unclean
-              + " unclean elections. That is a bug.");
-    }
-    return faults + unclean == 0;
+  private void present(FailoverDemo.Result result) {
+    report(result.outcomes(), result.ledger());
+    html.maybeWrite(() ->
+        DemoPage.of(
+            account(result.ledger().verdict()),
+            result.clean(),
+            result.outcomes(),
+            result.timeline()));
   }
 
   private void report(List<Story.Outcome> outcomes, OrderLedger ledger) {

@@ -24,9 +24,13 @@ public final class HtmlOption {
     }
   }
 
-  public void maybeWrite(Supplier<Page> page) throws IOException {
+  public void maybeWrite(Supplier<Page> page) {
     if (file != null) {
-      page.get().write(file);
+      try {
+        page.get().write(file);
+      } catch (IOException e) {
+        throw CommandFailure.failed("cannot write " + file + ": " + e, "");
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.cli.node;
 
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
+import io.millrace.cli.command.DataHome;
 import io.millrace.cli.command.Logging;
 import io.millrace.cli.environment.KafkaEnvironment;
 import io.millrace.cli.input.NodeProperties;
@@ -93,8 +94,7 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
     if (secure) {
       return runSecure();
     }
-    Path data =
-        (dir == null ? defaultDirectory(System.getenv()) : dir).toAbsolutePath().normalize();
+    Path data = (dir == null ? DataHome.resolve("dev") : dir).toAbsolutePath().normalize();
     Map<String, String> properties =
         NodeProperties.local(1, port, port + CONTROLLER_PORT_OFFSET, data);
     serveWeb(properties);
@@ -106,10 +106,7 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
   }
 
   private int runSecure() {
-    Path home =
-        (dir == null ? defaultDirectory(System.getenv()).resolveSibling("dev-secure") : dir)
-            .toAbsolutePath()
-            .normalize();
+    Path home = (dir == null ? DataHome.resolve("dev-secure") : dir).toAbsolutePath().normalize();
     SecureDev node = new SecureDev(home, port);
     Map<String, String> properties = node.prepare();
     serveWeb(properties);
@@ -205,15 +202,5 @@ public final class DevCommand implements Callable<Integer>, PlainStart.Options {
     }
     Instant start = ProcessHandle.current().info().startInstant().orElseGet(Instant::now);
     return now - start.toEpochMilli() / 1e3;
-  }
-
-  /// The XDG data directory's `millrace/dev`.
-  public static Path defaultDirectory(Map<String, String> environment) {
-    String data = environment.get("XDG_DATA_HOME");
-    if (data != null && data.startsWith("/")) {
-      return Path.of(data, "millrace", "dev");
-    }
-    String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
-    return Path.of(home, ".local", "share", "millrace", "dev");
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.cli.node;
 
+import io.millrace.cli.command.DataHome;
 import io.millrace.cli.command.OwnerFile;
 import io.millrace.cli.input.NodeProperties;
 import java.io.IOException;
@@ -21,8 +22,7 @@ public final class RunningNodes {
 
   /// Those of this user.
   public static RunningNodes ofUser() {
-    return new RunningNodes(
-        DevCommand.defaultDirectory(System.getenv()).resolveSibling("dev-running"));
+    return new RunningNodes(DataHome.resolve("dev-running"));
   }
 
   private Path file(String port) {

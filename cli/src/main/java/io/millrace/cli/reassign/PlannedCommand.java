@@ -49,7 +49,9 @@ public abstract class PlannedCommand extends ReviewedCommand {
       }
       Reassignment reassignment = new Reassignment(admin, line -> progress = line);
       reassignment.electPreferred(Set.copyOf(strayed));
-      outcome = reassignment.run(current, target, execution, mayChangeFactor());
+      outcome =
+          reassignment.run(
+              current, target, execution.throttle, execution.noWait, mayChangeFactor());
     }
     report(plan, review, strayed, outcome);
     if (!plan.stuck().isEmpty()) {

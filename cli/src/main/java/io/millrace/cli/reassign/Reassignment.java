@@ -48,28 +48,30 @@ public final class Reassignment {
   ///
   /// @param current the replicas now
   /// @param target the replicas wanted
+  /// @param throttle bytes per second and broker, or negative for no limit
   /// @param mayChangeFactor whether they may be more or fewer; else such partitions keep theirs
   Outcome run(
       Map<TopicPartition, List<Integer>> current,
       Map<TopicPartition, List<Integer>> target,
-      Execution options,
+      long throttle,
+      boolean noWait,
       boolean mayChangeFactor) {
     if (target.isEmpty()) {
       return new Outcome(0, 0, List.of());
     }
-    if (options.throttle >= 0) {
-      Throttle.set(admin, options.throttle, current, target);
+    if (throttle >= 0) {
+      Throttle.set(admin, throttle, current, target);
     }
     Map<TopicPartition, Optional<NewPartitionReassignment>> wanted = new LinkedHashMap<>();
     target.forEach((partition, replicas) ->
         wanted.put(partition, Optional.of(new NewPartitionReassignment(replicas))));
     List<TopicPartition> outdated = submit(wanted, mayChangeFactor);
     wanted.keySet().removeAll(outdated);
-    if (options.noWait) {
+    if (noWait) {
       return new Outcome(wanted.size(), running(admin, wanted.keySet()).size(), outdated);
     }
     await(wanted.keySet());
-    if (options.throttle >= 0) {
+    if (throttle >= 0) {
       Set<Integer> brokers = new LinkedHashSet<>();
       current.values().forEach(brokers::addAll);
       target.values().forEach(brokers::addAll);

@@ -51,13 +51,13 @@ final class BackupCreate extends AdminCommand {
   @Override
   protected int run(Admin admin) {
     ManagementClient management = RestoreTarget.management(admin);
-    RestoreTarget.allowSlowCall(client);
+    RestoreTarget.allowSlowCall(client.hasTimeout());
     Backup backup =
         Failures.await(
             "the backup", management.read(RecoveryOperations.BACKUP, new NoParameters()));
     String id = backup.id();
     if (file == null) {
-      RestoreTarget.allowSlowCall(client);
+      RestoreTarget.allowSlowCall(client.hasTimeout());
       id = store(management);
     } else {
       write(backup, file);

@@ -139,7 +139,7 @@ final class BackupRestore extends RestoreCommand {
     List<String> different = new ArrayList<>();
     Review review = Review.SAFE;
     for (BackupContents part : contents.parts()) {
-      RestoreTarget.allowSlowCall(client);
+      RestoreTarget.allowSlowCall(client.hasTimeout());
       var plan =
           Failures.await(
               "the plan", management.read(RecoveryOperations.RESTORE, request(backup, part)));
@@ -155,7 +155,7 @@ final class BackupRestore extends RestoreCommand {
       return;
     }
     for (BackupContents part : contents.parts()) {
-      RestoreTarget.allowSlowCall(client);
+      RestoreTarget.allowSlowCall(client.hasTimeout());
       Failures.await(
           "the restore is incomplete, and can be repeated",
           management.apply(

@@ -225,7 +225,8 @@ abstract class RestoreCommand extends AdminCommand {
         manifests =
             manifests.stream().map(each -> store.takeOver(each.partition(), owner)).toList();
       }
-      try (var announcer = new SegmentAnnouncer(target.admin(), client, source.settings())) {
+      try (var announcer =
+          new SegmentAnnouncer(target.admin(), client.connect(), source.settings())) {
         announcer.announce(manifests.stream().flatMap(each -> each.segments().stream()).toList());
       }
       target.create(plan.newTopic());

@@ -5,7 +5,6 @@ import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.TierRestoreRequest;
-import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Deadline;
@@ -86,9 +85,9 @@ record RestoreTarget(Admin admin, String clusterId) {
   }
 
   /// Lets the next call wait for leaders and coordinators, unless the user has set a time-out.
-  static void allowSlowCall(ClientOptions client) {
+  static void allowSlowCall(boolean userTimeout) {
     Deadline.current().renew();
-    if (!client.hasTimeout()) {
+    if (!userTimeout) {
       Deadline.current().extend(Duration.ofMillis(TIMEOUT_MS));
     }
   }

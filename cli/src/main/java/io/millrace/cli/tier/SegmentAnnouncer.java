@@ -1,6 +1,5 @@
 package io.millrace.cli.tier;
 
-import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.client.Failures;
 import io.millrace.cli.command.Deadline;
 import io.millrace.tiering.catalog.Catalog;
@@ -34,12 +33,12 @@ final class SegmentAnnouncer implements AutoCloseable {
   private final CatalogTopic wanted;
   private final Producer<byte[], byte[]> producer;
 
-  SegmentAnnouncer(Admin admin, ClientOptions client, StoreSettings settings) {
+  SegmentAnnouncer(Admin admin, Map<String, Object> connection, StoreSettings settings) {
     this.wanted =
         CatalogTopic.of(
             new AbstractConfig(RemoteLogManagerConfig.configDef(), settings.originals(), false));
     this.admin = admin;
-    Map<String, Object> config = new HashMap<>(client.connect());
+    Map<String, Object> config = new HashMap<>(connection);
 
     config.put(ProducerConfig.ACKS_CONFIG, "all");
     config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);

@@ -4,20 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.command.CommandFailure;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FormatChoicesTest {
-
-  @Test
-  void devDataLiesWhereTheDesktopStandardSays() {
-    assertThat(DevCommand.defaultDirectory(Map.of("XDG_DATA_HOME", "/data", "HOME", "/home/a")))
-        .isEqualTo(Path.of("/data/millrace/dev"));
-    assertThat(DevCommand.defaultDirectory(Map.of("HOME", "/home/a")))
-        .isEqualTo(Path.of("/home/a/.local/share/millrace/dev"));
-  }
 
   @Test
   void featuresAreNamesAndLevels() {

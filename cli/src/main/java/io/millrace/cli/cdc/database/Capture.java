@@ -1,5 +1,6 @@
 package io.millrace.cli.cdc.database;
 
+import io.millrace.admin.text.ShellWords;
 import io.millrace.cli.command.CommandFailure;
 import java.util.List;
 import java.util.Map;
@@ -81,5 +82,10 @@ public record Capture(
                     .formatted(table, column.name(), column.type()),
                 "-- Use another type, or omit the column with --set column.exclude.list=SCHEMA.TABLE.COLUMN."))
         .toList();
+  }
+
+  /// The command that repairs the topic of a table.
+  public String snapshotCommand(Table table) {
+    return "millrace cdc snapshot " + ShellWords.of(List.of(table.toString(), "--name", name));
   }
 }

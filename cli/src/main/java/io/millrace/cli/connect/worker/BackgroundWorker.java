@@ -1,11 +1,11 @@
 package io.millrace.cli.connect.worker;
 
 import io.millrace.admin.text.ShellWords;
-import io.millrace.cli.cluster.NodeLauncher;
+import io.millrace.cli.cluster.BackgroundProcess;
+import io.millrace.cli.cluster.Launcher;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.OwnerFile;
-import io.millrace.cli.command.Poll;
 import io.millrace.cli.command.Progress;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -36,30 +36,30 @@ public final class BackgroundWorker {
     OwnerFile.write(clientFile, text.toString());
     try (var _ =
         Progress.show(console, () -> "starting a Connect worker, see " + directory.log())) {
-      Process worker =
-          NodeLauncher.detached(
-                  NodeLauncher.millrace(
-                      List.of(
-                          "connect",
-                          "start",
-                          "--dir",
-                          directory.path().toString(),
-                          "--listener",
-                          "127.0.0.1:0",
-                          "-b",
-                          properties.getProperty("bootstrap.servers"),
-                          "--command-config",
-                          clientFile.toString())),
-                  directory.log())
-              .start();
-      Poll.until(START_TIMEOUT, () -> !worker.isAlive() || directory.running().isPresent());
-      if (directory.running().isEmpty()) {
-        worker.destroy();
-        throw CommandFailure.failed("the Connect worker did not start", "see " + directory.log());
+      List<String> command =
+          Launcher.millrace(
+              List.of(
+                  "connect",
+                  "start",
+                  "--dir",
+                  directory.path().toString(),
+                  "--listener",
+                  "127.0.0.1:0",
+                  "-b",
+                  properties.getProperty("bootstrap.servers"),
+                  "--command-config",
+                  clientFile.toString()));
+      BackgroundProcess worker =
+          new Launcher("the Connect worker", command, directory.log()).start();
+      try {
+        worker.awaitReady(START_TIMEOUT, () -> directory.running().isPresent());
+      } catch (CommandFailure e) {
+        worker.process().signal("TERM");
+        throw e;
       }
       console.note(
           "Started a Connect worker in the background, pid "
-              + worker.pid()
+              + worker.process().pid()
               + ". It ends at a reboot, unlike systemd/millrace-connect.service. Stop it with: millrace connect stop --dir "
               + ShellWords.word(directory.path().toString()));
     } finally {

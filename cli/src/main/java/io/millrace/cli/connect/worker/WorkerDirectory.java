@@ -2,10 +2,10 @@ package io.millrace.cli.connect.worker;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.command.CommandFailure;
+import io.millrace.cli.command.DataHome;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.command.OwnerFile;
 import io.millrace.cli.command.Poll;
-import io.millrace.cli.node.DevCommand;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -31,7 +31,7 @@ public record WorkerDirectory(Path path) {
   public record Running(long pid, String url) {}
 
   public static Path defaultPath() {
-    return DevCommand.defaultDirectory(System.getenv()).resolveSibling("connect");
+    return DataHome.resolve("connect");
   }
 
   public Path log() {

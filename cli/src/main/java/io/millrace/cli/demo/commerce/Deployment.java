@@ -1,8 +1,8 @@
 package io.millrace.cli.demo.commerce;
 
 import io.millrace.admin.text.ShellWords;
+import io.millrace.cli.cluster.Launcher;
 import io.millrace.cli.cluster.LocalCluster;
-import io.millrace.cli.cluster.NodeLauncher;
 import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.FreePorts;
@@ -158,7 +158,7 @@ final class Deployment {
     startCapture();
   }
 
-  void startCheckout() throws IOException {
+  void startCheckout() {
     processes.start(CHECKOUT, example.command(CHECKOUT));
   }
 
@@ -172,7 +172,7 @@ final class Deployment {
         return Result.Audit.parse(region, line);
       }
     }
-    throw processes.failure(name, "failed");
+    throw processes.find(name).failure("failed");
   }
 
   List<String> endpoints() {
@@ -191,10 +191,10 @@ final class Deployment {
     return new WorkerDirectory(root.resolve("connect-" + region));
   }
 
-  private void startWorker() throws IOException {
+  private void startWorker() {
     processes.start(
         WORKER,
-        NodeLauncher.millrace(
+        Launcher.millrace(
             List.of(
                 "connect",
                 "start",
@@ -224,7 +224,7 @@ final class Deployment {
         worker().path().toString());
   }
 
-  private void startApplication() throws IOException {
+  private void startApplication() {
     processes.start(APPLICATION, example.command("totals", "indexer", "notifier", "pruner"));
   }
 
@@ -233,7 +233,7 @@ final class Deployment {
     List<String> words = new ArrayList<>(List.of(arguments));
     words.addAll(List.of("-b", cluster(cluster).bootstrap(), "--timeout", "60"));
     console.note("  millrace " + ShellWords.of(words));
-    processes.run(arguments[0], NodeLauncher.millrace(words));
+    processes.run(arguments[0], Launcher.millrace(words));
   }
 
   private void writeConfig() throws IOException {

@@ -3,7 +3,6 @@ package io.millrace.cli.demo.commerce;
 import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Jars;
 import io.millrace.cli.command.Json;
-import io.millrace.cli.command.Version;
 import io.millrace.cli.connect.worker.ConnectRuntime;
 import io.millrace.cli.connect.worker.Plugins;
 import java.io.File;
@@ -30,7 +29,8 @@ record Example(Jdk jdk, Path examples, Jars dependencies, Jars openSearch) {
           "org.apache.logging.log4j:log4j-core:2.25.5");
 
   /// Downloads everything before a server starts.
-  static Example fetch(Console console) throws IOException, InterruptedException {
+  static Example fetch(Console console, String kafkaVersion)
+      throws IOException, InterruptedException {
     Jdk jdk = Jdk.find(Path.of(System.getProperty("java.home")), System.getenv());
     Path inCheckout =
         Path.of(System.getProperty("millrace.launcher", "")).resolveSibling("examples");
@@ -44,7 +44,7 @@ record Example(Jdk jdk, Path examples, Jars dependencies, Jars openSearch) {
             .results()
             .map(each -> each.group(1) + ":" + each.group(2) + ":" + each.group(3))
             .toList();
-    ConnectRuntime.locate(console, Version.kafka());
+    ConnectRuntime.locate(console, kafkaVersion);
     Plugins.locate(console, LocalPostgres.NAME);
     return new Example(
         jdk,

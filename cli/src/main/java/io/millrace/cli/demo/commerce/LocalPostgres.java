@@ -142,7 +142,7 @@ final class LocalPostgres {
             Database.open(
                 DatabaseUrl.parse(url()).withPassword(password), driver, Processes.TIMEOUT)) {
       if (!Poll.until(Processes.TIMEOUT, () -> database.dropSlot(slot))) {
-        throw processes.failure(NAME, "did not release the slot");
+        throw processes.find(NAME).failure("did not release the slot");
       }
     }
   }
