@@ -68,9 +68,7 @@
       <excludes>
         <exclude>com.fasterxml.jackson.core:*</exclude>
         <exclude>com.github.luben:*</exclude>
-        <exclude>io.debezium:*</exclude>
         <exclude>io.netty:*</exclude>
-        <exclude>org.apache.kafka:connect-api</exclude>
         <exclude>org.apache.kafka:kafka-clients</exclude>
         <exclude>org.apache.logging.log4j:*</exclude>
         <exclude>org.xerial.snappy:*</exclude>

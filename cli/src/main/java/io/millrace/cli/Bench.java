@@ -1,6 +1,6 @@
 package io.millrace.cli;
 
-import io.millrace.cli.command.ToolProcess;
+import io.millrace.toolkit.process.ToolProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.millrace.cli;
 
 import io.millrace.cli.command.CommandGroup;
-import io.millrace.cli.command.Console;
 import io.millrace.cli.config.ConfigDescribe;
 import io.millrace.cli.config.ConfigSet;
 import io.millrace.cli.config.ConfigUnset;
@@ -19,6 +18,7 @@ import io.millrace.cli.topic.TopicHot;
 import io.millrace.cli.topic.TopicList;
 import io.millrace.cli.topic.TopicSendBack;
 import io.millrace.cli.topic.TopicTrim;
+import io.millrace.toolkit.Console;
 import picocli.CommandLine;
 
 /// The commands that talk to a running cluster.

@@ -1,13 +1,13 @@
 package io.millrace.cli;
 
 import io.millrace.admin.text.InvalidInput;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.OutputType;
 import io.millrace.cli.command.Version;
-import io.millrace.cli.input.JaasFile;
 import io.millrace.cli.node.PlainStart;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.input.JaasFile;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,6 @@ import io.millrace.cli.broker.BrokerRemove;
 import io.millrace.cli.broker.ScrubShow;
 import io.millrace.cli.broker.ScrubStart;
 import io.millrace.cli.command.CommandGroup;
-import io.millrace.cli.command.Console;
 import io.millrace.cli.health.HealthCommand;
 import io.millrace.cli.partition.PartitionBalance;
 import io.millrace.cli.partition.PartitionCancel;
@@ -20,6 +19,7 @@ import io.millrace.cli.quorum.QuorumDescribe;
 import io.millrace.cli.quorum.QuorumRecover;
 import io.millrace.cli.quorum.QuorumRemove;
 import io.millrace.cli.top.TopCommand;
+import io.millrace.toolkit.Console;
 import picocli.CommandLine;
 
 /// The groups of commands.

@@ -1,19 +1,20 @@
 /// The `millrace` command: the entry point, and the list of all commands.
 ///
 /// A command lives in the package of its name: `millrace topic` in `topic`, `millrace group` in
-/// `group`. `dev` and `start` are in `node`, `produce` and `consume` in `records`.
+/// `group`. `dev` and `start` are in `node`, `produce` and `consume` in `records`. Logic that needs
+/// no options belongs in the modules `toolkit`, `connect` and `demo`.
 ///
 /// | package | what commands share |
 /// |---|---|
-/// | `command` | console, exit codes, failures with a remedy, common options |
-/// | `client` | options and errors of commands that talk to a cluster |
+/// | `command` | help, common options, the output of plans |
+/// | `client` | options of commands that talk to a cluster |
 /// | `reassign` | plans that move replicas |
-/// | `input`, `logging` | files that people hand over; log lines |
+/// | `logging` | log lines |
 ///
 /// [Main] loads only the command that the first word names, because a start is counted in
 /// milliseconds: `dev` and `start` must not pay for Kafka's clients.
 ///
-/// A command writes through [io.millrace.cli.command.Console] only: results to standard output, all
+/// A command writes through [io.millrace.toolkit.Console] only: results to standard output, all
 /// else to standard error. Commands may block, start threads and read the clock.
 @NullMarked
 package io.millrace.cli;

@@ -1,6 +1,6 @@
 package io.millrace.cli;
 
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

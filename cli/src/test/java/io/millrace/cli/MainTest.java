@@ -2,8 +2,8 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;

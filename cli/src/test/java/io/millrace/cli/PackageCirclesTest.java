@@ -1,5 +1,7 @@
 package io.millrace.cli;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -36,6 +38,32 @@ class PackageCirclesTest {
         .dependOnClassesThat()
         .resideInAPackage("io.millrace.console..")
         .because("shared management code belongs in the admin module")
+        .check(CLASSES);
+  }
+
+  /// Connector configurations store the name of `cli.cdc.plugin`, which is in the module `connect`.
+  @Test
+  void theLogicOfCommandsDoesNotDependOnTheCommandLine() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.millrace.toolkit..", "io.millrace.connect..", "io.millrace.demo..")
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage("picocli..", "io.millrace.cli..")
+                .and(resideOutsideOfPackage("io.millrace.cli.cdc.plugin")))
+        .check(CLASSES);
+  }
+
+  @Test
+  void clustersWorkersAndDemosStartTheirProcessesWithTheLauncher() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("..cluster..", "..connect..", "..cdc..", "..demo..")
+        .and()
+        .doNotHaveSimpleName("Jdk") // Reads the output of a short probe.
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(ProcessBuilder.class)
         .check(CLASSES);
   }
 }

@@ -2,7 +2,7 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.stream.Stream;

@@ -1,11 +1,9 @@
 package io.millrace.artifacts.licenses;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,18 +42,6 @@ record BillOfMaterials(JsonNode json) {
 
   List<Component> components() {
     return json.path("components").valueStream().map(Component::new).toList();
-  }
-
-  /// Removes components by name, also from the dependency graph.
-  void remove(Collection<String> names) {
-    List<String> removed =
-        components().stream().filter(c -> names.contains(c.name())).map(Component::purl).toList();
-    json.withArrayProperty("components").removeIf(c -> removed.contains(c.path("purl").asText()));
-    ArrayNode graph = json.withArrayProperty("dependencies");
-    graph.removeIf(node -> removed.contains(node.path("ref").asText()));
-    for (JsonNode node : graph) {
-      node.withArrayProperty("dependsOn").removeIf(ref -> removed.contains(ref.asText()));
-    }
   }
 
   /// Adds the production dependencies of a `package-lock.json`.

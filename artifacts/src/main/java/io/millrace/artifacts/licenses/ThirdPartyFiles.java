@@ -22,15 +22,14 @@ public final class ThirdPartyFiles {
 
   private ThirdPartyFiles() {}
 
-  /// @param args Maven's bill of materials, npm's lock file, the attributions, the output
-  ///   directory, and then the names of the artifacts that the packages omit
+  /// @param args Maven's bill of materials, npm's lock file, the attributions and the output
+  ///   directory
   public static void main(String[] args) throws IOException {
     ObjectMapper json = new ObjectMapper();
     BillOfMaterials bom = new BillOfMaterials(json.readTree(new File(args[0])));
     bom.addNpmPackages(json.readTree(new File(args[1])));
     List<Attribution> attributions = Attribution.parse(Files.readString(Path.of(args[2])));
     Path output = Files.createDirectories(Path.of(args[3]));
-    bom.remove(List.of(args).subList(4, args.length));
 
     LicenseReport report = new LicenseReport(bom.extractLicenseTexts());
     for (Component component : bom.components()) {

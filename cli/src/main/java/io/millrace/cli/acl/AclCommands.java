@@ -1,7 +1,7 @@
 package io.millrace.cli.acl;
 
 import io.millrace.cli.command.CommandGroup;
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
 import org.apache.kafka.common.acl.AclPermissionType;
 import picocli.CommandLine;
 

@@ -2,8 +2,8 @@ package io.millrace.cli.acl;
 
 import io.millrace.admin.acl.AclWords;
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -2,9 +2,9 @@ package io.millrace.cli.acl;
 
 import io.millrace.admin.acl.AclWords;
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;

@@ -2,8 +2,8 @@ package io.millrace.cli.acl;
 
 import io.millrace.admin.acl.AclWords;
 import io.millrace.admin.text.ShellWords;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Json;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Json;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

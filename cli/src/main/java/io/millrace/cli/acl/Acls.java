@@ -1,8 +1,8 @@
 package io.millrace.cli.acl;
 
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.client.Failures;
 import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;

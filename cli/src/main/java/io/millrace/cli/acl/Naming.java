@@ -1,7 +1,7 @@
 package io.millrace.cli.acl;
 
 import io.millrace.admin.acl.AclWords;
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;

@@ -1,11 +1,11 @@
 package io.millrace.cli.broker;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
-import io.millrace.cli.reassign.ObservedCluster;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.reassign.ObservedCluster;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

@@ -1,16 +1,17 @@
 package io.millrace.cli.broker;
 
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.reassign.DiskMark;
-import io.millrace.cli.reassign.ObservedCluster;
 import io.millrace.cli.reassign.PlannedCommand;
-import io.millrace.cli.reassign.Reassignment;
-import io.millrace.cli.reassign.TopicPolicies;
 import io.millrace.metadata.balance.Balancer;
 import io.millrace.metadata.balance.Goals;
 import io.millrace.metadata.balance.Plan;
 import io.millrace.metadata.balance.TrafficMeter;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.reassign.DrainRounds;
+import io.millrace.toolkit.reassign.ObservedCluster;
+import io.millrace.toolkit.reassign.Reassignment;
+import io.millrace.toolkit.reassign.TopicPolicies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.millrace.cli.broker;
 
 import io.millrace.admin.change.Change.RemoveBroker;
-import io.millrace.cli.client.Failures;
 import io.millrace.cli.client.ReviewedCommand;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
-import io.millrace.cli.reassign.ObservedCluster;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.reassign.ObservedCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import picocli.CommandLine.Command;

@@ -1,11 +1,13 @@
 package io.millrace.cli.cdc;
 
-import io.millrace.cli.cdc.database.Capture;
-import io.millrace.cli.cdc.database.Table;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Progress;
+import io.millrace.connect.cdc.RunningCapture;
+import io.millrace.connect.cdc.TableSelector;
+import io.millrace.connect.cdc.database.Capture;
+import io.millrace.connect.cdc.database.Table;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Progress;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,16 @@
 package io.millrace.cli.cdc;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.cli.cdc.database.Capture;
-import io.millrace.cli.cdc.database.Database;
-import io.millrace.cli.cdc.database.DatabaseUrl;
-import io.millrace.cli.cdc.database.Engine;
 import io.millrace.cli.cdc.plugin.CaptureKeys;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.input.NodeProperties;
+import io.millrace.connect.cdc.DebeziumConfig;
+import io.millrace.connect.cdc.PluginConfig;
+import io.millrace.connect.cdc.Retention;
+import io.millrace.connect.cdc.database.Capture;
+import io.millrace.connect.cdc.database.Database;
+import io.millrace.connect.cdc.database.DatabaseUrl;
+import io.millrace.connect.cdc.database.Engine;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.input.NodeProperties;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,14 +1,14 @@
 package io.millrace.cli.cdc;
 
-import io.millrace.cli.cdc.database.Database;
-import io.millrace.cli.cdc.database.DatabaseUrl;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Jars;
-import io.millrace.cli.connect.worker.Plugins;
-import io.millrace.cli.connect.worker.SecretStore;
-import io.millrace.cli.input.TextFile;
-import io.millrace.cli.input.TextInput;
+import io.millrace.connect.cdc.database.Database;
+import io.millrace.connect.cdc.database.DatabaseUrl;
+import io.millrace.connect.worker.Plugins;
+import io.millrace.connect.worker.SecretStore;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.input.TextFile;
+import io.millrace.toolkit.input.TextInput;
+import io.millrace.toolkit.process.Jars;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

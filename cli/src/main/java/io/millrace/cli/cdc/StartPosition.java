@@ -2,9 +2,9 @@ package io.millrace.cli.cdc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.connect.rest.ConnectClient;
+import io.millrace.connect.rest.ConnectClient;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
 import picocli.CommandLine.Option;
 
 /// Where a new capture starts. Connect keeps offsets by name after a connector is deleted, and

@@ -1,11 +1,11 @@
 package io.millrace.cli.cdc;
 
-import io.millrace.cli.cdc.database.Capture;
-import io.millrace.cli.cdc.database.Column;
-import io.millrace.cli.cdc.database.Table;
-import io.millrace.cli.cdc.verify.Difference;
-import io.millrace.cli.command.Json;
-import io.millrace.cli.command.TerminalText;
+import io.millrace.connect.cdc.database.Capture;
+import io.millrace.connect.cdc.database.Column;
+import io.millrace.connect.cdc.database.Table;
+import io.millrace.connect.cdc.verify.Difference;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.TerminalText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;

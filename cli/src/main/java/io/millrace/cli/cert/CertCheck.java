@@ -1,10 +1,14 @@
 package io.millrace.cli.cert;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.cert.Advertised;
+import io.millrace.toolkit.cert.Facts;
+import io.millrace.toolkit.cert.Listener;
+import io.millrace.toolkit.cert.Pem;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;

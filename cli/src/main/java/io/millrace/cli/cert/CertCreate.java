@@ -1,10 +1,12 @@
 package io.millrace.cli.cert;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.JsonOption;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.cert.Authority;
+import io.millrace.toolkit.cert.Hosts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,8 +1,10 @@
 package io.millrace.cli.cert;
 
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.cert.Facts;
+import io.millrace.toolkit.cert.Pem;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;

@@ -1,12 +1,14 @@
 package io.millrace.cli.client;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Deadline;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
-import io.millrace.cli.command.Progress;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Deadline;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Progress;
+import io.millrace.toolkit.client.DeadlineAdmin;
+import io.millrace.toolkit.client.Failures;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.Callable;

@@ -1,6 +1,6 @@
 package io.millrace.cli.client;
 
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
 import picocli.CommandLine.Option;
 
 /// Whether a command that can lose something acts. These have always acted at once; newer ones wait

@@ -1,15 +1,16 @@
 package io.millrace.cli.client;
 
 import io.millrace.admin.change.ClientConsent;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Deadline;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Sockets;
-import io.millrace.cli.input.NodeProperties;
 import io.millrace.cli.node.RunningNodes;
 import io.millrace.cli.profile.Profile;
 import io.millrace.cli.profile.Profiles;
 import io.millrace.security.TlsProperties;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Deadline;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Sockets;
+import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.input.NodeProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

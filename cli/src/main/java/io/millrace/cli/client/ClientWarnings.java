@@ -1,8 +1,9 @@
 package io.millrace.cli.client;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.logging.ProcessLoggers;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.client.Failures;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,6 +1,7 @@
 package io.millrace.cli.client;
 
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.client.Failures;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

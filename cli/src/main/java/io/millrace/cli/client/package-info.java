@@ -1,5 +1,5 @@
-/// What commands that talk to a cluster share: connection options, errors and their remedies,
-/// warnings of Kafka's clients, offsets.
+/// Shared by commands that connect to a cluster: connection options and the warnings of Kafka's
+/// clients.
 ///
 /// All of it works against Apache Kafka as well.
 @NullMarked

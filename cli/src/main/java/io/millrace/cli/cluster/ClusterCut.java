@@ -1,9 +1,12 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.cluster.ClusterState;
+import io.millrace.toolkit.cluster.RegionProxy;
+import io.millrace.toolkit.cluster.Regions;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

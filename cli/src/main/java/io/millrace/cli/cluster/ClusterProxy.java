@@ -1,6 +1,7 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.cluster.RegionProxy;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

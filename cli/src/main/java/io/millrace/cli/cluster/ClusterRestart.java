@@ -1,8 +1,12 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.JsonOption;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.cluster.ClusterNode;
+import io.millrace.toolkit.cluster.ClusterState;
+import io.millrace.toolkit.cluster.Shutdown;
+import io.millrace.toolkit.cluster.Startup;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

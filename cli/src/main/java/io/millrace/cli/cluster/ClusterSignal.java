@@ -1,9 +1,12 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.JsonOption;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.cluster.ClusterNode;
+import io.millrace.toolkit.cluster.ClusterState;
+import io.millrace.toolkit.process.OsProcess;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;

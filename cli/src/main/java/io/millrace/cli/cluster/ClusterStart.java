@@ -1,9 +1,15 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
 import io.millrace.cli.command.JsonOption;
-import io.millrace.cli.input.NodeProperties;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.cluster.ClusterNode;
+import io.millrace.toolkit.cluster.ClusterPlan;
+import io.millrace.toolkit.cluster.ClusterState;
+import io.millrace.toolkit.cluster.Ports;
+import io.millrace.toolkit.cluster.RegionProxy;
+import io.millrace.toolkit.cluster.Startup;
+import io.millrace.toolkit.input.NodeProperties;
 import java.nio.file.Files;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,12 +1,17 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.client.ClientOptions;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
-import io.millrace.cli.health.ClusterHealth;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.cluster.ClusterNode;
+import io.millrace.toolkit.cluster.ClusterState;
+import io.millrace.toolkit.cluster.MetadataProbe;
+import io.millrace.toolkit.cluster.NodeFigures;
+import io.millrace.toolkit.health.ClusterHealth;
+import io.millrace.toolkit.process.OsProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,13 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.cluster.ClusterNode;
+import io.millrace.toolkit.cluster.ClusterState;
+import io.millrace.toolkit.cluster.RegionProxy;
+import io.millrace.toolkit.cluster.Shutdown;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

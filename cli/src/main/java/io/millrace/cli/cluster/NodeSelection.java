@@ -1,6 +1,8 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.cluster.ClusterNode;
+import io.millrace.toolkit.cluster.ClusterState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

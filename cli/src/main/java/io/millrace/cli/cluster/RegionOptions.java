@@ -1,7 +1,9 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.admin.text.Unit;
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.cluster.Ports;
+import io.millrace.toolkit.cluster.Regions;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Set;

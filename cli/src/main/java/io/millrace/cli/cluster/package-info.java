@@ -1,7 +1,4 @@
-/// `millrace cluster`: a local cluster of real, detached processes, and faults to play on it.
-///
-/// What a cluster is lies in one file of its directory ([ClusterState]); processes are found again
-/// by pid and start time, so that a pid used anew is never signalled.
+/// `millrace cluster`: starts and stops a local cluster, and injects faults.
 @NullMarked
 package io.millrace.cli.cluster;
 

@@ -2,6 +2,8 @@ package io.millrace.cli.command;
 
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.errors.InvalidRequestException;

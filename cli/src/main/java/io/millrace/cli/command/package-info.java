@@ -1,5 +1,4 @@
-/// What all commands share: the console that they write to, exit codes, failures with a remedy,
-/// help, and common options.
+/// Shared by all commands: help, common options, logging and the output of plans.
 @NullMarked
 package io.millrace.cli.command;
 

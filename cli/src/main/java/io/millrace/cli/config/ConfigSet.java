@@ -2,7 +2,7 @@ package io.millrace.cli.config;
 
 import io.millrace.admin.config.ConfigChange;
 import io.millrace.admin.text.Secrets;
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

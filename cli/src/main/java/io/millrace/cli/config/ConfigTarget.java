@@ -1,6 +1,6 @@
 package io.millrace.cli.config;
 
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
 import java.util.Locale;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;

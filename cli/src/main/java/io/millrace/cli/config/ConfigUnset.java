@@ -1,7 +1,7 @@
 package io.millrace.cli.config;
 
 import io.millrace.admin.config.ConfigChange;
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;

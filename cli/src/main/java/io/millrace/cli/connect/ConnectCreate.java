@@ -1,14 +1,15 @@
 package io.millrace.cli.connect;
 
 import io.millrace.admin.plan.Review;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.PlanOutput;
-import io.millrace.cli.connect.rest.ConnectClient;
-import io.millrace.cli.connect.rest.ConnectorStatus;
-import io.millrace.cli.input.NodeProperties;
+import io.millrace.connect.rest.ConnectClient;
+import io.millrace.connect.rest.ConnectorStatus;
+import io.millrace.connect.worker.ConnectRisks;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.input.NodeProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

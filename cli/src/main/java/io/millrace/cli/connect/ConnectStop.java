@@ -1,9 +1,9 @@
 package io.millrace.cli.connect;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Poll;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Poll;
 import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Command;

@@ -1,11 +1,11 @@
 package io.millrace.cli.connect;
 
 import io.millrace.admin.text.ShellWords;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
-import io.millrace.cli.connect.rest.ConnectClient;
-import io.millrace.cli.connect.rest.ConnectorStatus;
+import io.millrace.connect.rest.ConnectClient;
+import io.millrace.connect.rest.ConnectorStatus;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.millrace.cli.connect;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
-import io.millrace.cli.connect.rest.ConnectClient;
-import io.millrace.cli.connect.rest.ConnectorStatus;
+import io.millrace.connect.rest.ConnectClient;
+import io.millrace.connect.rest.ConnectorStatus;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.millrace.cli.connect;
 
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Logging;
-import io.millrace.cli.connect.worker.WorkerDirectory;
+import io.millrace.connect.worker.WorkerDirectory;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.client.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

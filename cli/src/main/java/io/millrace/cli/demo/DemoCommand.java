@@ -1,11 +1,16 @@
 package io.millrace.cli.demo;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
+import io.millrace.demo.failover.DemoPage;
+import io.millrace.demo.failover.FailoverDemo;
+import io.millrace.demo.failover.OrderLedger;
+import io.millrace.demo.failover.Scene;
+import io.millrace.demo.failover.Story;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

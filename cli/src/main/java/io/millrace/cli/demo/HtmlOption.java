@@ -1,7 +1,7 @@
 package io.millrace.cli.demo;
 
 import io.millrace.admin.plot.Page;
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;

@@ -1,13 +1,15 @@
 package io.millrace.cli.doctor;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
-import io.millrace.cli.command.Progress;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.real.LocalFiles;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Progress;
+import io.millrace.toolkit.doctor.DirectoryHold;
+import io.millrace.toolkit.doctor.Examination;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.millrace.cli.doctor;
 
-import io.millrace.cli.command.Json;
 import io.millrace.log.inspect.DirectoryReport;
 import io.millrace.log.inspect.Finding;
 import io.millrace.log.inspect.PartitionReport;
@@ -8,6 +7,8 @@ import io.millrace.log.shutdown.LastStop;
 import io.millrace.metadata.format.MetaPropertiesFile;
 import io.millrace.metadata.stored.StoredExtent;
 import io.millrace.metadata.stored.StoredQuorum;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.doctor.Examination;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

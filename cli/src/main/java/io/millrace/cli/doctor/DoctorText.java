@@ -1,12 +1,13 @@
 package io.millrace.cli.doctor;
 
-import io.millrace.cli.command.Console;
 import io.millrace.log.inspect.DirectoryReport;
 import io.millrace.log.inspect.Finding;
 import io.millrace.log.inspect.PartitionReport;
 import io.millrace.metadata.balance.ByteCount;
 import io.millrace.metadata.format.MetaPropertiesFile;
 import io.millrace.metadata.stored.StoredQuorum;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.doctor.Examination;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.kafka.raft.ElectionState;

@@ -2,7 +2,7 @@ package io.millrace.cli.environment;
 
 import static io.millrace.cli.environment.ListenerProtocols.entries;
 
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.millrace.cli.environment;
 
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.LinkedHashMap;

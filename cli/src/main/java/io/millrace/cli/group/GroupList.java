@@ -2,12 +2,12 @@ package io.millrace.cli.group;
 
 import io.millrace.admin.group.GroupReader;
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
-import io.millrace.cli.command.TerminalText;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.TerminalText;
+import io.millrace.toolkit.client.Failures;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package io.millrace.cli.group;
 
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.PartitionLag;
-import io.millrace.cli.command.Json;
+import io.millrace.toolkit.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -6,7 +6,7 @@ import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.cli.command.AcceptOption;
 import io.millrace.cli.command.CommandGroup;
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 

@@ -2,7 +2,7 @@ package io.millrace.cli.link;
 
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkSpec;
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

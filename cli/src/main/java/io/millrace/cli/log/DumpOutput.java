@@ -1,7 +1,7 @@
 package io.millrace.cli.log;
 
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Json;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Json;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.millrace.cli.log;
 
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,7 +1,7 @@
 package io.millrace.cli.log;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.cli.command.Json;
+import io.millrace.toolkit.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

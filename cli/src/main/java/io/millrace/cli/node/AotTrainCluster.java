@@ -1,10 +1,10 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.FreePorts;
-import io.millrace.cli.input.NodeProperties;
 import io.millrace.server.Node;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.input.NodeProperties;
+import io.millrace.toolkit.process.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;

@@ -1,13 +1,13 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Logging;
 import io.millrace.cli.environment.KafkaEnvironment;
-import io.millrace.cli.input.NodeProperties;
 import io.millrace.console.WebConsole;
 import io.millrace.server.Node;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.input.NodeProperties;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.Socket;

@@ -1,7 +1,7 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,9 +1,5 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.input.NodeProperties;
 import io.millrace.console.WebConsole;
 import io.millrace.runtime.real.LocalFiles;
 import io.millrace.server.FormatOptions;
@@ -17,6 +13,10 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.PluginChecks;
 import io.millrace.tiering.backup.BackupSettings;
 import io.millrace.tiering.store.open.SegmentStores;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.input.NodeProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.DataHome;
 import io.millrace.cli.command.Logging;
 import io.millrace.cli.environment.KafkaEnvironment;
-import io.millrace.cli.input.NodeProperties;
-import io.millrace.cli.input.TextInput;
 import io.millrace.console.WebConsole;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.DataHome;
+import io.millrace.toolkit.input.NodeProperties;
+import io.millrace.toolkit.input.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.environment.ScramUser;
-import io.millrace.cli.input.TextInput;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.input.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.environment.KafkaEnvironment;
 import io.millrace.cli.environment.ScramUser;
 import io.millrace.server.FormatOptions;
+import io.millrace.toolkit.CommandFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

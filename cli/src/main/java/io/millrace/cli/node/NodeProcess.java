@@ -1,8 +1,5 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Logging;
 import io.millrace.cli.command.Version;
 import io.millrace.cli.logging.ProcessLoggers;
@@ -13,6 +10,9 @@ import io.millrace.server.NodeStartException;
 import io.millrace.server.NodeView;
 import io.millrace.server.config.InvalidConfiguration;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

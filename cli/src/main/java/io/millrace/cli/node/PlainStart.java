@@ -1,6 +1,6 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.command.DataHome;
-import io.millrace.cli.command.OwnerFile;
-import io.millrace.cli.input.NodeProperties;
+import io.millrace.toolkit.DataHome;
+import io.millrace.toolkit.OwnerFile;
+import io.millrace.toolkit.input.NodeProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

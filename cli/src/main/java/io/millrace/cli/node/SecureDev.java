@@ -1,11 +1,11 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.cert.Authority;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.OwnerFile;
-import io.millrace.cli.input.NodeProperties;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.OwnerFile;
+import io.millrace.toolkit.cert.Authority;
+import io.millrace.toolkit.input.NodeProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.millrace.cli.node;
 
 import io.millrace.admin.text.Secrets;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Logging;
 import io.millrace.cli.environment.KafkaEnvironment;
-import io.millrace.cli.input.NodeProperties;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.input.NodeProperties;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.millrace.cli.node;
 
-import io.millrace.cli.input.NodeProperties;
+import io.millrace.toolkit.input.NodeProperties;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

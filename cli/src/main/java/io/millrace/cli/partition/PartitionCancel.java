@@ -1,12 +1,12 @@
 package io.millrace.cli.partition;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
-import io.millrace.cli.reassign.ObservedCluster;
-import io.millrace.cli.reassign.Reassignment;
-import io.millrace.cli.reassign.Throttle;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.reassign.ObservedCluster;
+import io.millrace.toolkit.reassign.Reassignment;
+import io.millrace.toolkit.reassign.Throttle;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;

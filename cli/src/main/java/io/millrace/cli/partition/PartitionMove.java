@@ -1,9 +1,10 @@
 package io.millrace.cli.partition;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.reassign.ObservedCluster;
 import io.millrace.cli.reassign.PlannedCommand;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.reassign.ManualPlan;
+import io.millrace.toolkit.reassign.ObservedCluster;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

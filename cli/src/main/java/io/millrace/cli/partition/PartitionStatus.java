@@ -1,10 +1,10 @@
 package io.millrace.cli.partition;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
-import io.millrace.cli.reassign.ObservedCluster;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.reassign.ObservedCluster;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;

@@ -1,10 +1,10 @@
 package io.millrace.cli.partition;
 
 import com.fasterxml.jackson.core.JacksonException;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Json;
-import io.millrace.cli.input.TextFile;
-import io.millrace.cli.input.TextInput;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.input.TextFile;
+import io.millrace.toolkit.input.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

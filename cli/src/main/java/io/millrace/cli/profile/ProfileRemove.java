@@ -1,7 +1,7 @@
 package io.millrace.cli.profile;
 
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -1,7 +1,7 @@
 package io.millrace.cli.profile;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Json;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

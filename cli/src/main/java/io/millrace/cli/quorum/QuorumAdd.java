@@ -1,13 +1,13 @@
 package io.millrace.cli.quorum;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.quorum.FetchingDirectories.Replica;
-import io.millrace.cli.reassign.Reassignment;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.reassign.Reassignment;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.millrace.cli.quota;
 
 import io.millrace.cli.command.CommandGroup;
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
 import picocli.CommandLine;
 
 /// The group `millrace quota`.

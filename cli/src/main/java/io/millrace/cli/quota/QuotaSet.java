@@ -2,9 +2,9 @@ package io.millrace.cli.quota;
 
 import io.millrace.admin.config.QuotaWords;
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.client.Failures;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

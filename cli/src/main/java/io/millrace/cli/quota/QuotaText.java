@@ -2,8 +2,8 @@ package io.millrace.cli.quota;
 
 import io.millrace.admin.config.QuotaWords;
 import io.millrace.admin.text.Counts;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Json;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Json;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;

@@ -1,7 +1,7 @@
 package io.millrace.cli.reassign;
 
-import io.millrace.cli.command.CommandFailure;
 import io.millrace.metadata.balance.Goals;
+import io.millrace.toolkit.CommandFailure;
 import picocli.CommandLine.Option;
 
 /// How full a disk may become.

@@ -2,10 +2,10 @@ package io.millrace.cli.reassign;
 
 import static java.util.stream.Collectors.joining;
 
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Json;
 import io.millrace.metadata.balance.ByteCount;
 import io.millrace.metadata.balance.Plan;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.Console;
 import io.millrace.cli.command.OutputType;
 import io.millrace.runtime.real.kernel.LibC;
+import io.millrace.toolkit.Console;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

@@ -1,10 +1,10 @@
 package io.millrace.cli.records;
 
 import io.millrace.cli.client.ClientWarnings;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Deadline;
 import io.millrace.cli.records.OffsetRange.Mark;
 import io.millrace.cli.records.text.RecordPrinter;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

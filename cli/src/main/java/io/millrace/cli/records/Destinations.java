@@ -2,8 +2,8 @@ package io.millrace.cli.records;
 
 import io.millrace.cli.client.ClientWarnings;
 import io.millrace.cli.client.ClientWarnings.Warning;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.records.OffsetRange.Mark;
+import io.millrace.toolkit.CommandFailure;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;

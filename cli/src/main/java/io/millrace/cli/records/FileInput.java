@@ -1,6 +1,6 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.input.TextInput;
+import io.millrace.toolkit.input.TextInput;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FilterInputStream;

@@ -1,8 +1,8 @@
 package io.millrace.cli.records;
 
 import io.millrace.admin.text.Counts;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Deadline;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

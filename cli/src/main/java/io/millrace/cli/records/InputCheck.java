@@ -1,9 +1,9 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.input.DoubtfulInput;
 import io.millrace.cli.records.text.InputRecord;
 import io.millrace.cli.records.text.RecordReader;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.input.DoubtfulInput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.input.TextInput;
 import io.millrace.cli.records.text.CsvRecords;
 import io.millrace.cli.records.text.DumpRecords;
 import io.millrace.cli.records.text.Escapes;
@@ -12,6 +9,9 @@ import io.millrace.cli.records.text.Template;
 import io.millrace.cli.records.text.TemplateRecords;
 import io.millrace.cli.records.text.TextRecords;
 import io.millrace.cli.records.text.TextRules;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.input.TextInput;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

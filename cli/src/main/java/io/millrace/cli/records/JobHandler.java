@@ -1,9 +1,9 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
 import io.millrace.cli.records.text.RecordPrinter;
 import io.millrace.runtime.Invariant;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

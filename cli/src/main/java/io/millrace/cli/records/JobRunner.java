@@ -1,7 +1,7 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Deadline;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

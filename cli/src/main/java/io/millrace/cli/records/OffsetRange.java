@@ -1,7 +1,7 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.input.TimeText;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.input.TimeText;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.consumer.Consumer;

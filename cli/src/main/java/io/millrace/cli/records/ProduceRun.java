@@ -1,10 +1,10 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.input.DoubtfulInput;
 import io.millrace.cli.records.text.InputRecord;
 import io.millrace.cli.records.text.RecordReader;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.input.DoubtfulInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package io.millrace.cli.records;
 
 import io.millrace.cli.client.ClientWarnings;
 import io.millrace.cli.client.ClientWarnings.Warning;
-import io.millrace.cli.command.TerminalText;
+import io.millrace.toolkit.TerminalText;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

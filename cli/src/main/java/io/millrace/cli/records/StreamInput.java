@@ -1,6 +1,6 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.input.ChunkStream;
+import io.millrace.toolkit.input.ChunkStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

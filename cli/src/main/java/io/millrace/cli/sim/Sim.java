@@ -1,7 +1,7 @@
 package io.millrace.cli.sim;
 
-import io.millrace.cli.command.ToolProcess;
 import io.millrace.simulation.RunLoader;
+import io.millrace.toolkit.process.ToolProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,7 @@
 package io.millrace.cli.sim;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
-import io.millrace.cli.command.Progress;
 import io.millrace.simulation.RunResult;
 import io.millrace.simulation.explore.Explorer;
 import io.millrace.simulation.explore.FailureFile;
@@ -16,6 +12,10 @@ import io.millrace.simulation.explore.Shrinker;
 import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Progress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

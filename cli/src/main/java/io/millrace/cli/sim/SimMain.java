@@ -1,12 +1,12 @@
 package io.millrace.cli.sim;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
 import io.millrace.cli.command.Examples;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.QuantityOptions;
 import io.millrace.simulation.RunLoader;
 import io.millrace.simulation.explore.SeedRunner;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;

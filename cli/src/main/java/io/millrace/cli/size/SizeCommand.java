@@ -2,12 +2,12 @@ package io.millrace.cli.size;
 
 import io.millrace.admin.text.Counts;
 import io.millrace.admin.text.Durations;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.metadata.balance.ByteCount;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

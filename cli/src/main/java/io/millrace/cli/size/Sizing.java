@@ -1,7 +1,7 @@
 package io.millrace.cli.size;
 
 import io.millrace.admin.text.Counts;
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
 import java.util.Arrays;
 import java.util.Comparator;
 

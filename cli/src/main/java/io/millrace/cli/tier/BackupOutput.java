@@ -2,9 +2,9 @@ package io.millrace.cli.tier;
 
 import io.millrace.admin.recovery.Backup;
 import io.millrace.admin.recovery.BackupContents;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Json;
-import io.millrace.cli.command.TerminalText;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.TerminalText;
 import java.time.Instant;
 import java.util.Map;
 import java.util.stream.Collectors;

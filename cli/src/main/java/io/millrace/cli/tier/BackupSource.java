@@ -1,10 +1,11 @@
 package io.millrace.cli.tier;
 
 import io.millrace.admin.recovery.Backup;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.input.TextInput;
 import io.millrace.tiering.store.objects.BackupObjects;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.input.TextInput;
+import io.millrace.toolkit.tier.OpenStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.millrace.cli.tier;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.input.NodeProperties;
 import io.millrace.tiering.store.StoreAddress;
 import io.millrace.tiering.store.StoreSettings;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.input.NodeProperties;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,8 @@
 package io.millrace.cli.tier;
 
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.tier.OpenStore;
+import io.millrace.toolkit.tier.RestoreTarget;
 import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;

@@ -1,12 +1,15 @@
 package io.millrace.cli.tier;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
-import io.millrace.cli.command.Progress;
 import io.millrace.tiering.store.Owner;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Progress;
+import io.millrace.toolkit.tier.OpenStore;
+import io.millrace.toolkit.tier.StoredPartition;
+import io.millrace.toolkit.tier.Verification;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;

@@ -1,7 +1,7 @@
 package io.millrace.cli.top;
 
 import io.millrace.admin.health.Diagnosis;
-import io.millrace.cli.command.Json;
+import io.millrace.toolkit.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.millrace.cli.top;
 
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.TerminalText;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.TerminalText;
+import io.millrace.toolkit.client.Failures;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.millrace.cli.top;
 
 import io.millrace.admin.health.Diagnosis;
-import io.millrace.cli.command.TerminalText;
+import io.millrace.toolkit.TerminalText;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.millrace.cli.topic;
 
-import io.millrace.cli.command.Json;
 import io.millrace.metadata.balance.ByteCount;
 import io.millrace.server.hot.KeyTraffic;
 import io.millrace.server.hot.PartitionTraffic;
 import io.millrace.server.hot.TopicTraffic;
 import io.millrace.server.hot.advice.Cure;
 import io.millrace.server.hot.advice.HotReport;
+import io.millrace.toolkit.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

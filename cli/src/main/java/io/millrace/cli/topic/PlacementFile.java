@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.server.hot.advice.HotReport;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.millrace.cli.topic;
 
 import io.millrace.admin.change.Change.AddPartitions;
-import io.millrace.cli.client.Failures;
 import io.millrace.cli.client.ReviewedCommand;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.client.Failures;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;

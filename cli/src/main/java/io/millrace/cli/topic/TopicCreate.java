@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.client.Failures;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

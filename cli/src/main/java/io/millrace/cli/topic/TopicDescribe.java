@@ -2,8 +2,8 @@ package io.millrace.cli.topic;
 
 import io.millrace.admin.topic.PartitionOffsets;
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.client.Failures;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

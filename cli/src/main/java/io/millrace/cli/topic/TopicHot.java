@@ -1,11 +1,11 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.server.hot.advice.HotReport;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.client.Failures;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;

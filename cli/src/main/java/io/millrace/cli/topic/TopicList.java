@@ -1,12 +1,12 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Deadline;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.metadata.balance.ByteCount;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Deadline;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.client.Failures;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;

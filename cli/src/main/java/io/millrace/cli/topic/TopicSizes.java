@@ -1,7 +1,7 @@
 package io.millrace.cli.topic;
 
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.client.Failures;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

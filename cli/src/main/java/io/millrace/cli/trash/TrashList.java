@@ -5,8 +5,8 @@ import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.trash.TrashOperations;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.TerminalText;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.TerminalText;
 import picocli.CommandLine.Command;
 
 /// `millrace trash list`.

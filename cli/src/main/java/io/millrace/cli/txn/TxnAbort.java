@@ -1,10 +1,13 @@
 package io.millrace.cli.txn;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Json;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.txn.HangingTransactions;
+import io.millrace.toolkit.txn.OpenTransaction;
+import io.millrace.toolkit.txn.Transactions;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

@@ -1,8 +1,9 @@
 package io.millrace.cli.txn;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.txn.Transactions;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;

@@ -1,10 +1,13 @@
 package io.millrace.cli.txn;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.client.Failures;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.TerminalText;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.TerminalText;
+import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.txn.HangingTransactions;
+import io.millrace.toolkit.txn.OpenTransaction;
+import io.millrace.toolkit.txn.Transactions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.millrace.cli.user;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

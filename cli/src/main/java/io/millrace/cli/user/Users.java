@@ -1,6 +1,6 @@
 package io.millrace.cli.user;
 
-import io.millrace.cli.client.Failures;
+import io.millrace.toolkit.client.Failures;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.millrace.cli.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.cli.reassign.ObservedCluster;
 import io.millrace.metadata.balance.Goals;
 import io.millrace.metadata.balance.Plan;
+import io.millrace.toolkit.reassign.ObservedCluster;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.millrace.cli.cert;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.CommandRun;
+import io.millrace.toolkit.cert.Authority;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -3,7 +3,7 @@ package io.millrace.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.client.ClientWarnings.Warning;
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.ExitCode;
 import java.util.Objects;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;

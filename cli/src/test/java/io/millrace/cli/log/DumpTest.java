@@ -3,8 +3,8 @@ package io.millrace.cli.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.CommandRun;
-import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

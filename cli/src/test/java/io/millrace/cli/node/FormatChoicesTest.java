@@ -3,7 +3,7 @@ package io.millrace.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.millrace.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.cli.command.Console;
+import io.millrace.toolkit.Console;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import org.junit.jupiter.api.Test;

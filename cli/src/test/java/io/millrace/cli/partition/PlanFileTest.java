@@ -3,7 +3,7 @@ package io.millrace.cli.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.admin.config.QuotaWords;
 import io.millrace.admin.text.InvalidInput;
 import io.millrace.cli.CommandRun;
-import io.millrace.cli.command.ExitCode;
+import io.millrace.toolkit.ExitCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

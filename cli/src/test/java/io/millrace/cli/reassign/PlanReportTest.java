@@ -2,8 +2,6 @@ package io.millrace.cli.reassign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.Json;
 import io.millrace.metadata.balance.Balancer;
 import io.millrace.metadata.balance.Goals;
 import io.millrace.metadata.balance.Layout;
@@ -12,6 +10,8 @@ import io.millrace.metadata.balance.Layout.Placement;
 import io.millrace.metadata.balance.Layout.Role;
 import io.millrace.metadata.balance.Plan;
 import io.millrace.metadata.balance.Volume;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Json;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import static io.millrace.cli.records.Reading.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.input.DoubtfulInput;
+import io.millrace.toolkit.input.DoubtfulInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,12 @@ package io.millrace.cli.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.command.Json;
-import io.millrace.cli.input.DoubtfulInput;
 import io.millrace.cli.records.text.InputRecord;
 import io.millrace.cli.records.text.JsonPrinter;
 import io.millrace.cli.records.text.RecordOutput;
 import io.millrace.cli.records.text.RecordPrinter;
+import io.millrace.toolkit.Json;
+import io.millrace.toolkit.input.DoubtfulInput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

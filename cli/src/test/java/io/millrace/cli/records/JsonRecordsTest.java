@@ -4,9 +4,9 @@ import static io.millrace.cli.records.Reading.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.input.DoubtfulInput;
 import io.millrace.cli.records.text.InputRecord;
 import io.millrace.cli.records.text.RecordReader;
+import io.millrace.toolkit.input.DoubtfulInput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,8 +3,8 @@ package io.millrace.cli.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.command.CommandFailure;
 import io.millrace.cli.records.OffsetRange.Mark;
+import io.millrace.toolkit.CommandFailure;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;

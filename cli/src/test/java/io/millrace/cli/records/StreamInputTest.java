@@ -3,7 +3,7 @@ package io.millrace.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.cli.input.ChunkStream;
+import io.millrace.toolkit.input.ChunkStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;

@@ -3,13 +3,13 @@ package io.millrace.cli.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.input.DoubtfulInput;
 import io.millrace.cli.records.text.InputRecord;
 import io.millrace.cli.records.text.RecordOutput;
 import io.millrace.cli.records.text.RecordPrinter;
 import io.millrace.cli.records.text.Template;
 import io.millrace.cli.records.text.TemplatePrinter;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.input.DoubtfulInput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,12 +3,12 @@ package io.millrace.cli.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.Main;
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.simulation.RunResult;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
 import io.millrace.simulation.scenario.Workload;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.ExitCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

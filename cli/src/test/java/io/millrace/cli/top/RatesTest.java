@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.topic.LogRange;
-import io.millrace.cli.health.ClusterHealth;
 import io.millrace.cli.top.Sample.Extent;
 import io.millrace.metadata.balance.Volume;
+import io.millrace.toolkit.health.ClusterHealth;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

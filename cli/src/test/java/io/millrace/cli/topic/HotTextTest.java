@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.CommandRun;
-import io.millrace.cli.command.CommandFailure;
-import io.millrace.cli.command.Json;
 import io.millrace.server.hot.KeyTraffic;
 import io.millrace.server.hot.PartitionTraffic;
 import io.millrace.server.hot.RecordKey;
 import io.millrace.server.hot.TopicTraffic;
 import io.millrace.server.hot.advice.HotReport;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Json;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,8 +2,8 @@ package io.millrace.cli.records.text;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.millrace.cli.input.CsvTable;
-import io.millrace.cli.input.DoubtfulInput;
+import io.millrace.toolkit.input.CsvTable;
+import io.millrace.toolkit.input.DoubtfulInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;

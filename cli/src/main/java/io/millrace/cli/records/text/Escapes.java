@@ -1,6 +1,6 @@
 package io.millrace.cli.records.text;
 
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
 
 /// Characters that a shell does not let people type, as they write them: `\t`, `\n`, `\r`, `\0`,
 /// `\\`, `\x1f`.

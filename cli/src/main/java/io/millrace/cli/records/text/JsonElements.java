@@ -1,6 +1,6 @@
 package io.millrace.cli.records.text;
 
-import io.millrace.cli.input.DoubtfulInput;
+import io.millrace.toolkit.input.DoubtfulInput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.millrace.cli.records.text;
 
-import io.millrace.cli.command.Console;
-import io.millrace.cli.command.TerminalText;
+import io.millrace.toolkit.Console;
+import io.millrace.toolkit.TerminalText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.millrace.cli.records.text;
 
-import io.millrace.cli.command.CommandFailure;
+import io.millrace.toolkit.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package io.millrace.cli.records.text;
 
-import io.millrace.cli.input.DoubtfulInput;
-import io.millrace.cli.input.TextInput;
 import io.millrace.cli.records.text.Template.Field;
 import io.millrace.cli.records.text.Template.Form;
 import io.millrace.cli.records.text.Template.Part;
+import io.millrace.toolkit.input.DoubtfulInput;
+import io.millrace.toolkit.input.TextInput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

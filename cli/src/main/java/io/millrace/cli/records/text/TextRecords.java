@@ -1,7 +1,7 @@
 package io.millrace.cli.records.text;
 
-import io.millrace.cli.input.DoubtfulInput;
-import io.millrace.cli.input.TextInput;
+import io.millrace.toolkit.input.DoubtfulInput;
+import io.millrace.toolkit.input.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;

@@ -1,5 +1,0 @@
-/// The databases that `millrace cdc` captures: their catalogs, preflight checks and log positions.
-@NullMarked
-package io.millrace.cli.cdc.database;
-
-import org.jspecify.annotations.NullMarked;

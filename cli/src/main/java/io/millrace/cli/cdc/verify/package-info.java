@@ -1,5 +1,0 @@
-/// Compares a table with its topic while both change, and deletes the keys that only the topic has.
-@NullMarked
-package io.millrace.cli.cdc.verify;
-
-import org.jspecify.annotations.NullMarked;

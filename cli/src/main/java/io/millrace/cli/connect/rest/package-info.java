@@ -1,5 +1,0 @@
-/// A client for the REST API of any Kafka Connect cluster.
-@NullMarked
-package io.millrace.cli.connect.rest;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// `millrace demo regions`: failover and failback between three linked clusters, with an account of
-/// every record.
-@NullMarked
-package io.millrace.cli.demo.regions;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Files that people hand to the command, decoded as editors and spreadsheets save them.
-@NullMarked
-package io.millrace.cli.input;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// The demos, one per subpackage. Each runs real processes, injects faults and verifies the result.
+@NullMarked
+package io.millrace.demo;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,112 @@
+package io.millrace.toolkit.cert;
+
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.input.TextInput;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// PEM files: certificates, and keys as PKCS#8.
+public final class Pem {
+  private static final String KEY = "PRIVATE KEY";
+  private static final String CERTIFICATE = "CERTIFICATE";
+  private static final Pattern BLOCK =
+      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]+)-----END \\1-----");
+  private static final Base64.Encoder LINES =
+      Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
+
+  private Pem() {}
+
+  static String text(PrivateKey key) {
+    return block(KEY, key.getEncoded());
+  }
+
+  static String text(X509Certificate certificate) {
+    try {
+      return block(CERTIFICATE, certificate.getEncoded());
+    } catch (CertificateException e) {
+      throw new IllegalStateException("a certificate without its bytes", e);
+    }
+  }
+
+  private static String block(String type, byte[] content) {
+    return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
+        .formatted(type, LINES.encodeToString(content), type);
+  }
+
+  /// The certificates in a file, in their order.
+  ///
+  /// @throws CommandFailure if there is none
+  public static List<X509Certificate> certificates(Path file) {
+    List<X509Certificate> found = new ArrayList<>();
+    try {
+      CertificateFactory x509 = CertificateFactory.getInstance("X.509");
+      for (byte[] content : blocks(read(file), CERTIFICATE)) {
+        found.add((X509Certificate) x509.generateCertificate(new ByteArrayInputStream(content)));
+      }
+    } catch (CertificateException | IllegalArgumentException _) {
+      throw CommandFailure.failed("a certificate in " + file + " is damaged", "");
+    }
+    if (found.isEmpty()) {
+      throw CommandFailure.failed(
+          "there is no certificate in " + file, "a PEM file has -----BEGIN CERTIFICATE-----");
+    }
+    return found;
+  }
+
+  /// The key in a file that belongs to this certificate.
+  ///
+  /// @throws CommandFailure if there is none; no message holds any of the file
+  static PrivateKey key(Path file, X509Certificate certificate) {
+    List<byte[]> keys;
+    try {
+      keys = blocks(read(file), KEY);
+      if (!keys.isEmpty()) {
+        return KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
+            .generatePrivate(new PKCS8EncodedKeySpec(keys.getFirst()));
+      }
+    } catch (GeneralSecurityException | IllegalArgumentException _) {
+      throw CommandFailure.failed("the key in " + file + " does not match its certificate", "");
+    }
+    throw CommandFailure.failed(
+        "there is no unencrypted key in " + file, "a PEM file has -----BEGIN PRIVATE KEY-----");
+  }
+
+  /// Whether a file has a key, of whatever form.
+  public static boolean hasKey(Path file) {
+    return read(file).contains(KEY + "-----");
+  }
+
+  private static List<byte[]> blocks(String text, String type) {
+    List<byte[]> blocks = new ArrayList<>();
+    Matcher matcher = BLOCK.matcher(text);
+    while (matcher.find()) {
+      if (matcher.group(1).equals(type)) {
+        blocks.add(Base64.getMimeDecoder().decode(matcher.group(2)));
+      }
+    }
+    return blocks;
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      throw CommandFailure.failed("cannot read " + file + ": " + TextInput.reason(e), "");
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.millrace.toolkit.process;
+
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Runs the simulator, the benchmark or Maven's resolver in a second JVM. Their jars are in
+/// `lib/tools`, off a node's class path, because they rewrite classes, send malformed requests and
+/// download code.
+public final class ToolProcess {
+  private ToolProcess() {}
+
+  /// Runs a main class on this terminal and returns its exit status.
+  public static int run(List<String> jvmFlags, String mainClass, List<String> arguments)
+      throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(jvmFlags);
+    command.addAll(List.of("-cp", classPath(), mainClass));
+    command.addAll(arguments);
+    Process tool = start(command);
+    try {
+      return tool.waitFor();
+    } catch (InterruptedException e) {
+      tool.destroy();
+      Thread.currentThread().interrupt();
+      return ExitCode.FAILED;
+    }
+  }
+
+  /// Ctrl-C reaches both processes, SIGTERM only this one. It may arrive during the start.
+  private static Process start(List<String> command) throws IOException {
+    var started = new CompletableFuture<Process>();
+    Runnable stop = () -> started.thenAccept(Process::destroy).exceptionally(_ -> null).join();
+    Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop-tool"));
+    try {
+      started.complete(new ProcessBuilder(command).inheritIO().start());
+      return started.resultNow();
+    } finally {
+      started.cancel(false); // Releases the hook if the start has failed.
+    }
+  }
+
+  private static String classPath() {
+    String own = System.getProperty("java.class.path");
+    String home = System.getProperty("millrace.home");
+    if (home == null) {
+      return own;
+    }
+    Path tools = Path.of(home, "lib", "tools");
+    if (!Files.isDirectory(tools)) {
+      throw new CommandFailure(
+          ExitCode.FAILED, tools + " is missing", "Unpack the distribution again.");
+    }
+    return own + File.pathSeparator + tools.resolve("*");
+  }
+}

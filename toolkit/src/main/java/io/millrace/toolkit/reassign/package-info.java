@@ -1,0 +1,5 @@
+/// Reads the placement of replicas, and executes the plans of [io.millrace.metadata.balance].
+@NullMarked
+package io.millrace.toolkit.reassign;
+
+import org.jspecify.annotations.NullMarked;
