@@ -2,11 +2,15 @@ package io.millrace.cli;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Packages do not know each other in circles, so that each can be read after those below it. Lives
@@ -65,5 +69,36 @@ class PackageCirclesTest {
         .dependOnClassesThat()
         .belongToAnyOf(ProcessBuilder.class)
         .check(CLASSES);
+  }
+
+  @Test
+  void theSimulatorsModelIsFedOnlyByPublicResponses() {
+    String[] inputs = simulation("model", "operator", "client.application");
+    var allowed =
+        resideInAnyPackage(inputs)
+            .or(resideInAnyPackage(simulation("client..", "audit..", "program", "scenario")))
+            .or(nameMatching(".*\\.ShareRequests.*"))
+            .or(resideInAnyPackage("io.millrace.admin..", "io.millrace.runtime"))
+            .or(resideOutsideOfPackages("io.millrace..", "org.apache.kafka.image.."));
+    classes()
+        .that()
+        .resideInAnyPackage(inputs)
+        .should()
+        .onlyDependOnClassesThat(allowed)
+        .check(CLASSES);
+    // Two classes assemble a run. No fault or observer of nodes can reach the model.
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(inputs)
+        .and()
+        .haveNameNotMatching(".*\\.(ProgramRun|SharedWork)")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(simulation("model"))
+        .check(CLASSES);
+  }
+
+  private static String[] simulation(String... packages) {
+    return Stream.of(packages).map(it -> "io.millrace.simulation." + it).toArray(String[]::new);
   }
 }

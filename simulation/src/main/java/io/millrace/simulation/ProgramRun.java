@@ -45,7 +45,7 @@ final class ProgramRun {
 
   private ProgramRun(long seed, String source) {
     this.source = source;
-    program = Programs.of(seed, source);
+    program = Programs.of(seed, source).withoutOmittedSteps();
     world = VirtualWorld.builder(program.seed()).loops(program.loops()).build();
     timeline = new Timeline(world::nanos);
     agenda = new Agenda(world, () -> each(ClusterRun::afterEvent));
@@ -96,7 +96,7 @@ final class ProgramRun {
                 .toList(),
             to));
     for (Step step : program.steps()) {
-      if (shared.isPresent() && !program.scenario().without().contains(step.id())) {
+      if (shared.isPresent()) {
         agenda.at(from + step.atNanos(), () -> shared.orElseThrow().execute(step));
       }
     }
@@ -104,8 +104,7 @@ final class ProgramRun {
     each(ClusterRun::heal);
     shared.ifPresent(SharedWork::heal);
     each(ClusterRun::recover);
-    shared.ifPresent(work ->
-        work.audit(() -> clusters.values().stream().mapToLong(it -> it.clocks.apartNanos()).sum()));
+    shared.ifPresent(SharedWork::audit);
     each(ClusterRun::audit);
     if (clusters.size() == 1
         && program.topics().stream().noneMatch(Program.SharedTopic::isTiered)) {

@@ -4,6 +4,7 @@ import static io.millrace.simulation.program.Step.MS;
 import static io.millrace.simulation.program.Step.SECOND;
 
 import io.millrace.admin.health.HealthReport;
+import io.millrace.runtime.World;
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.audit.Progress;
@@ -19,10 +20,12 @@ import io.millrace.simulation.link.WanFault;
 import io.millrace.simulation.model.BackgroundKeepsUp;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.model.Model;
+import io.millrace.simulation.operator.ClusterAccess;
 import io.millrace.simulation.operator.ClusterReader;
 import io.millrace.simulation.operator.HangingTransactionAbort;
 import io.millrace.simulation.operator.LinkMonitor;
 import io.millrace.simulation.operator.Operator;
+import io.millrace.simulation.operator.RestoreProbe;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
@@ -36,8 +39,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -53,6 +58,8 @@ final class SharedWork {
   private final LinkedClusters clusters;
   private final VirtualWorld world;
   private final Model model;
+  private final Map<String, ClusterAccess> access = new LinkedHashMap<>();
+  private final List<RestoreProbe> probes = new ArrayList<>();
   private final Operator operator;
   private final List<Application> applications = new ArrayList<>();
   private final StoreWeather storeFaults;
@@ -64,11 +71,23 @@ final class SharedWork {
     this.clusters = clusters;
     this.world = clusters.world;
     this.model = model;
-    this.operator = new Operator(program, clusters, model);
+    World machine = world.node(SimulatedCluster.CLIENTS);
+    for (Site site : clusters.sites()) {
+      access.put(
+          site.name,
+          new ClusterAccess(
+              site.name,
+              machine,
+              site.cluster.bootstrap(),
+              clusters.timeline,
+              world::nanos,
+              clusters::await));
+    }
+    this.operator = new Operator(program, access, model);
     this.storeFaults =
         new StoreWeather(
             world,
-            world.node(SimulatedCluster.CLIENTS).entropy().stream("store"),
+            machine.entropy().stream("store"),
             clusters.timeline,
             program.has("lost-catalog"));
     Map<String, Bucket> buckets = new TreeMap<>();
@@ -119,7 +138,16 @@ final class SharedWork {
   }
 
   void start() {
-    operator.setUp();
+    access.forEach((name, site) -> {
+      if (program.steps().stream()
+          .anyMatch(it -> it.action().equals("restore-cluster") && it.cluster().equals(name))) {
+        clusters.site(name).createTopic(RestoreProbe.TOPIC, 1, Map.of("retention.ms", "-1"));
+        probes.add(new RestoreProbe(site));
+      }
+    });
+    new SharedSetUp(program, clusters).run();
+    operator.start();
+    probes.forEach(RestoreProbe::start);
     long pauseNanos = program.scenario().hasDefaultTimers() ? 2 * SECOND : 160 * MS;
     for (String name : program.topology().dataClusters()) {
       Site site = clusters.site(name);
@@ -143,7 +171,7 @@ final class SharedWork {
                           || model.operator.isPrimary(name)));
       follow.run();
       if (program.topology() != Topology.SINGLE) {
-        new LinkMonitor(clusters, site, model, 2 * pauseNanos)
+        new LinkMonitor(Objects.requireNonNull(access.get(name)), model, 2 * pauseNanos)
             .start(program.has("empty-cluster"), follow);
       }
     }
@@ -178,19 +206,20 @@ final class SharedWork {
   }
 
   /// After the clusters have recovered.
-  void audit(LongSupplier clockErrorNanos) {
+  void audit() {
     clusters.await("the operator's commands end", operator::isIdle);
+    probes.forEach(RestoreProbe::stop);
     if (program.scenario().hasDefaultTimers()) {
-      eventually(() -> read(0));
+      eventually(() -> read(0), SharedWork::requireNoRemedy);
       views
           .values()
           .forEach(view ->
               BackgroundKeepsUp.check(
-                  model, view, world.clock().wallMs() - clockErrorNanos.getAsLong() / MS));
+                  model, view, world.clock().wallMs() - program.clockErrorNanos() / MS));
     }
-    clusters.sites().forEach(site -> model.restores.add(site.name, site.cluster.restores));
+
     long healedNanos = world.nanos();
-    eventually(() -> requireWrites(healedNanos));
+    eventually(() -> healedNanos, this::requireWrites);
     applications.stream().filter(it -> it.kind().isProducer()).forEach(Application::stop);
     world.runFor(SECOND);
     // Any in-sync follower could be the next leader.
@@ -198,15 +227,20 @@ final class SharedWork {
         .forEach(replica -> {
           clusters.timeline.tell(
               "run", "the model reads " + (replica == 0 ? "the leaders" : "follower " + replica));
-          eventually(() -> model.check(read(replica), clockErrorNanos.getAsLong()));
+          eventually(
+              () -> read(replica),
+              treated -> {
+                requireNoRemedy(treated);
+                model.check(views);
+              });
         });
     if (!model.trash.isEmpty()) {
-      eventually(() ->
-          model.trash.check(
-              clusters.sites().stream()
-                  .flatMap(
-                      site -> new ClusterReader(program, clusters, site, 0).readTrash().stream())
-                  .toList()));
+      eventually(
+          () ->
+              access.values().stream()
+                  .flatMap(site -> new ClusterReader(program, site, 0).readTrash().stream())
+                  .toList(),
+          model.trash::check);
     }
   }
 
@@ -224,32 +258,45 @@ final class SharedWork {
     }
   }
 
-  private Map<String, ClusterView> read(int replica) {
-
-    for (Site site : clusters.sites()) {
-      ClusterView view = new ClusterReader(program, clusters, site, replica).read();
-      if (model.operator.isPrimary(site.name)) {
+  /// Renews the views, up to the first cluster whose `health` names a remedy, and applies that.
+  ///
+  /// @return that cluster and its problems, or an empty string
+  private String read(int replica) {
+    probes.forEach(probe -> probe.report(model));
+    for (ClusterAccess site : access.values()) {
+      ClusterView view = new ClusterReader(program, site, replica).read();
+      views.put(view.name(), view);
+      model.checkSafety(view);
+      if (model.operator.isPrimary(view.name())) {
         new HangingTransactionAbort(site).applyTo(view);
       }
-      List<HealthReport.Entry> treated = operator.applyRemedies(site.name, view.health());
+      List<HealthReport.Entry> treated = operator.applyRemedies(view.name(), view.health());
       if (!treated.isEmpty()) {
-        throw Progress.missed("the remedy does not work in " + site + ": " + treated);
+        return view.name() + ": " + treated;
       }
-
-      views.put(site.name, view);
     }
-    return views;
+    return "";
   }
 
-  /// Repeats a check at growing intervals until it passes.
-  private void eventually(Runnable check) {
+  private static void requireNoRemedy(String treated) {
+    if (!treated.isEmpty()) {
+      throw Progress.missed("the remedy does not work in " + treated);
+    }
+  }
+
+  /// Reads at growing intervals until the result passes the check. An invariant that breaks during
+  /// a read ends the run.
+  private <T> void eventually(Supplier<T> read, Consumer<T> check) {
     for (long waitNanos = SECOND / 2; ; waitNanos *= 2) {
       world.runFor(waitNanos);
+      boolean isRead = false;
       try {
-        check.run();
+        T result = read.get();
+        isRead = true;
+        check.accept(result);
         return;
       } catch (InvariantBroken | ApiException e) {
-        if (waitNanos >= MAX_RETRY_NANOS) {
+        if (waitNanos >= MAX_RETRY_NANOS || (!isRead && e instanceof InvariantBroken)) {
           logRecords(e);
           throw e;
         }

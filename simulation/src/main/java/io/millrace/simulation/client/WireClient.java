@@ -10,7 +10,13 @@ import io.millrace.simulation.audit.RightsHeld;
 import io.millrace.simulation.audit.quota.NobodyStarves;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -83,6 +89,20 @@ public final class WireClient implements ConnectionHandler {
   /// Another connection to the same broker.
   WireClient another() {
     return new WireClient(world, loop, clientId, host, port, patienceMs, user);
+  }
+
+  /// Sends a request from outside the loop.
+  ///
+  /// @param await runs the simulation until a condition holds, which it names in a timeout
+  /// @throws NetworkException if the connection breaks
+  public ApiMessage call(ApiMessage request, BiConsumer<String, BooleanSupplier> await) {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    List<Optional<ApiMessage>> responses = new ArrayList<>();
+    loop.execute(() -> send(api, request, it -> responses.add(Optional.ofNullable(it))));
+    await.accept("a response to " + api, () -> !responses.isEmpty());
+    return responses
+        .getFirst()
+        .orElseThrow(() -> new NetworkException(host + " did not respond to " + api));
   }
 
   /// @param onAnswer gets the response, or null when the connection broke

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// Nodes that form one cluster, each broker and controller, as `millrace cluster start` makes them,
 /// and brokers that join it later.
 public final class SimulatedCluster {
-  public final List<DiskRestore> restores = new ArrayList<>();
 
   public static final String CLIENTS = "clients";
 

@@ -2,7 +2,6 @@ package io.millrace.simulation.fault;
 
 import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.client.admin.TopicSetUp;
-import io.millrace.simulation.cluster.DiskRestore;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
@@ -19,7 +18,6 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
   private static final int PARTITIONS = 2;
 
   private final Map<SimulatedNode, DiskSnapshot> backups = new LinkedHashMap<>();
-  private long backupNanos;
 
   ClusterRestore(Context context, Fault fault) {
     super(context, fault, "restored");
@@ -42,7 +40,6 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
 
   final void takeBackups() {
     log("all nodes are backed up");
-    backupNanos = context.world().nanos();
     cluster.nodes().forEach(node -> backups.put(node, node.machine().disk().snapshot()));
   }
 
@@ -79,9 +76,6 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
       node.onRollback();
       after(random.nextLong(SECOND, 2 * SECOND), node::release);
     });
-    if (path.equals(ROOT)) {
-      cluster.restores.add(new DiskRestore(backupNanos, context.world().nanos()));
-    }
     Copies destroyed = before.minus(Copies.on(cluster.nodes(), ROOT));
     log(path + " of all nodes is restored, which destroys " + destroyed);
     ledger.excuse((partition, offset) -> destroyed.covers(partition, offset, offset + 1));

@@ -249,9 +249,9 @@ public final class FaultInjector {
         disturbances.last(node.name(), fault.lastsNanos() + STARVED_NANOS);
       }
       case LOST_CATALOG -> CatalogLoss.inject(cluster, clients, fault);
-      case CLOCK_JUMP -> node.machine().jumpClock(fault.detail() % 120_000 - 60_000);
+      case CLOCK_JUMP -> node.machine().jumpClock(fault.clockJumpMs());
       case CLOCK_DRIFT -> {
-        node.machine().driftClock(fault.detail() % 200_000 - 100_000);
+        node.machine().driftClock(fault.clockDriftPpm());
         agenda.after(fault.lastsNanos(), () -> node.machine().driftClock(0));
       }
       case UPGRADE -> {

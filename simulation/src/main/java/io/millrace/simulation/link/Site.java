@@ -1,10 +1,10 @@
 package io.millrace.simulation.link;
 
 import io.millrace.admin.api.ApiJson;
-import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.World;
+import io.millrace.simulation.client.BlockingClient;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.transaction.Poll;
@@ -28,13 +28,9 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -44,9 +40,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/// One of several clusters, with blocking client calls: each runs the simulation until its response
-/// arrives.
-public final class Site {
+/// One of several clusters, for setup and scenes. It inspects the nodes to find leaders.
+public final class Site implements BlockingClient {
 
   private static final int TIMEOUT_MS = 15_000;
 
@@ -70,26 +65,12 @@ public final class Site {
             2 * TIMEOUT_MS);
   }
 
-  /// Calls a read operation, or plans a change.
-  ///
-  /// @throws ApiException the broker's error
-  public <Q, R> R read(Operation<Q, R> operation, Q request) {
-    return KafkaTransport.response(
-        operation, (DescribeConfigsResponseData) send(KafkaTransport.read(operation, request)));
-  }
-
   /// Executes a change.
   ///
   /// @throws ApiException the broker's error
   public <Q> void apply(Operation<Q, ?> operation, Q request) {
-    String json = ApiJson.write(request);
-    clusters.timeline.tell(name, operation.name() + " " + json);
-    alter(KafkaTransport.change(operation, "change-" + ++changes, json));
-  }
-
-  private void alter(IncrementalAlterConfigsRequestData request) {
-    var result = ((IncrementalAlterConfigsResponseData) send(request)).responses().getFirst();
-    throwIfError(result.errorCode(), result.errorMessage());
+    clusters.timeline.tell(name, operation.name() + " " + ApiJson.write(request));
+    apply(operation, "change-" + ++changes, request);
   }
 
   /// Creates a topic, and waits for its leaders.
@@ -218,6 +199,7 @@ public final class Site {
   }
 
   /// Sends a request to a random node that serves.
+  @Override
   public ApiMessage send(ApiMessage request) {
     clusters.await(
         "a node of " + name, () -> cluster.nodes().stream().anyMatch(SimulatedNode::isReady));
@@ -227,19 +209,9 @@ public final class Site {
 
   /// @throws NetworkException if the connection breaks
   public ApiMessage send(SimulatedNode node, ApiMessage request) {
-    ApiKeys api = ApiKeys.forId(request.apiKey());
+
     client.learnBroker(node.id(), node.name(), SimulatedCluster.BROKER_PORT);
-    List<Optional<ApiMessage>> responses = new ArrayList<>();
-    client
-        .loop()
-        .execute(() ->
-            client
-                .broker(node.id())
-                .send(api, request, response -> responses.add(Optional.ofNullable(response))));
-    clusters.await("a response to " + api, () -> !responses.isEmpty());
-    return responses
-        .getFirst()
-        .orElseThrow(() -> new NetworkException(node.name() + " did not respond to " + api));
+    return client.broker(node.id()).call(request, clusters::await);
   }
 
   private static void throwIfError(short code, @Nullable String message) {

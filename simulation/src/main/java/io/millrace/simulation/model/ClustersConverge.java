@@ -3,6 +3,7 @@ package io.millrace.simulation.model;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.scenario.Topology;
 
 /// After the faults and the remedies, every cluster is healthy and no transaction stays open. If
 /// the operator followed the runbooks, every switch has ended, and its report is complete.
@@ -21,7 +22,9 @@ final class ClustersConverge {
               .noneMatch(it -> it.severity().equals("error") && !it.kind().equals("link_broken")),
           view,
           view.health().problems());
+      require(view.health().skipped().isEmpty(), view, view.health().skipped());
       if (regular) {
+        requireLinks(end, view);
         for (LinkStatus link : view.links()) {
           require(
               link.state() == LinkState.PRIMARY || link.state() == LinkState.MIRRORING, view, link);
@@ -36,6 +39,26 @@ final class ClustersConverge {
               .forEach((partition, log) ->
                   require(log.stable(), view, "an open transaction in " + partition));
         }
+      }
+    }
+  }
+
+  /// The other rules apply only to the primaries, links and topics that the clusters list.
+  private static void requireLinks(FinalState end, ClusterView view) {
+    require(!end.primaries().isEmpty(), view, "no primary");
+    for (Topology.Edge edge : end.program.topology().links()) {
+      if (edge.mirror().equals(view.name())) {
+        require(
+            view.links().stream().anyMatch(it -> it.link().name().equals(edge.name())),
+            view,
+            "no link " + edge.name());
+      }
+    }
+    for (LinkStatus link : view.links()) {
+      if (link.state() == LinkState.MIRRORING && !view.warnsOfLinks()) {
+        var mirrored = link.topics().stream().map(it -> Topology.sharedName(it.topic())).toList();
+        require(
+            mirrored.containsAll(end.program.topicNames()), view, "only the topics " + mirrored);
       }
     }
   }

@@ -28,7 +28,7 @@ final class FinalState {
   private final long latestClockNanos;
   final long nowNanos;
 
-  FinalState(Model model, Map<String, ClusterView> views, long clockErrorNanos) {
+  FinalState(Model model, Map<String, ClusterView> views) {
     this.program = model.program;
     this.clients = model.clients;
     this.operator = model.operator;
@@ -37,7 +37,7 @@ final class FinalState {
     this.nowNanos = model.nanos.getAsLong();
     this.latestClockNanos =
         nowNanos
-            + clockErrorNanos
+            + program.clockErrorNanos()
             + (program.has("suspend") ? FaultKind.SHORT_SUSPEND.toNanos() : 0);
   }
 

@@ -14,15 +14,41 @@ import org.apache.kafka.common.record.internal.Record;
 final class KeptOrReported {
   private KeptOrReported() {}
 
-  static void check(FinalState end) {
-    for (ClusterView view : end.views()) {
-      view.logs()
-          .forEach((partition, log) -> {
-            if (end.program.topicNames().contains(partition.topic())) {
-              checkOrder(end, log);
+  static void checkLogs(FinalState end, ClusterView view) {
+    view.logs()
+        .forEach((partition, log) -> {
+          if (end.program.topicNames().contains(partition.topic())) {
+            checkOrder(end, log);
+            if (end.operator.followedRunbook()
+                && !end.operator.replaced(partition.topic())
+                && !end.mayBeCompacted(partition.topic())) {
+              checkGaps(end, view, partition);
             }
-          });
+          }
+        });
+    TransactionsStayWhole.checkAborted(end, view);
+  }
+
+  /// A replica may lag, but then it lacks the later records too.
+  private static void checkGaps(FinalState end, ClusterView view, TopicPartition partition) {
+    long latestNanos =
+        end.items(view, partition)
+            .filter(it -> it.write().cluster.equals(view.name()))
+            .mapToLong(it -> it.write().beganNanos)
+            .max()
+            .orElse(0);
+    for (Write.Item item : end.clients.items.values()) {
+      Write write = item.write();
+      if (item.partition().equals(partition)
+          && write.cluster.equals(view.name())
+          && write.acknowledgedNanos < latestNanos
+          && end.isMissing(item, view)) {
+        require(!end.operator.failoversAffecting(write).isEmpty(), item, "is lost");
+      }
     }
+  }
+
+  static void check(FinalState end) {
     for (Write.Item item : end.clients.items.values()) {
       if (item.write().isAcknowledged()) {
         check(end, item, end.view(item.write().cluster));

@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /// Collects the responses of a run, and applies the rules to them.
 public final class Model {
   public final ClientHistory clients;
   public final OperatorHistory operator;
   public final RemovedRecordsReturn trash = new RemovedRecordsReturn();
-  public final RestoresAreReported restores = new RestoresAreReported();
+  final RestoresAreReported restores = new RestoresAreReported();
   final Program program;
   final LongSupplier nanos;
 
@@ -45,12 +46,23 @@ public final class Model {
     }
   }
 
+  public void onHeartbeats(
+      String cluster,
+      List<RestoreWindow.Heartbeat> acknowledged,
+      Predicate<RestoreWindow.Heartbeat> isKept) {
+    List<Attempt> steps = operator.all("restore-cluster").filter(it -> it.isAt(cluster)).toList();
+    restores.add(cluster, RestoreWindow.find(steps, acknowledged, isKept));
+  }
+
+  /// Checks what must hold in every read. Waiting would only let retention remove the evidence.
+  public void checkSafety(ClusterView view) {
+    KeptOrReported.checkLogs(new FinalState(this, Map.of(view.name(), view)), view);
+  }
+
   /// Checks the state after the faults and the producers have stopped. A failed check has no
   /// effect, so it can be repeated while the clusters converge.
-  ///
-  /// @param clockErrorNanos the largest difference between two wall clocks during the run
-  public void check(Map<String, ClusterView> views, long clockErrorNanos) {
-    var end = new FinalState(this, views, clockErrorNanos);
+  public void check(Map<String, ClusterView> views) {
+    var end = new FinalState(this, views);
     KeptOrReported.check(end);
     restores.check(end);
     trash.expect(end);

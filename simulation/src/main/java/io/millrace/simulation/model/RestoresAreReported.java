@@ -3,14 +3,11 @@ package io.millrace.simulation.model;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
-import io.millrace.simulation.cluster.DiskRestore;
-import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.program.Step;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -18,16 +15,16 @@ import java.util.stream.Stream;
 /// If a mirror has evidence that its source's disks were restored, its report is incomplete.
 /// Evidence is a record that the source has lost, or lasting contact between the backup and the
 /// restore.
-public final class RestoresAreReported {
+final class RestoresAreReported {
   /// An idle controller's write interval, plus the link's interval between comparisons.
-  private static final long CONTACT_NANOS = 8 * LinkedClusters.SECOND;
+  private static final long CONTACT_NANOS = 8 * Step.SECOND;
 
   private record Mirror(String cluster, String link, String source) {}
 
-  private final Map<String, List<DiskRestore>> restores = new TreeMap<>();
+  private final Map<String, List<RestoreWindow>> restores = new TreeMap<>();
   private final Map<Mirror, NavigableSet<Long>> contacts = new LinkedHashMap<>();
 
-  public void add(String cluster, List<DiskRestore> all) {
+  void add(String cluster, List<RestoreWindow> all) {
     restores.put(cluster, all);
   }
 
@@ -39,9 +36,7 @@ public final class RestoresAreReported {
   }
 
   boolean mayHaveDestroyed(Write write) {
-    return of(write.cluster)
-        .anyMatch(it ->
-            write.acknowledgedNanos > it.backupNanos() && write.beganNanos < it.restoreNanos());
+    return of(write.cluster).anyMatch(it -> it.mayUndo(write));
   }
 
   void check(FinalState end) {
@@ -60,7 +55,7 @@ public final class RestoresAreReported {
     });
   }
 
-  private static boolean hasLostRecord(FinalState end, Mirror mirror, DiskRestore restore) {
+  private static boolean hasLostRecord(FinalState end, Mirror mirror, RestoreWindow restore) {
     return end.operator.switches().isEmpty()
         && end.clients.items.values().stream()
             .anyMatch(item ->
@@ -71,14 +66,14 @@ public final class RestoresAreReported {
 
   /// Another fault may have erased the mirror's memory, or stopped the source's controller.
   private static boolean remembersContact(
-      FinalState end, NavigableSet<Long> times, DiskRestore restore) {
-    SortedSet<Long> undone = times.subSet(restore.backupNanos(), restore.restoreNanos());
+      FinalState end, NavigableSet<Long> times, RestoreWindow restore) {
+    List<Long> undone = times.stream().filter(restore::undoes).toList();
     return end.program.steps().stream().filter(Step::isFault).count() == 1
         && !undone.isEmpty()
-        && undone.last() - undone.first() > CONTACT_NANOS;
+        && undone.getLast() - undone.getFirst() > CONTACT_NANOS;
   }
 
-  private Stream<DiskRestore> of(String cluster) {
+  private Stream<RestoreWindow> of(String cluster) {
     return restores.getOrDefault(cluster, List.of()).stream();
   }
 }

@@ -14,12 +14,15 @@ import java.util.TreeMap;
 final class TransactionsStayWhole {
   private TransactionsStayWhole() {}
 
-  static void check(FinalState end) {
+  static void checkAborted(FinalState end, ClusterView view) {
     for (Write.Item item : end.clients.items.values()) {
-      if (item.write().aborted && end.views().stream().anyMatch(view -> view.keeps(item))) {
+      if (item.write().aborted && view.keeps(item)) {
         throw broken(item + " was aborted");
       }
     }
+  }
+
+  static void check(FinalState end) {
     for (ClusterView primary : end.primaries()) {
       Map<String, Write> undone = new TreeMap<>();
       for (Write write : end.clients.writes) {

@@ -5,8 +5,8 @@ import io.millrace.admin.recovery.Backup;
 import io.millrace.admin.recovery.BackupItem;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.RestoreRequest;
-import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.program.Options;
+import io.millrace.simulation.program.Step;
 import java.util.List;
 
 /// Backups and restores. The model excuses nothing for them.
@@ -36,7 +36,7 @@ final class BackupCommands {
             call.client
                 .loop()
                 .schedule(
-                    call.options.integer("age-ms") * LinkedClusters.MS,
+                    call.options.integer("age-ms") * Step.MS,
                     () -> call.apply(RecoveryOperations.RESTORE, request(call, backup))));
   }
 

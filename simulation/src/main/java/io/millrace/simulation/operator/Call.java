@@ -14,8 +14,6 @@ import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.CoordinatorLink;
 import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.WireClient;
-import io.millrace.simulation.cluster.SimulatedCluster;
-import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.model.Attempt;
 import io.millrace.simulation.model.OperatorHistory;
 import io.millrace.simulation.program.Options;
@@ -63,14 +61,13 @@ public final class Call {
   private int lookups;
   private boolean done;
 
-  Call(Program program, Step step, LinkedClusters clusters, OperatorHistory history) {
+  Call(Program program, Step step, ClusterAccess cluster, OperatorHistory history) {
     this.program = program;
     this.step = step;
     this.options = step.options();
     this.history = history;
-    this.timeline = clusters.timeline;
-    World machine = clusters.world.node(SimulatedCluster.CLIENTS);
-    SimulatedCluster cluster = clusters.site(step.cluster()).cluster;
+    this.timeline = cluster.timeline;
+    World machine = cluster.machine;
     EventLoop loop = machine.loops().getFirst();
     this.client =
         Operator.needsPrincipal(step)
@@ -80,7 +77,7 @@ public final class Call {
                 loop,
                 ClientConsent.accepting(
                     "step-" + step.id(), step.id() < 0 ? REMEDY_CONSENT : List.of()),
-                cluster.bootstrap(),
+                cluster.bootstrap,
                 TIMEOUT_MS);
   }
 
@@ -210,7 +207,7 @@ public final class Call {
     };
   }
 
-  static Errors error(ApiMessage response) {
+  public static Errors error(ApiMessage response) {
     ApiKeys api = ApiKeys.forId(response.apiKey());
     short version = api.latestVersion(false);
     return AbstractResponse.parseResponse(

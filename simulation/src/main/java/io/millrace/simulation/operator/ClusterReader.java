@@ -1,8 +1,5 @@
 package io.millrace.simulation.operator;
 
-import static io.millrace.simulation.program.Step.MS;
-import static io.millrace.simulation.program.Step.SECOND;
-
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.link.LinkOperations;
@@ -11,14 +8,9 @@ import io.millrace.admin.link.LinkOperations.LinkQuery;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.client.Requests;
-import io.millrace.simulation.client.transaction.Poll;
-import io.millrace.simulation.cluster.SimulatedNode;
-import io.millrace.simulation.link.LinkedClusters;
-import io.millrace.simulation.link.Site;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Topology;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,25 +19,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 
 /// Reads a [ClusterView] through the Kafka protocol.
 ///
 /// @param replica the source of the records: 0 for the leaders, otherwise that in-sync follower
-public record ClusterReader(Program program, LinkedClusters clusters, Site site, int replica) {
+public record ClusterReader(Program program, ClusterAccess site, int replica) {
 
   /// @throws ApiException if a request fails
   public ClusterView read() {
@@ -73,7 +58,7 @@ public record ClusterReader(Program program, LinkedClusters clusters, Site site,
       for (var partition : topic.partitions()) {
         logs.put(
             new TopicPartition(Topology.sharedName(topic.name()), partition.partitionIndex()),
-            read(topic.name(), partition));
+            site.fetchAll(topic, partition, replica));
       }
     }
     return new ClusterView(site.name, health, links, reports, logs, acls(), listed);
@@ -89,55 +74,13 @@ public record ClusterReader(Program program, LinkedClusters clusters, Site site,
             .toList());
     return topics(MetadataRequest.Builder.allTopics()).stream()
         .filter(topic -> topic.name().contains(TrashCommands.RESTORED))
-        .flatMap(
-            topic -> topic.partitions().stream().map(partition -> read(topic.name(), partition)))
+        .flatMap(topic ->
+            topic.partitions().stream().map(partition -> site.fetchAll(topic, partition, replica)))
         .toList();
   }
 
   private Collection<MetadataResponseTopic> topics(MetadataRequest.Builder request) {
-    return ((MetadataResponseData) site.send(request.build().data())).topics();
-  }
-
-  private SimulatedNode source(TopicPartition partition, MetadataResponsePartition state) {
-    SimulatedNode leader = site.leader(partition);
-    List<SimulatedNode> followers =
-        site.cluster.nodes().stream()
-            .filter(node -> node != leader && state.isrNodes().contains(node.id()))
-            .toList();
-    return replica == 0 || replica > followers.size() ? leader : followers.get(replica - 1);
-  }
-
-  private ClusterView.Contents read(String topic, MetadataResponsePartition state) {
-    var partition = new TopicPartition(topic, state.partitionIndex());
-    var earliest =
-        (ListOffsetsResponseData)
-            site.send(
-                site.leader(partition),
-                Requests.offset(
-                    partition,
-                    -1,
-                    ListOffsetsRequest.EARLIEST_TIMESTAMP,
-                    IsolationLevel.READ_UNCOMMITTED));
-    Call.error(earliest).maybeThrow();
-    long start = earliest.topics().getFirst().partitions().getFirst().offset();
-    long deadline = clusters.world.nanos() + 20 * SECOND;
-    List<Record> records = new ArrayList<>();
-    long offset = start;
-    while (clusters.world.nanos() < deadline) {
-      Poll poll =
-          site.fetch(source(partition, state), partition, offset, IsolationLevel.READ_COMMITTED);
-      Errors.forCode(poll.data().errorCode()).maybeThrow();
-      records.addAll(poll.committedRecords());
-      if (poll.next() >= poll.data().lastStableOffset()) {
-        return ClusterView.Contents.of(start, poll.isAtEnd(), records);
-      }
-      if (poll.next() == offset) {
-        clusters.world.runFor(100 * MS);
-      }
-      offset = poll.next();
-    }
-    throw Errors.REQUEST_TIMED_OUT.exception(
-        site + " returns nothing at offset " + offset + " of " + partition);
+    return site.metadata(request).topics();
   }
 
   private Set<String> acls() {

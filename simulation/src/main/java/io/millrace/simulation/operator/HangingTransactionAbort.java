@@ -1,7 +1,5 @@
 package io.millrace.simulation.operator;
 
-import io.millrace.simulation.cluster.SimulatedNode;
-import io.millrace.simulation.link.Site;
 import io.millrace.simulation.model.ClusterView;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -20,26 +18,25 @@ import org.apache.kafka.common.requests.MetadataRequest;
 
 /// The remedy `txn abort --hanging`. It runs only if `health` names it, so that any other hanging
 /// transaction fails the run.
-public record HangingTransactionAbort(Site site) {
+public record HangingTransactionAbort(ClusterAccess site) {
 
   public void applyTo(ClusterView view) {
     if (view.health().problems().stream()
         .noneMatch(it -> it.remedy().contains("txn abort --hanging --execute"))) {
       return;
     }
-    var metadata =
-        (MetadataResponseData) site.send(MetadataRequest.Builder.allTopics().build().data());
+    var metadata = site.metadata(MetadataRequest.Builder.allTopics());
     for (var topic : metadata.topics()) {
       for (var listed : topic.partitions()) {
         var partition = new TopicPartition(topic.name(), listed.partitionIndex());
-        producers(partition).stream()
-            .filter(it -> it.currentTxnStartOffset() >= 0 && !hasCoordinator(it))
-            .forEach(it -> abort(partition, it));
+        producers(listed.leaderId(), partition).stream()
+            .filter(it -> it.currentTxnStartOffset() >= 0 && !hasCoordinator(metadata, it))
+            .forEach(it -> abort(listed.leaderId(), partition, it));
       }
     }
   }
 
-  private List<ProducerState> producers(TopicPartition partition) {
+  private List<ProducerState> producers(int leader, TopicPartition partition) {
     var request = new DescribeProducersRequestData();
     request
         .topics()
@@ -47,23 +44,22 @@ public record HangingTransactionAbort(Site site) {
             new TopicRequest()
                 .setName(partition.topic())
                 .setPartitionIndexes(List.of(partition.partition())));
-    var response = (DescribeProducersResponseData) site.send(site.leader(partition), request);
+    var response = (DescribeProducersResponseData) site.send(leader, request);
     return response.topics().getFirst().partitions().getFirst().activeProducers();
   }
 
-  private boolean hasCoordinator(ProducerState producer) {
+  private boolean hasCoordinator(MetadataResponseData metadata, ProducerState producer) {
     var request =
         new ListTransactionsRequestData().setProducerIdFilters(List.of(producer.producerId()));
-    return site.cluster.nodes().stream()
-        .filter(SimulatedNode::isReady)
+    return metadata.brokers().stream()
         .anyMatch(node -> {
-          var response = (ListTransactionsResponseData) site.send(node, request);
+          var response = (ListTransactionsResponseData) site.send(node.nodeId(), request);
           Errors.forCode(response.errorCode()).maybeThrow();
           return !response.transactionStates().isEmpty();
         });
   }
 
-  private void abort(TopicPartition partition, ProducerState producer) {
+  private void abort(int leader, TopicPartition partition, ProducerState producer) {
     var topic =
         new WritableTxnMarkerTopic()
             .setName(partition.topic())
@@ -76,6 +72,6 @@ public record HangingTransactionAbort(Site site) {
             .setTransactionResult(false)
             .setTopics(List.of(topic));
     var request = new WriteTxnMarkersRequestData().setMarkers(List.of(marker));
-    Call.error(site.send(site.leader(partition), request)).maybeThrow();
+    Call.error(site.send(leader, request)).maybeThrow();
   }
 }

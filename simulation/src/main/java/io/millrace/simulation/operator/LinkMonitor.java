@@ -4,11 +4,7 @@ import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
 import io.millrace.admin.link.LinkStatus;
-import io.millrace.runtime.World;
 import io.millrace.simulation.client.ClusterClient;
-import io.millrace.simulation.cluster.SimulatedCluster;
-import io.millrace.simulation.link.LinkedClusters;
-import io.millrace.simulation.link.Site;
 import io.millrace.simulation.model.Model;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -19,22 +15,19 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// Polls `links/status` in one cluster until the end of the run, and passes the responses to the
 /// model.
 public final class LinkMonitor {
-  private final LinkedClusters clusters;
-  private final Site site;
+
+  private final ClusterAccess site;
   private final Model model;
   private final ClusterClient client;
   private final long intervalNanos;
   private String states = "";
 
-  public LinkMonitor(LinkedClusters clusters, Site site, Model model, long intervalNanos) {
-    this.clusters = clusters;
+  public LinkMonitor(ClusterAccess site, Model model, long intervalNanos) {
+
     this.site = site;
     this.model = model;
     this.intervalNanos = intervalNanos;
-    World machine = clusters.world.node(SimulatedCluster.CLIENTS);
-    this.client =
-        new ClusterClient(
-            machine, machine.loops().getFirst(), "monitor-" + site, site.cluster.bootstrap());
+    this.client = site.connect("monitor");
   }
 
   public void start(boolean withAcls, Runnable onStatus) {
@@ -49,7 +42,7 @@ public final class LinkMonitor {
   }
 
   private void pollStatus(Runnable onStatus) {
-    long askedNanos = clusters.world.nanos();
+    long askedNanos = site.nanos.getAsLong();
     client.toAny(
         ApiKeys.DESCRIBE_CONFIGS,
         KafkaTransport.read(LinkOperations.STATUS, new LinkQuery(null)),
@@ -78,7 +71,7 @@ public final class LinkMonitor {
                     + it.problems())
             .collect(Collectors.joining("; "));
     if (!now.equals(states)) {
-      clusters.timeline.tell(site.name, now.isEmpty() ? "has no link" : now);
+      site.timeline.tell(site.name, now.isEmpty() ? "has no link" : now);
     }
     states = now;
   }

@@ -12,7 +12,7 @@ import io.millrace.simulation.scenario.Topology;
 import java.util.List;
 
 /// The changing operations of the management API.
-final class ManagementCommands {
+public final class ManagementCommands {
   private static final int LEASE_MS = 3_000;
   private static final Options LINK = Options.parse("link=LINK");
 
@@ -66,7 +66,7 @@ final class ManagementCommands {
                 operation, new LinkName(call.options.text("link"), accepted(operation, call))));
   }
 
-  static LinkSpec spec(Program program, Topology.Edge link, String mirror) {
+  public static LinkSpec spec(Program program, Topology.Edge link, String mirror) {
     boolean prefixed = program.topology() == Topology.PREFIXED;
     var spec =
         new LinkSpec(

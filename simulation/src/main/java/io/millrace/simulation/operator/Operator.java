@@ -1,28 +1,22 @@
 package io.millrace.simulation.operator;
 
-import static io.millrace.simulation.program.Step.SECOND;
-
 import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
 import io.millrace.admin.link.LinkState;
-import io.millrace.admin.link.LinkStatus;
-import io.millrace.simulation.link.LinkedClusters;
-import io.millrace.simulation.link.Site;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
-import io.millrace.simulation.queue.ShareRequests;
 import io.millrace.simulation.scenario.Topology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import org.apache.kafka.common.config.ConfigResource;
 
-/// Sets up the topics and links, and executes commands and remedies.
+/// Executes commands and remedies.
 public final class Operator {
   /// The commands that `health` prints, and the same as steps.
   private static final Map<String, String> REMEDIES =
@@ -42,12 +36,12 @@ public final class Operator {
               "replication-factor topic=$1 factor=$2"));
 
   private final Program program;
-  private final LinkedClusters clusters;
+  private final Map<String, ClusterAccess> clusters;
   private final Model model;
   private final List<Call> calls = new ArrayList<>();
   private long startNanos;
 
-  public Operator(Program program, LinkedClusters clusters, Model model) {
+  public Operator(Program program, Map<String, ClusterAccess> clusters, Model model) {
     this.program = program;
     this.clusters = clusters;
     this.model = model;
@@ -69,52 +63,17 @@ public final class Operator {
     return step.action().endsWith("-delegation-token");
   }
 
-  /// Returns when every link mirrors every topic, in three of four seeds with whole transactions.
-  public void setUp() {
-    Site origin = clusters.site(Topology.ORIGIN);
-    for (Program.SharedTopic topic : program.topics()) {
-      origin.createTopic(topic.name(), topic.partitions(), topic.settings().values());
-      if (managesAcls(program)) {
-        Call.error(origin.send(TopicCommands.grant(topic.name()))).maybeThrow();
-      }
-    }
-    for (Program.Client client : program.clients()) {
-      if (client.kind() == ClientKind.SHARE_CONSUMER) {
-        configure(origin, client, "share.isolation.level=read_committed");
-        clusters
-            .sites()
-            .forEach(site -> configure(site, client, "share.auto.offset.reset=earliest"));
-      }
-    }
-    // The last changes have to reach every broker.
-    clusters.world.runFor(SECOND / 2);
-    for (Topology.Edge link : program.topology().links()) {
-      Site mirror = clusters.site(link.mirror());
-      mirror.apply(LinkOperations.CREATE, ManagementCommands.spec(program, link, link.mirror()));
-      boolean awaitsCut =
-          program.topology() != Topology.PREFIXED
-              && link.source().equals(Topology.ORIGIN)
-              && program.seed() % 4 != 0;
-      clusters.await(
-          link.name() + " mirrors",
-          () ->
-              mirror.read(LinkOperations.STATUS, new LinkQuery(null)).stream()
-                  .anyMatch(status ->
-                      status.topics().size() == program.topics().size()
-                          && status.rpoMs() != null
-                          && (!awaitsCut
-                              || status.atomicity().equals(LinkStatus.WHOLE_TRANSACTIONS))));
-    }
-    startNanos = clusters.world.nanos();
+  /// The times of steps count from this call.
+  public void start() {
+    startNanos = site(Topology.ORIGIN).nanos.getAsLong();
   }
 
-  private static void configure(Site site, Program.Client group, String setting) {
-    Call.error(site.send(ShareRequests.configure(ConfigResource.Type.GROUP, group.name(), setting)))
-        .maybeThrow();
+  private ClusterAccess site(String name) {
+    return Objects.requireNonNull(clusters.get(name));
   }
 
   public void execute(Step step) {
-    calls.add(new Call(program, step, clusters, model.operator));
+    calls.add(new Call(program, step, site(step.cluster()), model.operator));
     calls.getLast().start();
   }
 
@@ -136,7 +95,7 @@ public final class Operator {
             execute(
                 new Step(
                     -1 - calls.size(),
-                    clusters.world.nanos() - startNanos,
+                    site(cluster).nanos.getAsLong() - startNanos,
                     cluster,
                     words[0],
                     Options.parse(words[1])));
@@ -151,8 +110,7 @@ public final class Operator {
   /// Follows a reference to a link's status. After a pause, `health` asks for the resume.
   private List<String> commands(String cluster, HealthReport.Entry problem) {
     if (problem.kind().equals("link_paused")
-        && clusters
-            .site(cluster)
+        && site(cluster)
             .read(LinkOperations.STATUS, new LinkQuery(null))
             .toString()
             .contains("see the plan of resume")) {
@@ -162,7 +120,7 @@ public final class Operator {
     String link = problem.remedy().replace("millrace link status ", "");
     boolean needsPause =
         !link.equals(problem.remedy())
-            && clusters.site(cluster).read(LinkOperations.STATUS, new LinkQuery(link)).stream()
+            && site(cluster).read(LinkOperations.STATUS, new LinkQuery(link)).stream()
                 .anyMatch(it ->
                     it.state() == LinkState.MIRRORING
                         && it.problems().toString().contains("Pause and resume the link"));

@@ -27,7 +27,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// Kafka's requests that change a topic.
-final class TopicCommands {
+public final class TopicCommands {
   private static final String SETTING =
       "topic=TOPIC set="
           + String.join(
@@ -147,7 +147,7 @@ final class TopicCommands {
     return request;
   }
 
-  static ApiMessage grant(String topic) {
+  public static ApiMessage grant(String topic) {
     return new CreateAclsRequestData()
         .setCreations(List.of(CreateAclsRequest.aclCreation(acl(topic))));
   }

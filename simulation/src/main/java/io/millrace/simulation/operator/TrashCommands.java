@@ -4,7 +4,6 @@ import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations;
-import io.millrace.simulation.link.Site;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import java.util.Collection;
@@ -51,7 +50,7 @@ final class TrashCommands {
   }
 
   /// Restores every entry of the shared topics that has not been restored yet.
-  static void restoreAll(Program program, Site site, Collection<String> existing) {
+  static void restoreAll(Program program, ClusterAccess site, Collection<String> existing) {
     for (TrashEntry entry :
         site.read(TrashOperations.LIST, new NoParameters()).entries().reversed()) {
       String target = entry.name() + RESTORED + entry.id();
@@ -60,6 +59,7 @@ final class TrashCommands {
           && program.topicNames().stream().anyMatch(entry.name()::contains)) {
         site.apply(
             TrashOperations.RESTORE,
+            "restore-" + site.nanos.getAsLong(),
             restore(entry.id(), target, List.of(Risk.Kind.LOSES_RECORDS.toString())));
       }
     }

@@ -26,6 +26,16 @@ public record Fault(
         lastsNanos / 1e9);
   }
 
+  /// Of a [FaultKind#CLOCK_JUMP].
+  public int clockJumpMs() {
+    return detail % 120_000 - 60_000;
+  }
+
+  /// Of a [FaultKind#CLOCK_DRIFT], in parts per million.
+  public int clockDriftPpm() {
+    return detail % 200_000 - 100_000;
+  }
+
   /// The same for no longer than that.
   Fault lasting(long mostNanos) {
     return new Fault(number, atNanos, kind, node, other, Math.min(lastsNanos, mostNanos), detail);

@@ -1,0 +1,64 @@
+package io.millrace.simulation;
+
+import static io.millrace.simulation.program.Step.SECOND;
+
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkQuery;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import io.millrace.simulation.operator.Call;
+import io.millrace.simulation.operator.ManagementCommands;
+import io.millrace.simulation.operator.Operator;
+import io.millrace.simulation.operator.TopicCommands;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.queue.ShareRequests;
+import io.millrace.simulation.scenario.Topology;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// Creates the topics, ACLs, group settings and links that a program starts with.
+record SharedSetUp(Program program, LinkedClusters clusters) {
+  /// Returns when every link mirrors every topic, in three of four seeds with whole transactions.
+  void run() {
+    Site origin = clusters.site(Topology.ORIGIN);
+    for (Program.SharedTopic topic : program.topics()) {
+      origin.createTopic(topic.name(), topic.partitions(), topic.settings().values());
+      if (Operator.managesAcls(program)) {
+        Call.error(origin.send(TopicCommands.grant(topic.name()))).maybeThrow();
+      }
+    }
+    for (Program.Client client : program.clients()) {
+      if (client.kind() == ClientKind.SHARE_CONSUMER) {
+        configure(origin, client, "share.isolation.level=read_committed");
+        clusters
+            .sites()
+            .forEach(site -> configure(site, client, "share.auto.offset.reset=earliest"));
+      }
+    }
+    // The last changes have to reach every broker.
+    clusters.world.runFor(SECOND / 2);
+    for (Topology.Edge link : program.topology().links()) {
+      Site mirror = clusters.site(link.mirror());
+      mirror.apply(LinkOperations.CREATE, ManagementCommands.spec(program, link, link.mirror()));
+      boolean awaitsCut =
+          program.topology() != Topology.PREFIXED
+              && link.source().equals(Topology.ORIGIN)
+              && program.seed() % 4 != 0;
+      clusters.await(
+          link.name() + " mirrors",
+          () ->
+              mirror.read(LinkOperations.STATUS, new LinkQuery(null)).stream()
+                  .anyMatch(status ->
+                      status.topics().size() == program.topics().size()
+                          && status.rpoMs() != null
+                          && (!awaitsCut
+                              || status.atomicity().equals(LinkStatus.WHOLE_TRANSACTIONS))));
+    }
+  }
+
+  private static void configure(Site site, Program.Client group, String setting) {
+    Call.error(site.send(ShareRequests.configure(ConfigResource.Type.GROUP, group.name(), setting)))
+        .maybeThrow();
+  }
+}
