@@ -24,6 +24,10 @@ public final class FetchWindow {
   /// On shorter links, additional requests cost more than they save.
   private static final long MIN_PACED_ROUND_TRIP_NANOS = 4_000_000L;
 
+  /// A link counts as short for this long after one short round trip. On overloaded brokers, round
+  /// trips grow with the wait for a core, and paced requests would add to the load.
+  private static final long SHORT_LINK_NANOS = 10_000_000_000L;
+
   /// Pacing stops after so many round trips without records.
   private static final int IDLE_ROUND_TRIPS = 8;
 
@@ -36,6 +40,8 @@ public final class FetchWindow {
   private long lastRecordsNanos;
   private boolean hadRecords;
   private boolean congested;
+  private boolean shortLink;
+  private long lastShortNanos;
 
   private long roundStartNanos;
   private long roundStartBytes;
@@ -60,6 +66,12 @@ public final class FetchWindow {
       // Samples taken behind bulk data measure the queue, which would then grow the window.
       // One stall at most doubles the estimate.
       roundTripNanos += Math.min(roundTripNanos, (sample - roundTripNanos) / 16);
+    }
+    if (sample < MIN_PACED_ROUND_TRIP_NANOS) {
+      shortLink = true;
+      lastShortNanos = nowNanos;
+    } else if (nowNanos - lastShortNanos > SHORT_LINK_NANOS) {
+      shortLink = false;
     }
     congested = bulk && sample > MAX_QUEUED_ROUND_TRIPS * roundTripNanos;
     long elapsed = nowNanos - roundStartNanos;
@@ -91,6 +103,7 @@ public final class FetchWindow {
   /// The time until the next paced request, 0 if it is due, or -1 if none is needed.
   public long delayNanos(int inFlight, long nowNanos) {
     if (!hadRecords
+        || shortLink
         || roundTripNanos < MIN_PACED_ROUND_TRIP_NANOS
         || inFlight >= MAX_PACED_IN_FLIGHT
         || nowNanos - lastRecordsNanos > IDLE_ROUND_TRIPS * roundTripNanos) {

@@ -132,7 +132,7 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
     answer.waitNanos = replica.log.pace().waitNanos();
     replica.traffic.recordsIn += appended.lastOffset() - appended.firstOffset() + 1;
     replica.traffic.bytesIn += answer.length;
-    replica.progress++;
+    replica.effects.onAppend(replica);
     if (appended.flushDue()) {
       replica.effects.flush();
     }

@@ -33,6 +33,9 @@ final class Effects {
   private @Nullable IsrProposal proposedBefore;
   private boolean wakesReaders;
 
+  /// Whether the step's only progress is an append above the high watermark.
+  private boolean uncommitted;
+
   /// Whether the step asked for anything below. Most appends do not.
   private boolean asked;
 
@@ -51,6 +54,7 @@ final class Effects {
   /// [Replica#begin] calls this. Under the guard, as all that follows but [#run].
   void begin(Replica replica) {
     progressBefore = replica.progress;
+    uncommitted = false;
     proposedBefore = replica.proposal();
   }
 
@@ -72,6 +76,7 @@ final class Effects {
   /// The step is over.
   void end(Replica replica) {
     wakesReaders = replica.progress != progressBefore;
+    uncommitted &= replica.progress == progressBefore + 1;
     IsrProposal proposal = replica.proposal();
     // Once: whoever carries proposals repeats them until the controller has answered.
     if (proposal != null && proposal != proposedBefore) {
@@ -86,6 +91,12 @@ final class Effects {
     if (diskFailure == null) {
       replica.checkInvariants();
     }
+  }
+
+  /// The leader has appended. Consumers are woken only if the step makes further progress.
+  void onAppend(Replica replica) {
+    replica.progress++;
+    uncommitted = true;
   }
 
   /// The replica has another role now.
@@ -167,7 +178,7 @@ final class Effects {
       replica.host.onRoleChange(roleChange);
     }
     if (wakesReaders) {
-      replica.watchers.signal();
+      replica.watchers.signal(uncommitted);
     }
     if (asked) {
       runAsked(partition, replica.host);

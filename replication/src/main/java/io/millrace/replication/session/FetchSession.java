@@ -137,7 +137,18 @@ public final class FetchSession {
   }
 
   private void join(FetchPartition partition) {
-    partition.watcher = () -> onProgress(partition);
+    partition.watcher =
+        new Watcher() {
+          @Override
+          public void signal() {
+            onProgress(partition);
+          }
+
+          @Override
+          public boolean readsUncommitted() {
+            return ofFollower;
+          }
+        };
     due.add(partition);
   }
 

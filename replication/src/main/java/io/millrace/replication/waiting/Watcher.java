@@ -13,4 +13,9 @@ public interface Watcher {
   default boolean leavesWhenTold() {
     return true;
   }
+
+  /// Whether an append that leaves the high watermark unchanged concerns this watcher. Constant.
+  default boolean readsUncommitted() {
+    return true;
+  }
 }

@@ -41,7 +41,7 @@ public final class Watchers {
 
   /// How many stay until they are removed.
   public int size() {
-    return staying(watching);
+    return staying(watching, false);
   }
 
   public boolean isEmpty() {
@@ -49,23 +49,30 @@ public final class Watchers {
   }
 
   public void signal() {
+    signal(false);
+  }
+
+  /// @param uncommitted whether only the log end has moved
+  public void signal(boolean uncommitted) {
     Watcher[] told = watching;
-    if (staying(told) < told.length) {
-      told = release();
+    if (staying(told, uncommitted) < told.length) {
+      told = release(uncommitted);
     }
     for (Watcher watcher : told) {
-      watcher.signal();
+      if (!uncommitted || watcher.readsUncommitted()) {
+        watcher.signal();
+      }
     }
   }
 
   /// Those who leave do so before they are told: they may come back at once.
-  private synchronized Watcher[] release() {
+  private synchronized Watcher[] release(boolean uncommitted) {
     Watcher[] told = watching;
-    int stay = staying(told);
+    int stay = staying(told, uncommitted);
     Watcher[] rest = stay == 0 ? NOBODY : new Watcher[stay];
     int next = 0;
     for (Watcher watcher : told) {
-      if (!watcher.leavesWhenTold()) {
+      if (stays(watcher, uncommitted)) {
         rest[next++] = watcher;
       }
     }
@@ -73,11 +80,15 @@ public final class Watchers {
     return told;
   }
 
-  private static int staying(Watcher[] all) {
+  private static int staying(Watcher[] all, boolean uncommitted) {
     int staying = 0;
     for (Watcher watcher : all) {
-      staying += watcher.leavesWhenTold() ? 0 : 1;
+      staying += stays(watcher, uncommitted) ? 1 : 0;
     }
     return staying;
+  }
+
+  private static boolean stays(Watcher watcher, boolean uncommitted) {
+    return !watcher.leavesWhenTold() || (uncommitted && !watcher.readsUncommitted());
   }
 }

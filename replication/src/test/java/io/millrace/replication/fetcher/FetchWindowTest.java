@@ -46,6 +46,19 @@ class FetchWindowTest {
   }
 
   @Test
+  void aShortLinkIsPacedOnlyAfterTenSecondsOfLongRoundTrips() {
+    exchange(1, 0, 100);
+    for (int i = 0; i < 100; i++) {
+      exchange(100, 0, 100);
+      assertThat(window.delayNanos(1, now)).isNegative();
+    }
+
+    exchange(100, 0, 100);
+
+    assertThat(window.delayNanos(1, now)).isPositive();
+  }
+
+  @Test
   void theRequestSizeFollowsTheDeliveryRateWithinBounds() {
     exchange(160, 0, 8 << 20);
     assertThat(window.requestBytes()).isEqualTo(1 << 20);

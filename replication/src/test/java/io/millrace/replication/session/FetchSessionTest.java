@@ -36,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which partitions of a session a fetch looks at: those that may have something to tell.
 class FetchSessionTest {
@@ -101,6 +103,24 @@ class FetchSessionTest {
         .containsExactly(asked.get(2));
     append(0);
     assertThat(session.due()).as("one is forgotten").containsExactly(asked.get(2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUncommittedAppendIsDueOnlyForAFollower(boolean follower) {
+    var settings = new TopicSettings(LogConfig.DEFAULTS, 1);
+    int[] both = {1, 2};
+    partitions.get(3).apply(new LeaderState(1, 0, 1, both, both, false), settings);
+    FetchSession session = settled();
+    session.ofFollower = follower;
+
+    append(3);
+    assertThat(session.due()).hasSize(follower ? 1 : 0);
+
+    int[] alone = {1};
+    partitions.get(3).apply(new LeaderState(1, 0, 2, alone, alone, false), settings);
+    assertThat(partitions.get(3).highWatermark()).isPositive();
+    assertThat(session.due()).containsExactly(asked.get(3));
   }
 
   @Test

@@ -376,7 +376,21 @@ final class FetchAnswer extends Answer {
         partitions.get(i).sentOffset = results[i].nextOffset();
       }
     }
+    if (request.fromFollower()) {
+      settleWatermarks();
+    }
     connection.responses().ready(this);
+  }
+
+  /// Spares the next fetch a read of each partition for which this response has only a high
+  /// watermark. A consumer's response may still be withheld, so this is for followers only.
+  private void settleWatermarks() {
+    TopicTable hosted = topics.hosted();
+    for (int i = 0; i < results.length; i++) {
+      if (results[i].atEnd() && partitions.get(i).isNews(results[i], Errors.NONE)) {
+        markCaughtUp(partitions.get(i), hosted, results[i]);
+      }
+    }
   }
 
   @Override
