@@ -62,7 +62,7 @@ final class Group {
     bytes.putInt(extent.position()).putInt(extent.length());
     int from = bytes.position();
     int end = from + extent.length();
-    if (extent.file().read(bytes.limit(end), extent.position()) < extent.length()) {
+    if (extent.file().readRecent(bytes.limit(end), extent.position()) < extent.length()) {
       return false;
     }
     for (int at = from; at < end; ) {
