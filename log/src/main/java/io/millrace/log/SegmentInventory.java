@@ -7,6 +7,7 @@ import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.segment.OffsetGap;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentFiles;
+import io.millrace.log.segment.SegmentSizes;
 import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
@@ -157,14 +158,24 @@ public final class SegmentInventory {
     incomplete.merge(base, entry, (first, next) -> first.aborted() > next.aborted() ? first : next);
   }
 
-  /// Checks the files of the active segment and of a few others, in rotation.
-  public void audit() throws IOException {
+  /// The expected file sizes of the active segment and of a few others, in rotation. The caller
+  /// compares them without the guard, and passes each mismatch to [#audit].
+  public List<SegmentSizes> beginAudit() throws IOException {
     log.head.removeObsoleteMarker();
-    verify(log.segments.active());
+    List<SegmentSizes> expected = new ArrayList<>();
+    expected.add(SegmentSizes.of(log.segments.active()));
     int closed = log.segments.count() - 1;
     for (int i = 0; i < Math.min(closed, SEGMENTS_PER_AUDIT); i++) {
       nextAudited = (nextAudited + 1) % closed;
-      verify(log.segments.get(nextAudited));
+      expected.add(SegmentSizes.of(log.segments.get(nextAudited)));
+    }
+    return expected;
+  }
+
+  /// Checks a segment again, since the log may have truncated, replaced or deleted it meanwhile.
+  public void audit(long baseOffset) throws IOException {
+    if (log.segments.at(baseOffset) instanceof Segment segment) {
+      verify(segment);
     }
   }
 
@@ -190,7 +201,7 @@ public final class SegmentInventory {
     if (log.closed
         || !isReplica()
         || !log.damage.isEmpty()
-        || SegmentFiles.areComplete(log.disk, segment)) {
+        || SegmentSizes.of(segment).areOn(log.disk)) {
       return true;
     }
     SegmentFiles.restoreUnlinked(log.disk, segment);

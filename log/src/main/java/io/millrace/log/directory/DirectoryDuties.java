@@ -268,7 +268,7 @@ final class DirectoryDuties {
             rotation.size(), from + Math.max(IDLE_AUDITS, rotation.size() / AUDITS_PER_ROTATION));
     Set<LogEntry> logs = new LinkedHashSet<>(active.list());
     logs.addAll(rotation.subList(from, audited));
-    each(logs, entry -> SegmentAudit.run(entry, owner.scrubber()), done);
+    each(logs, entry -> SegmentAudit.run(world.disk(), entry, owner.scrubber()), done);
   }
 
   private void retain(Runnable done) {

@@ -6,6 +6,8 @@ import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.scrub.Scrubber;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.segment.SegmentSizes;
+import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,7 @@ final class SegmentAudit {
   static final long INTERVAL_MS = 5_000;
 
   private final OwnedLog target;
+  private List<SegmentSizes> suspects = List.of();
   private boolean incomplete;
   private List<CorruptRange> gaps = List.of();
   private @Nullable SegmentReindex reindex;
@@ -28,10 +31,11 @@ final class SegmentAudit {
   }
 
   /// Blocks.
-  static void run(LogEntry entry, Scrubber scrubber) throws IOException {
+  static void run(Disk disk, LogEntry entry, Scrubber scrubber) throws IOException {
     LogOwner owner = entry.owner;
     if (owner != null) {
       SegmentAudit audit = new SegmentAudit(new OwnedLog(entry.hosted, owner));
+      audit.findSuspects(disk);
       audit.target.guarded(audit::check);
       audit.gaps.forEach(gap -> scrubber.report(entry.hosted.partition(), gap));
       if (audit.incomplete) {
@@ -40,8 +44,24 @@ final class SegmentAudit {
     }
   }
 
+  /// Reads the sizes without the guard, so that no request waits for those calls.
+  private void findSuspects(Disk disk) throws IOException {
+    target.guarded(log -> suspects = log.inventory().beginAudit());
+    suspects = suspects.stream().filter(sizes -> isSuspect(disk, sizes)).toList();
+  }
+
+  private static boolean isSuspect(Disk disk, SegmentSizes sizes) {
+    try {
+      return !sizes.areOn(disk);
+    } catch (IOException _) {
+      return true; // The log may just have deleted the file. A disk error recurs under the guard.
+    }
+  }
+
   private void check(PartitionLog log) throws IOException {
-    log.inventory().audit();
+    for (SegmentSizes suspect : suspects) {
+      log.inventory().audit(suspect.baseOffset());
+    }
     // Searches, repairs and retention open files without marking the log.
     if (!log.isIdle()) {
       log.usage().markActive();

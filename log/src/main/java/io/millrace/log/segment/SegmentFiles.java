@@ -20,13 +20,6 @@ public final class SegmentFiles {
     return disk.exists(file) ? disk.size(file) : 0;
   }
 
-  /// Whether the files still hold everything that was written to them.
-  public static boolean areComplete(Disk disk, Segment segment) throws IOException {
-    long indexBytes = (long) segment.abortedCount() * TransactionIndex.ENTRY_SIZE;
-    return (segment.size() == 0 || size(disk, segment.path(LogFiles.LOG)) >= segment.size())
-        && (indexBytes == 0 || size(disk, segment.path(LogFiles.TRANSACTION_INDEX)) >= indexBytes);
-  }
-
   /// Creates or extends a file with zeros, so that a repair can write the batches to their former
   /// positions.
   public static void pad(Disk disk, Path path, int size) throws IOException {
