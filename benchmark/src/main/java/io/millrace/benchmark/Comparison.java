@@ -58,6 +58,9 @@ final class Comparison {
     for (Row row : rows) {
       results.add(run(row));
     }
+    for (Row row : rows) {
+      row.afterAll();
+    }
     return new Report(
         Conditions.of(field.brokers(), options, runs),
         field.brokers().stream().map(BrokerUnderTest::name).toList(),

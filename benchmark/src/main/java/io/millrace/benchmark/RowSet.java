@@ -17,7 +17,6 @@ enum RowSet {
       case PUBLISHED -> Stream.of(PublishedRow.values()).map(PublishedRow::rowName).toList();
       case TARGETS ->
           List.of(
-              "keyed-20k",
               "loop-balance",
               "replicated-small",
               "replicated-durable",

@@ -52,7 +52,7 @@ import io.millrace.benchmark.secure.AclsRow;
 import io.millrace.benchmark.secure.ComingRow;
 import io.millrace.benchmark.secure.EncryptedRow;
 import io.millrace.benchmark.secure.IdleConnectionsRow;
-import io.millrace.benchmark.sizing.SizingLoad;
+import io.millrace.benchmark.sizing.SizingRow;
 import io.millrace.benchmark.tier.BacklogRow;
 import io.millrace.benchmark.tier.CatalogRow;
 import io.millrace.benchmark.tier.ColdScanRow;
@@ -76,9 +76,7 @@ public final class Rows {
   private Rows() {}
 
   public static List<Row> all() {
-    return Stream.concat(
-            comparisons().stream(), Stream.of(SizingLoad.values()).map(SizingLoad::row))
-        .toList();
+    return Stream.concat(comparisons().stream(), SizingRow.all()).toList();
   }
 
   private static List<Row> comparisons() {

@@ -23,10 +23,12 @@ public abstract class ClusterRow implements Row {
     trial.broker().stop();
     BrokerCluster cluster = form(trial.broker());
     clusters.put(trial.broker(), cluster);
-    cluster.begin();
+    if (cluster.pids().isEmpty()) {
+      cluster.begin();
+    }
   }
 
-  /// A new cluster of the broker's make, not started yet.
+  /// A cluster of the broker's make. [#prepare] starts it unless it is running.
   protected BrokerCluster form(BrokerUnderTest make) throws IOException {
     return make.cluster(name(), NODES);
   }
@@ -62,11 +64,16 @@ public abstract class ClusterRow implements Row {
   public void finish(Trial trial) throws IOException {
     BrokerCluster cluster = clusters.remove(trial.broker());
     if (cluster != null) {
-      try (cluster) {
-        cluster.requireSound();
-      }
-      cluster.deleteData();
+      release(cluster);
     }
+  }
+
+  /// Called when the row no longer needs a cluster from [#form].
+  protected void release(BrokerCluster cluster) throws IOException {
+    try (cluster) {
+      cluster.requireSound();
+    }
+    cluster.deleteData();
   }
 
   @Override

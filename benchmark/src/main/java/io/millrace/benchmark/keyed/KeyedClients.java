@@ -17,20 +17,18 @@ import org.HdrHistogram.Recorder;
 /// The topic and clients of a [KeyedLoad]. They last for all runs on a cluster, because new
 /// partitions and connections would restart JIT compilation.
 final class KeyedClients implements AutoCloseable {
-  private static final String TOPIC = "orders";
-
   private final KeyedLoad load;
   private final KeyedProducers producers;
   private final List<ConsumerGroup> groups = new ArrayList<>();
   private final Recorder latencies = new Recorder(3);
 
   /// @param hasCoordinator false for the floor, whose consumers join no group
-  KeyedClients(BrokerCluster cluster, KeyedLoad load, boolean hasCoordinator) {
+  KeyedClients(BrokerCluster cluster, String topic, KeyedLoad load, boolean hasCoordinator) {
     this.load = load;
     // Each timeout closes a connection, and so costs a starting node another TLS handshake.
     Map<String, Object> admin = cluster.clientSettings();
     admin.put("request.timeout.ms", 5_000);
-    try (var topology = new Topology(admin, TOPIC)) {
+    try (var topology = new Topology(admin, topic)) {
       topology.awaitNodes(cluster.size());
       topology.createTopic(
           load.assignment(),
@@ -38,14 +36,14 @@ final class KeyedClients implements AutoCloseable {
       topology.awaitEach("replicas in sync", state -> state.isr().size() == load.replicas());
       topology.awaitServing();
     }
-    producers = new KeyedProducers(cluster, TOPIC, load);
+    producers = new KeyedProducers(cluster, topic, load);
     for (int i = 0; i < load.groups(); i++) {
       Map<String, Object> settings = cluster.clientSettings();
       settings.put("auto.offset.reset", "earliest");
       if (hasCoordinator) {
-        settings.put("group.id", "group-" + i);
+        settings.put("group.id", topic + "-" + i);
       }
-      groups.add(new ConsumerGroup(settings, TOPIC, load, latencies));
+      groups.add(new ConsumerGroup(settings, topic, load, latencies));
     }
   }
 

@@ -52,7 +52,8 @@ public class KeyedRow extends ClusterRow implements LoadRow {
   public void prepare(Trial trial) throws IOException {
     super.prepare(trial);
     var started =
-        new KeyedClients(cluster(trial), load, !trial.broker().name().equals(FloorBroker.NAME));
+        new KeyedClients(
+            cluster(trial), name, load, !trial.broker().name().equals(FloorBroker.NAME));
     clients.put(trial.broker(), started);
     started.awaitAssignment();
   }

@@ -65,4 +65,7 @@ public interface Row {
 
   /// Once a broker, after its last run.
   default void finish(Trial trial) throws IOException {}
+
+  /// Called after the last row of the comparison, to free anything that rows share.
+  default void afterAll() throws IOException {}
 }

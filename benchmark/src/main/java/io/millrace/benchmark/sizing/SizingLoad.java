@@ -1,8 +1,6 @@
 package io.millrace.benchmark.sizing;
 
 import io.millrace.benchmark.keyed.KeyedLoad;
-import io.millrace.benchmark.keyed.KeyedRow;
-import io.millrace.benchmark.row.Row;
 import java.util.Locale;
 
 /// The rows `size-fit-*`, which vary the model's terms separately, and `size-check-*`, which take
@@ -26,15 +24,6 @@ public enum SizingLoad {
 
   public String rowName() {
     return "size-" + name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  public Row row() {
-    return new KeyedRow(rowName(), load) {
-      @Override
-      public boolean hasFloor() {
-        return false;
-      }
-    };
   }
 
   boolean isFitted() {

@@ -18,7 +18,7 @@ class KeyedClientsTest {
     try (BrokerUnderTest floor = FloorBroker.prepare(directory);
         BrokerCluster cluster = TlsCluster.of(floor, "tls", 3)) {
       cluster.begin();
-      try (var clients = new KeyedClients(cluster, load, false)) {
+      try (var clients = new KeyedClients(cluster, "orders", load, false)) {
         clients.awaitAssignment();
 
         assertThat(clients.run(1_000, 0.2).latencyNanos().getTotalCount()).isEqualTo(2 * 200);
