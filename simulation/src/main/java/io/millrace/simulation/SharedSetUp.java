@@ -5,9 +5,9 @@ import static io.millrace.simulation.program.Step.SECOND;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
 import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
-import io.millrace.simulation.operator.Call;
 import io.millrace.simulation.operator.ManagementCommands;
 import io.millrace.simulation.operator.Operator;
 import io.millrace.simulation.operator.TopicCommands;
@@ -25,7 +25,7 @@ record SharedSetUp(Program program, LinkedClusters clusters) {
     for (Program.SharedTopic topic : program.topics()) {
       origin.createTopic(topic.name(), topic.partitions(), topic.settings().values());
       if (Operator.managesAcls(program)) {
-        Call.error(origin.send(TopicCommands.grant(topic.name()))).maybeThrow();
+        Requests.error(origin.send(TopicCommands.grant(topic.name()))).maybeThrow();
       }
     }
     for (Program.Client client : program.clients()) {
@@ -58,7 +58,8 @@ record SharedSetUp(Program program, LinkedClusters clusters) {
   }
 
   private static void configure(Site site, Program.Client group, String setting) {
-    Call.error(site.send(ShareRequests.configure(ConfigResource.Type.GROUP, group.name(), setting)))
+    Requests.error(
+            site.send(ShareRequests.configure(ConfigResource.Type.GROUP, group.name(), setting)))
         .maybeThrow();
   }
 }

@@ -4,14 +4,10 @@ import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
 import io.millrace.runtime.World;
-import io.millrace.simulation.audit.Progress;
 import io.millrace.simulation.client.ClusterClient;
-import java.util.ArrayList;
+import io.millrace.simulation.client.Requests;
 import java.util.List;
-import java.util.Optional;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -45,25 +41,11 @@ final class ManagementCaller {
   }
 
   <Q> Errors apply(int broker, Operation<Q, ?> operation, String id, Q request) {
-    var response =
-        (IncrementalAlterConfigsResponseData)
-            send(broker, KafkaTransport.change(operation, id, ApiJson.write(request)));
-    return Errors.forCode(response.responses().getFirst().errorCode());
+    return Requests.error(
+        send(broker, KafkaTransport.change(operation, id, ApiJson.write(request))));
   }
 
   ApiMessage send(int broker, ApiMessage request) {
-    ClusterClient client = brokers.get(broker - 1);
-    List<Optional<ApiMessage>> responses = new ArrayList<>();
-    client
-        .loop()
-        .execute(() ->
-            client.toAny(
-                ApiKeys.forId(request.apiKey()),
-                request,
-                response -> responses.add(Optional.ofNullable(response))));
-    stage.await("a response", () -> !responses.isEmpty());
-    return responses
-        .getFirst()
-        .orElseThrow(() -> Progress.missed("broker " + broker + " did not respond to " + request));
+    return brokers.get(broker - 1).any().call(request, stage::await);
   }
 }

@@ -140,6 +140,10 @@ public final class ClusterClient {
     return broker;
   }
 
+  public PartitionCalls at(int broker, TopicPartition partition) {
+    return new PartitionCalls(broker(broker), partition);
+  }
+
   /// A second connection to that broker, for what may wait long or must not wait.
   public WireClient coordinator(int id) {
     return coordinators.computeIfAbsent(id, _ -> broker(id).another());
@@ -166,12 +170,7 @@ public final class ClusterClient {
   ///
   /// @param then gets whether all the topics were there, each partition with a leader
   public void refresh(Collection<String> topics, Consumer<Boolean> then) {
-    MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(false);
-    List<MetadataRequestData.MetadataRequestTopic> asked = new ArrayList<>();
-    for (String topic : topics) {
-      asked.add(new MetadataRequestData.MetadataRequestTopic().setName(topic));
-    }
-    request.setTopics(asked);
+    MetadataRequestData request = Requests.metadata(topics);
     toAny(
         ApiKeys.METADATA,
         request,

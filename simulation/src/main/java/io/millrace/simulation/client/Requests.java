@@ -1,5 +1,6 @@
 package io.millrace.simulation.client;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +16,14 @@ import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitReque
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.MetadataRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Parts of requests that several clients make alike.
@@ -29,29 +35,34 @@ public final class Requests {
   private Requests() {}
 
   public static MetadataRequestData metadata(String topic) {
+    return metadata(List.of(topic));
+  }
+
+  public static MetadataRequestData metadata(Collection<String> topics) {
     return new MetadataRequestData()
-        .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(topic)))
+        .setTopics(MetadataRequest.convertToMetadataRequestTopic(topics))
         .setAllowAutoTopicCreation(false);
   }
 
   /// Writes one batch to one partition.
   public static ProduceRequestData produce(
       ClusterClient cluster, TopicPartition partition, MemoryRecords records) {
-    return produce(cluster.topicId(partition.topic()), partition.partition(), records);
+    return produce(
+        partition.topic(), cluster.topicId(partition.topic()), partition.partition(), records);
   }
 
   public static ProduceRequestData produce(Uuid topicId, int partition, MemoryRecords records) {
-    ProduceRequestData.TopicProduceDataCollection topics =
-        new ProduceRequestData.TopicProduceDataCollection();
-    topics.add(
-        new ProduceRequestData.TopicProduceData()
-            .setTopicId(topicId)
-            .setPartitionData(
-                List.of(
-                    new ProduceRequestData.PartitionProduceData()
-                        .setIndex(partition)
-                        .setRecords(records))));
-    return new ProduceRequestData().setTopicData(topics);
+    return produce("", topicId, partition, records);
+  }
+
+  private static ProduceRequestData produce(
+      String name, Uuid id, int index, MemoryRecords records) {
+    var partition =
+        new ProduceRequestData.PartitionProduceData().setIndex(index).setRecords(records);
+    var topic = new ProduceRequestData.TopicProduceData().setName(name).setTopicId(id);
+    var request = new ProduceRequestData();
+    request.topicData().add(topic.setPartitionData(List.of(partition)));
+    return request;
   }
 
   /// Asks a leader of this epoch for an offset of a partition.
@@ -121,5 +132,23 @@ public final class Requests {
       throw new IllegalStateException("a value that must be there is missing");
     }
     return value;
+  }
+
+  /// One of the errors in a response, or `NONE`. A broken connection is `NETWORK_EXCEPTION`.
+  public static Errors error(@Nullable ApiMessage response) {
+    if (response == null) {
+      return Errors.NETWORK_EXCEPTION;
+    }
+    ApiKeys api = ApiKeys.forId(response.apiKey());
+    short version = api.latestVersion(false);
+    return AbstractResponse.parseResponse(
+            api, MessageUtil.toByteBufferAccessor(response, version), version)
+        .errorCounts()
+        .keySet()
+        .stream()
+        .filter(error -> error != Errors.NONE)
+        .sorted()
+        .findFirst()
+        .orElse(Errors.NONE);
   }
 }

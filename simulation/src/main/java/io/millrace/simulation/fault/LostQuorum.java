@@ -1,13 +1,13 @@
 package io.millrace.simulation.fault;
 
 import io.millrace.metadata.recovery.QuorumRecovery;
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -56,19 +56,10 @@ final class LostQuorum extends TopicIncident {
   }
 
   private ApiMessage addVoter(SimulatedNode node) {
-    var request =
-        new AddRaftVoterRequestData()
-            .setClusterId(cluster.clusterId())
-            .setTimeoutMs(5_000)
-            .setVoterId(node.id())
-            .setVoterDirectoryId(Uuid.fromString(node.directoryId()));
-    request
-        .listeners()
-        .add(
-            new AddRaftVoterRequestData.Listener()
-                .setName("CONTROLLER")
-                .setHost(node.name())
-                .setPort(SimulatedCluster.CONTROLLER_PORT));
-    return request;
+    Uuid directory = Uuid.fromString(node.directoryId());
+    return AdminRequests.addVoter(
+            node.id(), directory, node.name(), SimulatedCluster.CONTROLLER_PORT)
+        .setClusterId(cluster.clusterId())
+        .setTimeoutMs(5_000);
   }
 }

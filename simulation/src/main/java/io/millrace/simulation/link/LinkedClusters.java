@@ -4,6 +4,9 @@ import io.millrace.runtime.virtual.Link;
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Progress;
 import io.millrace.simulation.audit.Timeline;
+import io.millrace.simulation.bucket.Bucket;
+import io.millrace.simulation.bucket.StoreWeather;
+import io.millrace.simulation.bucket.VirtualObjectStore;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Scenario;
@@ -11,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -143,5 +147,12 @@ public final class LinkedClusters {
       boolean sentRequests = world.nanos() > before;
       world.runFor(sentRequests ? 20 * STEP_NANOS : STEP_NANOS);
     }
+  }
+
+  /// Gives each process, by its name, an object store without faults.
+  public void objectStores(Function<String, Bucket> buckets) {
+    var faults = new StoreWeather(world, new Random(1), timeline, false);
+    world.objectStores(
+        node -> new VirtualObjectStore(world, node, buckets.apply(node.name()), faults));
   }
 }

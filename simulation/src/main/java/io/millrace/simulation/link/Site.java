@@ -7,6 +7,7 @@ import io.millrace.runtime.World;
 import io.millrace.simulation.client.BlockingClient;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.client.transaction.Poll;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
@@ -24,13 +25,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.NetworkException;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -75,16 +72,9 @@ public final class Site implements BlockingClient {
 
   /// Creates a topic, and waits for its leaders.
   public void createTopic(String topic, int partitions, Map<String, String> settings) {
-    var created =
-        new CreatableTopic()
-            .setName(topic)
-            .setNumPartitions(partitions)
-            .setReplicationFactor((short) -1);
-    new TreeMap<>(settings)
-        .forEach((key, value) ->
-            created.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
-    var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
-    request.topics().add(created);
+    var request =
+        AdminRequests.create(topic, partitions, -1, new TreeMap<>(settings))
+            .setTimeoutMs(TIMEOUT_MS);
     var result = ((CreateTopicsResponseData) send(request)).topics().find(topic);
     throwIfError(result.errorCode(), result.errorMessage());
     IntStream.range(0, partitions).forEach(index -> leader(new TopicPartition(topic, index)));
@@ -115,9 +105,7 @@ public final class Site implements BlockingClient {
             .setAcks((short) -1)
             .setTimeoutMs(TIMEOUT_MS);
 
-    var response = (ProduceResponseData) send(leader, request);
-    return Errors.forCode(
-        response.responses().iterator().next().partitionResponses().getFirst().errorCode());
+    return Requests.error(send(leader, request));
   }
 
   /// One fetch from the leader.

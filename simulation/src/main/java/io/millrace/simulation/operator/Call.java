@@ -1,5 +1,6 @@
 package io.millrace.simulation.operator;
 
+import static io.millrace.simulation.client.Requests.error;
 import static io.millrace.simulation.program.Step.MS;
 
 import io.millrace.admin.api.ApiJson;
@@ -31,8 +32,6 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.MessageUtil;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.jspecify.annotations.Nullable;
 
 /// One execution of a command, with its own connections. The change is sent at most once.
@@ -135,7 +134,7 @@ public final class Call {
         ApiKeys.FIND_COORDINATOR,
         new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group())),
         response -> {
-          if (response != null && error(response) == Errors.NONE) {
+          if (error(response) == Errors.NONE) {
             new CoordinatorLink(client, group()).send(api, request, TIMEOUT_MS * MS, track(null));
           } else {
             retryLookup(() -> sendToCoordinator(api, request), "no coordinator");
@@ -195,7 +194,7 @@ public final class Call {
   private Consumer<@Nullable ApiMessage> track(@Nullable LinkPlan plan) {
     Attempt attempt = history.sent(step, plan);
     return response -> {
-      Errors error = response == null ? Errors.NETWORK_EXCEPTION : error(response);
+      Errors error = error(response);
       if (response != null && error == Errors.NONE) {
         history.accepted(attempt, response);
       } else if (DEFINITE.contains(error)
@@ -205,20 +204,6 @@ public final class Call {
       }
       finish(error == Errors.NONE ? "accepted" : error.name());
     };
-  }
-
-  public static Errors error(ApiMessage response) {
-    ApiKeys api = ApiKeys.forId(response.apiKey());
-    short version = api.latestVersion(false);
-    return AbstractResponse.parseResponse(
-            api, MessageUtil.toByteBufferAccessor(response, version), version)
-        .errorCounts()
-        .keySet()
-        .stream()
-        .filter(error -> error != Errors.NONE)
-        .sorted()
-        .findFirst()
-        .orElse(Errors.NONE);
   }
 
   private void retryLookup(Runnable lookup, String failure) {

@@ -105,7 +105,7 @@ public final class ClusterAccess implements BlockingClient {
     var lookup =
         Requests.offset(partition, -1, ListOffsetsRequest.EARLIEST_TIMESTAMP, READ_COMMITTED);
     var earliest = (ListOffsetsResponseData) send(leader, lookup);
-    Call.error(earliest).maybeThrow();
+    Requests.error(earliest).maybeThrow();
     long start = earliest.topics().getFirst().partitions().getFirst().offset();
     long deadline = nanos.getAsLong() + 20 * SECOND;
     List<Record> records = new ArrayList<>();

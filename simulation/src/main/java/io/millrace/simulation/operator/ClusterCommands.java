@@ -11,7 +11,6 @@ import java.util.function.BiFunction;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
@@ -117,20 +116,12 @@ final class ClusterCommands {
   }
 
   private static ApiMessage addVoter(Call call) {
-    var request =
-        new AddRaftVoterRequestData()
-            .setClusterId(null)
-            .setTimeoutMs(1_000)
-            .setVoterId(call.options.integer("node"))
-            .setVoterDirectoryId(WRONG_DIRECTORY);
-    request
-        .listeners()
-        .add(
-            new AddRaftVoterRequestData.Listener()
-                .setName("CONTROLLER")
-                .setHost(Topology.ORIGIN + 1)
-                .setPort(SimulatedCluster.CONTROLLER_PORT));
-    return request;
+    return AdminRequests.addVoter(
+            call.options.integer("node"),
+            WRONG_DIRECTORY,
+            Topology.ORIGIN + 1,
+            SimulatedCluster.CONTROLLER_PORT)
+        .setTimeoutMs(1_000);
   }
 
   private static ApiMessage updateFeature(Call call) {

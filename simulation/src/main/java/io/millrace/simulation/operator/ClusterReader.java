@@ -88,7 +88,7 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
       return Set.of();
     }
     var response = (DescribeAclsResponseData) site.send(describeAcls());
-    Call.error(response).maybeThrow();
+    Requests.error(response).maybeThrow();
     return topics(response);
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.simulation.operator;
 
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.model.ClusterView;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -72,6 +73,6 @@ public record HangingTransactionAbort(ClusterAccess site) {
             .setTransactionResult(false)
             .setTopics(List.of(topic));
     var request = new WriteTxnMarkersRequestData().setMarkers(List.of(marker));
-    Call.error(site.send(leader, request)).maybeThrow();
+    Requests.error(site.send(leader, request)).maybeThrow();
   }
 }

@@ -54,7 +54,7 @@ public final class RestoreProbe {
   }
 
   private void onResponse(long sentNanos, @Nullable ApiMessage response) {
-    if (response == null || Call.error(response) != Errors.NONE) {
+    if (Requests.error(response) != Errors.NONE) {
       reconnect();
       return;
     }

@@ -9,21 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.ElectionType;
-import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
-import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
-import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.requests.DeleteAclsRequest;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// Kafka's requests that change a topic.
@@ -104,7 +97,7 @@ public final class TopicCommands {
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
             1,
             PARTITION + " path=/data|/data1|/missing",
-            TopicCommands::move),
+            call -> AdminRequests.move(call.partition(), call.options.text("path"))),
         Command.of(ApiKeys.CREATE_ACLS, 1, "topic=TOPIC", call -> grant(call.topic())),
         Command.of(
             ApiKeys.DELETE_ACLS,
@@ -133,29 +126,11 @@ public final class TopicCommands {
         .data();
   }
 
-  private static ApiMessage move(Call call) {
-    var directory =
-        new AlterReplicaLogDirsRequestData.AlterReplicaLogDir().setPath(call.options.text("path"));
-    directory
-        .topics()
-        .add(
-            new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
-                .setName(call.topic())
-                .setPartitions(List.of(call.partition().partition())));
-    var request = new AlterReplicaLogDirsRequestData();
-    request.dirs().add(directory);
-    return request;
-  }
-
   public static ApiMessage grant(String topic) {
-    return new CreateAclsRequestData()
-        .setCreations(List.of(CreateAclsRequest.aclCreation(acl(topic))));
+    return AdminRequests.grant(acl(topic));
   }
 
   private static AclBinding acl(String topic) {
-    return new AclBinding(
-        new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
-        new AccessControlEntry(
-            ClusterView.PRINCIPAL, "*", AclOperation.READ, AclPermissionType.ALLOW));
+    return AdminRequests.allow(ClusterView.PRINCIPAL, AclOperation.READ, ResourceType.TOPIC, topic);
   }
 }

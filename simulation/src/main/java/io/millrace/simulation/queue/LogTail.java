@@ -7,8 +7,6 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -40,18 +38,9 @@ final class LogTail {
       refresh();
       return;
     }
-    client
-        .broker(leader)
-        .send(
-            ApiKeys.FETCH,
-            Requests.fetch(client, partition, offset, 1 << 20, 0, IsolationLevel.READ_UNCOMMITTED),
-            response -> {
-              if (response instanceof FetchResponseData data && !data.responses().isEmpty()) {
-                onFetched(leader, data.responses().getFirst().partitions().getFirst());
-              } else {
-                refresh();
-              }
-            });
+    var request =
+        Requests.fetch(client, partition, offset, 1 << 20, 0, IsolationLevel.READ_UNCOMMITTED);
+    client.at(leader, partition).fetch(request, data -> onFetched(leader, data));
   }
 
   private void onFetched(int leader, FetchResponseData.PartitionData result) {
@@ -68,20 +57,13 @@ final class LogTail {
       }
       case OFFSET_OUT_OF_RANGE ->
           client
-              .broker(leader)
-              .send(
-                  ApiKeys.LIST_OFFSETS,
-                  Requests.offset(
-                      partition,
-                      -1,
-                      ListOffsetsRequest.EARLIEST_TIMESTAMP,
-                      IsolationLevel.READ_UNCOMMITTED),
-                  response -> {
-                    if (response instanceof ListOffsetsResponseData data) {
-                      offset =
-                          Math.max(
-                              offset, data.topics().getFirst().partitions().getFirst().offset());
-                    }
+              .at(leader, partition)
+              .offset(
+                  -1,
+                  ListOffsetsRequest.EARLIEST_TIMESTAMP,
+                  IsolationLevel.READ_UNCOMMITTED,
+                  found -> {
+                    offset = Math.max(offset, found.offset());
                     refresh();
                   });
       default -> refresh();

@@ -11,6 +11,7 @@ import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.Progress;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.CoordinatorLink;
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.SimulatedClient;
 import io.millrace.simulation.client.admin.TopicSetUp;
 import io.millrace.simulation.cluster.SimulatedCluster;
@@ -31,7 +32,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -142,9 +142,7 @@ public final class QueueWork implements SimulatedClient {
         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
         request,
         response -> {
-          done.set(
-              response instanceof IncrementalAlterConfigsResponseData data
-                  && data.responses().getFirst().errorCode() == 0);
+          done.set(Requests.error(response) == Errors.NONE);
           if (!done.get()) {
             client.later(() -> alter(request, done));
           }

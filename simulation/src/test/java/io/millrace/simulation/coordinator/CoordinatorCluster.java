@@ -2,37 +2,32 @@ package io.millrace.simulation.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.health.ProblemKind;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.World;
 import io.millrace.simulation.SteadyCluster;
+import io.millrace.simulation.client.BlockingClient;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
-import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -121,13 +116,7 @@ final class CoordinatorCluster {
   }
 
   ApiMessage call(SimulatedNode node, ApiMessage request) {
-    List<ApiMessage> responses = new ArrayList<>();
-    client
-        .loop()
-        .execute(
-            () -> connect(node).toAny(ApiKeys.forId(request.apiKey()), request, responses::add));
-    stage.await("a response to " + request, () -> !responses.isEmpty());
-    return responses.getFirst();
+    return connect(node).any().call(request, stage::await);
   }
 
   SimpleRecord record() {
@@ -140,9 +129,7 @@ final class CoordinatorCluster {
             .setTransactionalId(transactionalId)
             .setAcks((short) (transactionalId == null ? 1 : -1))
             .setTimeoutMs(5_000);
-    var response = (ProduceResponseData) call(leader(DATA), request);
-    assertThat(response.responses().iterator().next().partitionResponses().getFirst().errorCode())
-        .isZero();
+    Requests.error(call(leader(DATA), request)).maybeThrow();
   }
 
   void commit(String group, long offset) {
@@ -151,10 +138,7 @@ final class CoordinatorCluster {
 
   Errors tryCommit(String group, long offset) {
 
-    var response =
-        (OffsetCommitResponseData)
-            call(leader(OFFSETS), Requests.commit(client, group, DATA, offset));
-    return Errors.forCode(response.topics().getFirst().partitions().getFirst().errorCode());
+    return Requests.error(call(leader(OFFSETS), Requests.commit(client, group, DATA, offset)));
   }
 
   /// The group's offset, "none", or the name of an error.
@@ -203,13 +187,8 @@ final class CoordinatorCluster {
   }
 
   List<HealthReport.Entry> problems(ProblemKind kind) {
-    var response =
-        call(
-            leader(DATA),
-            KafkaTransport.read(HealthReport.OPERATION, new Operation.NoParameters()));
-    return KafkaTransport.response(HealthReport.OPERATION, (DescribeConfigsResponseData) response)
-        .problems()
-        .stream()
+    BlockingClient broker = request -> call(leader(DATA), request);
+    return broker.read(HealthReport.OPERATION, new Operation.NoParameters()).problems().stream()
         .filter(problem -> problem.kind().equals(kind.id()))
         .toList();
   }

@@ -29,7 +29,6 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
@@ -230,12 +229,7 @@ final class Machines {
       VirtualNode machine = world.node("client");
       var client =
           new ClusterClient(machine, machine.loops().getFirst(), "test", List.of(host + ":9092"));
-      List<ApiMessage> responses = new ArrayList<>();
-      client
-          .loop()
-          .execute(() -> client.toAny(ApiKeys.forId(request.apiKey()), request, responses::add));
-      await(() -> !responses.isEmpty());
-      return responses.getFirst();
+      return client.any().call(request, (_, done) -> await(done));
     }
   }
 }

@@ -11,8 +11,6 @@ import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.RestoreRequest;
 import io.millrace.admin.recovery.RecoveryOperations.TierRestoreRequest;
 import io.millrace.simulation.bucket.Bucket;
-import io.millrace.simulation.bucket.StoreWeather;
-import io.millrace.simulation.bucket.VirtualObjectStore;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
@@ -23,7 +21,6 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.TopicPartition;
@@ -52,9 +49,7 @@ public final class BackupScenes {
   private Bucket bucket = new Bucket(_ -> {});
 
   private BackupScenes() {
-    var weather = new StoreWeather(clusters.world, new Random(1), clusters.timeline, false);
-    clusters.world.objectStores(
-        node -> new VirtualObjectStore(clusters.world, node, bucket, weather));
+    clusters.objectStores(_ -> bucket);
     clusters.start();
   }
 

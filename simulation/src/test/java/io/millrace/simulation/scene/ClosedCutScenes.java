@@ -20,6 +20,7 @@ import io.millrace.simulation.link.Site;
 import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Topology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +144,8 @@ public final class ClosedCutScenes {
                 "east",
                 pair.east.cluster.bootstrap(),
                 history,
-                120 * LinkedClusters.MS));
+                120 * LinkedClusters.MS,
+                Topology.PAIR));
     producer.setRunning(true);
     pair.await(() -> history.hasWorked(client, "east"));
 

@@ -25,7 +25,6 @@ import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Workload;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +39,6 @@ import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateAclsRequest;
@@ -326,12 +324,7 @@ public final class LinkSecurityScenes {
     var client =
         ClusterClient.signedIn(
             machine, machine.loops().getFirst(), USER, List.of(host + ":" + SignIn.PORT));
-    List<ApiMessage> responses = new ArrayList<>();
-    client
-        .loop()
-        .execute(() -> client.toAny(ApiKeys.forId(request.apiKey()), request, responses::add));
-    pair.await(() -> !responses.isEmpty());
-    return responses.getFirst();
+    return client.any().call(request, pair.clusters::await);
   }
 
   static LinkPair secured() {

@@ -11,8 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.simulation.bucket.Bucket;
-import io.millrace.simulation.bucket.StoreWeather;
-import io.millrace.simulation.bucket.VirtualObjectStore;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
@@ -21,7 +19,6 @@ import io.millrace.simulation.tier.TieredWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -405,11 +402,9 @@ public final class LinkStorageScenes {
               return settings;
             },
             List.of("east", "west"));
-    var weather = new StoreWeather(clusters.world, new Random(1), clusters.timeline, false);
+
     Map<Boolean, Bucket> buckets = Map.of(true, new Bucket(_ -> {}), false, new Bucket(_ -> {}));
-    clusters.world.objectStores(node ->
-        new VirtualObjectStore(
-            clusters.world, node, buckets.get(node.name().startsWith("east")), weather));
+    clusters.objectStores(node -> buckets.get(node.startsWith("east")));
     return new LinkPair(clusters);
   }
 

@@ -9,8 +9,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.SegmentManifest;
 import io.millrace.simulation.bucket.Bucket;
-import io.millrace.simulation.bucket.StoreWeather;
-import io.millrace.simulation.bucket.VirtualObjectStore;
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
@@ -19,10 +18,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The leader loses files of one of four segments, while the intact replica is down. These scenes
@@ -161,15 +158,7 @@ public final class LostFileScenes {
 
   public static void aHeadIsRegainedAfterTieringIsEnabled() {
     ReplicaPair pair = pairWithStore();
-    for (int i = 0; i < 4; i++) {
-      pair.write(100);
-      pair.run(2);
-    }
-    pair.end(pair.second, "stop");
-    pair.end(pair.first, "stop");
-    pair.first.beforeNextStart(lose(0, "manifest"));
-    pair.start(pair.first);
-    check(replica(pair.first).hosted().log().head().isStartInferred(), "the start is confirmed");
+    loseHeadAndManifest(pair);
     pair.set("remote.storage.enable", "true");
     pair.run(10);
     pair.start(pair.second);
@@ -182,15 +171,7 @@ public final class LostFileScenes {
     ReplicaPair pair = new ReplicaPair(1, new LinkedClusters(2, 1, settings, "east"));
     pair.set("segment.ms", "1000");
     move(pair, "/data");
-    for (int i = 0; i < 4; i++) {
-      pair.write(100);
-      pair.run(2);
-    }
-    pair.end(pair.second, "stop");
-    pair.end(pair.first, "stop");
-    pair.first.beforeNextStart(lose(0, "manifest"));
-    pair.start(pair.first);
-    check(replica(pair.first).hosted().log().head().isStartInferred(), "the start is confirmed");
+    loseHeadAndManifest(pair);
     move(pair, "/data2");
     expectRepair(pair, pair.written);
     pair.clusters.await(
@@ -199,16 +180,7 @@ public final class LostFileScenes {
   }
 
   private static void move(ReplicaPair pair, String path) {
-    var directory = new AlterReplicaLogDirsRequestData.AlterReplicaLogDir().setPath(path);
-    directory
-        .topics()
-        .add(
-            new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
-                .setName(ReplicaPair.ID.topic())
-                .setPartitions(List.of(0)));
-    var request = new AlterReplicaLogDirsRequestData();
-    request.dirs().add(directory);
-    pair.site.send(pair.first, request);
+    pair.site.send(pair.first, AdminRequests.move(ID, path));
     pair.run(10);
   }
 
@@ -224,9 +196,7 @@ public final class LostFileScenes {
             "1"));
     var clusters = new LinkedClusters(2, 1, settings, "east");
     var bucket = new Bucket(_ -> {});
-    var weather = new StoreWeather(clusters.world, new Random(1), clusters.timeline, false);
-    clusters.world.objectStores(
-        node -> new VirtualObjectStore(clusters.world, node, bucket, weather));
+    clusters.objectStores(_ -> bucket);
     ReplicaPair pair = new ReplicaPair(1, clusters);
     pair.set("segment.ms", "1000");
     return pair;
@@ -239,7 +209,7 @@ public final class LostFileScenes {
   public static void theLostSegmentSpansTheLogStart() {
     ReplicaPair pair = fourSegments();
     pair.admin.deleteRecords(ID, 55).maybeThrow();
-    loseFirstSegment(pair);
+    loseFirstSegment(pair, "all");
     expectRepair(pair, pair.written.subList(55, 400));
   }
 
@@ -258,14 +228,27 @@ public final class LostFileScenes {
     pair.run(15);
     pair.expect(pair.written.subList(90, 110));
     pair.first.configure(Map.of("log.cleaner.backoff.ms", "3600000"));
-    loseFirstSegment(pair);
+    loseFirstSegment(pair, "all");
     expectRepair(pair, pair.written);
   }
 
-  private static void loseFirstSegment(ReplicaPair pair) {
+  private static void writeFourSegments(ReplicaPair pair) {
+    for (int i = 0; i < 4; i++) {
+      pair.write(100);
+      pair.run(2);
+    }
+  }
+
+  private static void loseHeadAndManifest(ReplicaPair pair) {
+    writeFourSegments(pair);
+    loseFirstSegment(pair, "manifest");
+    check(replica(pair.first).hosted().log().head().isStartInferred(), "the start is confirmed");
+  }
+
+  private static void loseFirstSegment(ReplicaPair pair, String loss) {
     pair.end(pair.second, "stop");
     pair.end(pair.first, "stop");
-    pair.first.beforeNextStart(lose(0, "all"));
+    pair.first.beforeNextStart(lose(0, loss));
     pair.start(pair.first);
   }
 
@@ -281,10 +264,7 @@ public final class LostFileScenes {
   private static ReplicaPair fourSegments() {
     ReplicaPair pair = new ReplicaPair(1);
     pair.set("segment.ms", "1000");
-    for (int i = 0; i < 4; i++) {
-      pair.write(100);
-      pair.run(2);
-    }
+    writeFourSegments(pair);
     // Until the idle files are closed.
     pair.run(30);
     return pair;

@@ -10,8 +10,6 @@ import io.millrace.admin.report.MissingLog;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.bucket.Bucket;
-import io.millrace.simulation.bucket.StoreWeather;
-import io.millrace.simulation.bucket.VirtualObjectStore;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
@@ -21,7 +19,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -117,9 +114,7 @@ public final class MetadataBackupScenes {
     // Virtual disks and their backups are on the heap.
     settings.put("log.journal.bytes", "1048576");
     var clusters = new LinkedClusters(2, 1, settings, "east");
-    var weather = new StoreWeather(clusters.world, new Random(1), clusters.timeline, false);
-    clusters.world.objectStores(
-        node -> new VirtualObjectStore(clusters.world, node, bucket, weather));
+    clusters.objectStores(_ -> bucket);
     var pair = new ReplicaPair(1, clusters);
     var scene = new MetadataBackupScenes(pair);
     var tiered =

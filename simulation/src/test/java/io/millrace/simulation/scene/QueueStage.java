@@ -5,11 +5,11 @@ import static io.millrace.simulation.queue.ShareRequests.JOBS;
 import static io.millrace.simulation.queue.ShareRequests.LETTERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.health.HealthReport;
 import io.millrace.runtime.World;
 import io.millrace.simulation.SteadyCluster;
+import io.millrace.simulation.client.BlockingClient;
 import io.millrace.simulation.client.ClientProcess;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.ClusterClient;
@@ -32,11 +32,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -124,16 +122,12 @@ final class QueueStage {
   }
 
   Errors configureGroup(String setting) {
-    var response =
-        (IncrementalAlterConfigsResponseData)
-            call(ShareRequests.configure(ConfigResource.Type.GROUP, GROUP, setting));
-    return Errors.forCode(response.responses().getFirst().errorCode());
+    return Requests.error(call(ShareRequests.configure(ConfigResource.Type.GROUP, GROUP, setting)));
   }
 
   String health() {
-    var response = call(KafkaTransport.read(HealthReport.OPERATION, new Operation.NoParameters()));
-    return KafkaTransport.response(HealthReport.OPERATION, (DescribeConfigsResponseData) response)
-        .toString();
+    BlockingClient broker = this::call;
+    return broker.read(HealthReport.OPERATION, new Operation.NoParameters()).toString();
   }
 
   void configureJobs(String setting) {

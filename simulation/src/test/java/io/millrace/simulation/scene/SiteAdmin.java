@@ -36,20 +36,15 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ControllerRegistrationRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
-import org.apache.kafka.common.message.DeleteGroupsResponseData;
-import org.apache.kafka.common.message.DeleteRecordsResponseData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -65,7 +60,7 @@ import org.apache.kafka.controller.QuorumFeatures;
 record SiteAdmin(LinkedClusters clusters, Site site) {
 
   Errors addPartitions(String topic, int count) {
-    return AdminRequests.error(site.send(AdminRequests.grow(topic, count).setTimeoutMs(5_000)));
+    return Requests.error(site.send(AdminRequests.grow(topic, count).setTimeoutMs(5_000)));
   }
 
   /// Registers broker 9 with only Kafka's features.
@@ -173,24 +168,15 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
   }
 
   void deleteGroup(String group) {
-    var response =
-        (DeleteGroupsResponseData)
-            site.send(new DeleteGroupsRequestData().setGroupsNames(List.of(group)));
-    Errors.forCode(response.results().find(group).errorCode()).maybeThrow();
+    Requests.error(site.send(new DeleteGroupsRequestData().setGroupsNames(List.of(group))))
+        .maybeThrow();
   }
 
   /// The share group's only start offset, or -1.
   long shareStart(String group) {
-    var response =
-        (DescribeShareGroupOffsetsResponseData)
-            site.send(
-                new DescribeShareGroupOffsetsRequestData()
-                    .setGroups(
-                        List.of(
-                            new DescribeShareGroupOffsetsRequestData
-                                    .DescribeShareGroupOffsetsRequestGroup()
-                                .setGroupId(group)
-                                .setTopics(null))));
+    var request = ShareRequests.describeOffsets();
+    request.groups().getFirst().setGroupId(group);
+    var response = (DescribeShareGroupOffsetsResponseData) site.send(request);
     return response.groups().getFirst().topics().stream()
         .mapToLong(topic -> topic.partitions().getFirst().startOffset())
         .findFirst()
@@ -203,11 +189,8 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
 
   Errors deleteRecords(TopicPartition id, long offset) {
 
-    var response =
-        (DeleteRecordsResponseData)
-            site.send(site.leader(id), RecordDeleter.request(id, offset).setTimeoutMs(5_000));
-    return Errors.forCode(
-        response.topics().find(id.topic()).partitions().find(id.partition()).errorCode());
+    return Requests.error(
+        site.send(site.leader(id), RecordDeleter.request(id, offset).setTimeoutMs(5_000)));
   }
 
   Errors set(String topic, String key, String value) {
@@ -215,7 +198,7 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
   }
 
   Errors set(ConfigResource.Type type, String name, String key, String value) {
-    return AdminRequests.error(
+    return Requests.error(
         site.send(
             AdminRequests.set(
                 new ConfigResource(type, name), Collections.singletonMap(key, value))));
@@ -251,13 +234,7 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
   Errors tryCommit(String group, TopicPartition id, long offset) {
     site.send(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)));
     var request = Requests.commit(group, site.topicId(id.topic()), id.partition(), offset);
-    return Errors.forCode(
-        ((OffsetCommitResponseData) site.send(request))
-            .topics()
-            .getFirst()
-            .partitions()
-            .getFirst()
-            .errorCode());
+    return Requests.error(site.send(request));
   }
 
   /// Leaves an empty group that has had a consumer.
@@ -326,15 +303,7 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
             .setTransactionalId(transactionalId)
             .setAcks((short) -1)
             .setTimeoutMs(5_000);
-    assertThat(
-            ((ProduceResponseData) site.send(request))
-                .responses()
-                .iterator()
-                .next()
-                .partitionResponses()
-                .getFirst()
-                .errorCode())
-        .isZero();
+    Requests.error(site.send(request)).maybeThrow();
     var commit =
         new EndTxnRequestData()
             .setTransactionalId(transactionalId)

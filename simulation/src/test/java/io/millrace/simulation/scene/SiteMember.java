@@ -9,7 +9,6 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -53,12 +52,6 @@ record SiteMember(Site site, String group, String id, int epoch, long position) 
         Requests.commit(group, site.topicId(ORDERS.topic()), 0, position)
             .setMemberId(id)
             .setGenerationIdOrMemberEpoch(epoch);
-    return Errors.forCode(
-        ((OffsetCommitResponseData) site.send(request))
-            .topics()
-            .getFirst()
-            .partitions()
-            .getFirst()
-            .errorCode());
+    return Requests.error(site.send(request));
   }
 }

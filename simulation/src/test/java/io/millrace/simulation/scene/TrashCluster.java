@@ -7,9 +7,6 @@ import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations;
 import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.bucket.Bucket;
-import io.millrace.simulation.bucket.StoreWeather;
-import io.millrace.simulation.bucket.VirtualObjectStore;
-import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
@@ -50,14 +47,7 @@ final class TrashCluster {
             nodes,
             properties,
             Stream.concat(Stream.of("east"), Stream.of(otherSites)).toArray(String[]::new));
-    var faults =
-        new StoreWeather(
-            clusters.world,
-            clusters.world.node(SimulatedCluster.CLIENTS).entropy().stream("store"),
-            clusters.timeline,
-            false);
-    clusters.world.objectStores(
-        node -> new VirtualObjectStore(clusters.world, node, bucket, faults));
+    clusters.objectStores(_ -> bucket);
     clusters.start();
     site = clusters.site("east");
     admin = new SiteAdmin(clusters, site);

@@ -5,6 +5,7 @@ import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.audit.admin.AcknowledgedChangeStays;
 import io.millrace.simulation.audit.admin.AdminLedger;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -72,7 +73,7 @@ public final class AdminClient extends Administrator {
       ApiKeys api,
       ApiMessage request,
       BiConsumer<@Nullable Errors, @Nullable ApiMessage> onAnswer) {
-    ask(cluster.any(), api, request, AdminRequests::error, AdminClient::isOrdinary, onAnswer);
+    ask(cluster.any(), api, request, AdminClient::isOrdinary, onAnswer);
   }
 
   /// Whether an administrator may hear this in a cluster where brokers come and go.
@@ -167,7 +168,7 @@ public final class AdminClient extends Administrator {
     countRequest();
     cluster.toAny(
         ApiKeys.METADATA,
-        AdminRequests.describe(ledger.names()),
+        Requests.metadata(ledger.names()),
         topics ->
             cluster.toAny(
                 ApiKeys.DESCRIBE_CONFIGS,

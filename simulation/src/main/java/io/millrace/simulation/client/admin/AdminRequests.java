@@ -6,32 +6,39 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
-import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
-import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
-import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /// The requests of an administrator, each about one topic, and what is of interest in the answers.
@@ -53,6 +60,44 @@ public final class AdminRequests {
                 .setNumPartitions(partitions)
                 .setReplicationFactor((short) replicas));
     return request;
+  }
+
+  public static CreateTopicsRequestData create(
+      String name, int partitions, int replicas, Map<String, String> settings) {
+    var request = create(name, partitions, replicas);
+    var configs = request.topics().find(name).configs();
+    settings.forEach(
+        (key, value) -> configs.add(new CreatableTopicConfig().setName(key).setValue(value)));
+    return request;
+  }
+
+  public static AlterReplicaLogDirsRequestData move(TopicPartition partition, String path) {
+    var topic =
+        new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic().setName(partition.topic());
+    var directory = new AlterReplicaLogDirsRequestData.AlterReplicaLogDir().setPath(path);
+    directory.topics().add(topic.setPartitions(List.of(partition.partition())));
+    var request = new AlterReplicaLogDirsRequestData();
+    request.dirs().add(directory);
+    return request;
+  }
+
+  public static AddRaftVoterRequestData addVoter(int id, Uuid directory, String host, int port) {
+    var request = new AddRaftVoterRequestData().setClusterId(null).setTimeoutMs(TIMEOUT_MS);
+    var listener = new AddRaftVoterRequestData.Listener().setName("CONTROLLER");
+    request.listeners().add(listener.setHost(host).setPort(port));
+    return request.setVoterId(id).setVoterDirectoryId(directory);
+  }
+
+  public static AclBinding allow(
+      String principal, AclOperation operation, ResourceType type, String name) {
+    return new AclBinding(
+        new ResourcePattern(type, name, PatternType.LITERAL),
+        new AccessControlEntry(principal, "*", operation, AclPermissionType.ALLOW));
+  }
+
+  public static CreateAclsRequestData grant(AclBinding... acls) {
+    return new CreateAclsRequestData()
+        .setCreations(Stream.of(acls).map(CreateAclsRequest::aclCreation).toList());
   }
 
   public static DeleteTopicsRequestData delete(String name) {
@@ -142,15 +187,6 @@ public final class AdminRequests {
     return new AlterClientQuotasRequestData().setEntries(List.of(entry));
   }
 
-  static MetadataRequestData describe(List<String> names) {
-    return new MetadataRequestData()
-        .setAllowAutoTopicCreation(false)
-        .setTopics(
-            names.stream()
-                .map(name -> new MetadataRequestData.MetadataRequestTopic().setName(name))
-                .toList());
-  }
-
   static DescribeConfigsRequestData describeSettings(List<String> names) {
     return new DescribeConfigsRequestData()
         .setResources(
@@ -161,31 +197,6 @@ public final class AdminRequests {
                         .setResourceName(name)
                         .setConfigurationKeys(List.of(TopicConfig.RETENTION_MS_CONFIG)))
                 .toList());
-  }
-
-  /// The outcome for the one topic that was asked about.
-  public static Errors error(ApiMessage answer) {
-    short code =
-        switch (answer) {
-          case CreateTopicsResponseData data -> data.topics().iterator().next().errorCode();
-          case DeleteTopicsResponseData data -> data.responses().iterator().next().errorCode();
-          case CreatePartitionsResponseData data -> data.results().getFirst().errorCode();
-          case IncrementalAlterConfigsResponseData data -> data.responses().getFirst().errorCode();
-          case ElectLeadersResponseData data ->
-              data.replicaElectionResults().isEmpty()
-                  ? data.errorCode()
-                  : data.replicaElectionResults()
-                      .getFirst()
-                      .partitionResult()
-                      .getFirst()
-                      .errorCode();
-          case AlterPartitionReassignmentsResponseData data ->
-              data.responses().isEmpty()
-                  ? data.errorCode()
-                  : data.responses().getFirst().partitions().getFirst().errorCode();
-          default -> throw new IllegalStateException("not an administrator's: " + answer);
-        };
-    return Errors.forCode(code);
   }
 
   static Uuid createdId(ApiMessage answer) {

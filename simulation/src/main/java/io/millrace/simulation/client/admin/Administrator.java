@@ -5,10 +5,10 @@ import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.SimulatedClient;
 import io.millrace.simulation.client.WireClient;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.errors.RetriableException;
@@ -75,14 +75,12 @@ abstract class Administrator implements SimulatedClient {
 
   /// Asks a broker to change something, and goes on after the answer.
   ///
-  /// @param errorOf what came of it, by the answer
   /// @param isOrdinary which errors are no reason for alarm, besides those that pass
   /// @param onAnswer gets the error and the answer; null for both where there was none
   final void ask(
       WireClient broker,
       ApiKeys api,
       ApiMessage request,
-      Function<ApiMessage, Errors> errorOf,
       Predicate<Errors> isOrdinary,
       BiConsumer<@Nullable Errors, @Nullable ApiMessage> onAnswer) {
     requests++;
@@ -90,7 +88,7 @@ abstract class Administrator implements SimulatedClient {
         api,
         request,
         answer -> {
-          Errors error = answer == null ? null : errorOf.apply(answer);
+          Errors error = answer == null ? null : Requests.error(answer);
           last = api + " " + error;
           if (error != null
               && error != Errors.NONE

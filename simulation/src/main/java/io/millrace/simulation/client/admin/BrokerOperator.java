@@ -4,15 +4,13 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
-import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -88,7 +86,7 @@ public final class BrokerOperator {
       last = api + " is not answered";
       return;
     }
-    Errors error = error(answer);
+    Errors error = Requests.error(answer);
     last = api + " " + error;
     if (!isOrdinary(error)) {
       throw EveryRequestAnswered.refused(toString(), answer);
@@ -101,15 +99,6 @@ public final class BrokerOperator {
     return switch (error) {
       case NONE, INVALID_REPLICA_ASSIGNMENT, BROKER_ID_NOT_REGISTERED -> true;
       default -> error.exception() instanceof RetriableException;
-    };
-  }
-
-  private static Errors error(ApiMessage answer) {
-    return switch (answer) {
-      case AlterPartitionReassignmentsResponseData _ -> AdminRequests.error(answer);
-      case IncrementalAlterConfigsResponseData _ -> AdminRequests.error(answer);
-      case UnregisterBrokerResponseData data -> Errors.forCode(data.errorCode());
-      default -> throw new IllegalStateException("not asked for: " + answer);
     };
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -11,26 +12,22 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.AddRaftVoterRequestData;
-import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
-import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /// Takes voters out of the quorum and adds them again (KIP-853), and looks who votes. Looks, does
 /// one step towards what is wanted, and looks again, whatever the answer was.
 public final class QuorumOperator {
 
   private static final String METADATA = "__cluster_metadata";
-  private static final int TIMEOUT_MS = 2_000;
-  private static final String LISTENER = "CONTROLLER";
 
   private final EventLoop loop;
   private final ClusterClient cluster;
@@ -106,15 +103,7 @@ public final class QuorumOperator {
 
   private void ask() {
     DescribeQuorumRequestData request =
-        new DescribeQuorumRequestData()
-            .setTopics(
-                List.of(
-                    new DescribeQuorumRequestData.TopicData()
-                        .setTopicName(METADATA)
-                        .setPartitions(
-                            List.of(
-                                new DescribeQuorumRequestData.PartitionData()
-                                    .setPartitionIndex(0)))));
+        DescribeQuorumRequest.singletonRequest(new TopicPartition(METADATA, 0));
     cluster.toAny(
         ApiKeys.DESCRIBE_QUORUM,
         request,
@@ -151,7 +140,8 @@ public final class QuorumOperator {
         return;
       }
       if (removed.contains(id) && !out.contains(id) && voter == null && observer != null) {
-        send(ApiKeys.ADD_RAFT_VOTER, adding(id, observer));
+        String host = bootstrap.get(id - 1).split(":", 2)[0];
+        send(ApiKeys.ADD_RAFT_VOTER, AdminRequests.addVoter(id, observer, host, controllerPort));
         return;
       }
     }
@@ -183,29 +173,12 @@ public final class QuorumOperator {
     return directories;
   }
 
-  private AddRaftVoterRequestData adding(int id, Uuid directory) {
-    AddRaftVoterRequestData request =
-        new AddRaftVoterRequestData()
-            .setClusterId(null)
-            .setTimeoutMs(TIMEOUT_MS)
-            .setVoterId(id)
-            .setVoterDirectoryId(directory);
-    request
-        .listeners()
-        .add(
-            new AddRaftVoterRequestData.Listener()
-                .setName(LISTENER)
-                .setHost(bootstrap.get(id - 1).split(":", 2)[0])
-                .setPort(controllerPort));
-    return request;
-  }
-
   private void send(ApiKeys api, ApiMessage request) {
     cluster.toAny(
         api,
         request,
         answer -> {
-          Errors error = error(answer);
+          Errors error = Requests.error(answer);
           if (error == Errors.NONE) {
             accepted.add(api);
           }
@@ -214,13 +187,5 @@ public final class QuorumOperator {
           }
           again();
         });
-  }
-
-  private static Errors error(@Nullable ApiMessage answer) {
-    return switch (answer) {
-      case AddRaftVoterResponseData data -> Errors.forCode(data.errorCode());
-      case RemoveRaftVoterResponseData data -> Errors.forCode(data.errorCode());
-      case null, default -> Errors.NETWORK_EXCEPTION;
-    };
   }
 }

@@ -10,7 +10,6 @@ import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
-import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData.ComponentData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
@@ -60,7 +59,6 @@ public final class QuotaClient extends Administrator {
         ApiKeys.ALTER_CLIENT_QUOTAS,
         new AlterClientQuotasRequestData()
             .setEntries(List.of(entry(client, which < RATES.length ? RATES[which] : 0))),
-        QuotaClient::error,
         _ -> false,
         (error, _) -> changes += error == Errors.NONE ? 1 : 0);
   }
@@ -74,11 +72,6 @@ public final class QuotaClient extends Administrator {
 
   private static OpData op(String key, long rate) {
     return new OpData().setKey(key).setValue(rate).setRemove(rate == 0);
-  }
-
-  private static Errors error(ApiMessage answer) {
-    return Errors.forCode(
-        ((AlterClientQuotasResponseData) answer).entries().getFirst().errorCode());
   }
 
   @Override

@@ -54,7 +54,7 @@ public final class RecordDeleter extends Administrator {
         cluster.broker(leader),
         ApiKeys.DELETE_RECORDS,
         request(partition, offset),
-        answer -> Errors.forCode(result(answer).errorCode()),
+
         // A new leader may not know yet how much is committed.
         error -> error == Errors.OFFSET_OUT_OF_RANGE,
         (error, answer) -> {

@@ -79,7 +79,6 @@ public final class SettingsClient extends Administrator {
         broker.any(),
         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
         request(scope, name, value),
-        AdminRequests::error,
         _ -> false,
         (error, _) -> {
           if (error == Errors.NONE) {

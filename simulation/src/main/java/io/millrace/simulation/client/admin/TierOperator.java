@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -102,13 +100,8 @@ public final class TierOperator extends RestlessClient {
   }
 
   private void create(TieredTopic topic) {
-    CreateTopicsRequestData request = AdminRequests.create(topic.topic(), 1, scenario.replicas());
-    var configs = request.topics().iterator().next().configs();
-    topic
-        .settings(segmentMs, !scenario.possibleFaults().isEmpty())
-        .forEach((name, value) ->
-            configs.add(
-                new CreateTopicsRequestData.CreatableTopicConfig().setName(name).setValue(value)));
+    var settings = topic.settings(segmentMs, !scenario.possibleFaults().isEmpty());
+    var request = AdminRequests.create(topic.topic(), 1, scenario.replicas(), settings);
     cluster.toAny(ApiKeys.CREATE_TOPICS, request, _ -> {});
   }
 
@@ -127,18 +120,9 @@ public final class TierOperator extends RestlessClient {
   }
 
   private void move(TieredTopic topic) {
-    var directory =
-        new AlterReplicaLogDirsRequestData.AlterReplicaLogDir()
-            .setPath(DIRECTORIES.get(random.nextInt(DIRECTORIES.size())));
-    directory
-        .topics()
-        .add(
-            new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
-                .setName(topic.topic())
-                .setPartitions(List.of(0)));
-    AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
-    request.dirs().add(directory);
-    send(anyBroker(), request, "moves " + topic + " to " + directory.path());
+    String path = DIRECTORIES.get(random.nextInt(DIRECTORIES.size()));
+    send(
+        anyBroker(), AdminRequests.move(topic.partition(), path), "moves " + topic + " to " + path);
   }
 
   private void delete(TieredTopic topic) {

@@ -5,6 +5,7 @@ import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.audit.tier.TierFacts;
 import io.millrace.simulation.audit.tier.TieredTopic;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.SimulatedClient;
 import io.millrace.simulation.scenario.Scenario;
 import java.util.ArrayDeque;
@@ -15,7 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -105,8 +105,7 @@ public final class TieringSwitch implements SimulatedClient {
         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
         AdminRequests.set(TOPIC, settings),
         answer -> {
-          if (answer instanceof IncrementalAlterConfigsResponseData response
-              && response.responses().getFirst().errorCode() == Errors.NONE.code()) {
+          if (Requests.error(answer) == Errors.NONE) {
             timeline.tell("operator", "sets " + new TreeMap<>(settings) + " on " + TOPIC);
             onStepDone();
           } else {

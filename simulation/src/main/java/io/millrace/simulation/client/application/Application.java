@@ -9,7 +9,6 @@ import io.millrace.simulation.audit.transaction.TransactionLedger;
 import io.millrace.simulation.client.ClientProcess;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.ClusterClient;
-import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.transaction.TransactionalProducer;
 import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.model.Write;
@@ -20,8 +19,6 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
@@ -37,17 +34,7 @@ public abstract class Application {
       List<String> bootstrap,
       ClientHistory history,
       long maxPauseNanos,
-      Topology topology) {
-    /// For a cluster whose topics have no prefix.
-    public Context(
-        World machine,
-        String cluster,
-        List<String> bootstrap,
-        ClientHistory history,
-        long maxPauseNanos) {
-      this(machine, cluster, bootstrap, history, maxPauseNanos, Topology.PAIR);
-    }
-  }
+      Topology topology) {}
 
   final Program.Client client;
   final String name;
@@ -195,21 +182,12 @@ public abstract class Application {
 
   /// @param then gets the log start offset, or -1 after an error
   final void findStart(int leader, TopicPartition partition, LongConsumer then) {
-    var request =
-        Requests.offset(
-            partition,
+    cluster
+        .at(leader, partition)
+        .offset(
             cluster.leaderEpoch(partition),
             ListOffsetsRequest.EARLIEST_TIMESTAMP,
-            IsolationLevel.READ_COMMITTED);
-    cluster
-        .broker(leader)
-        .send(
-            ApiKeys.LIST_OFFSETS,
-            request,
-            response ->
-                then.accept(
-                    response instanceof ListOffsetsResponseData data
-                        ? data.topics().getFirst().partitions().getFirst().offset()
-                        : -1));
+            IsolationLevel.READ_COMMITTED,
+            found -> then.accept(found.offset()));
   }
 }

@@ -9,8 +9,6 @@ import io.millrace.simulation.program.Program;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Reads one partition with `read_committed`, from the committed offset of the group of its name.
@@ -50,25 +48,19 @@ abstract class GroupReader extends Application {
     var request =
         Requests.fetch(cluster, input, offset, 64 << 10, 200, IsolationLevel.READ_COMMITTED);
     cluster
-        .broker(leader)
-        .send(
-            ApiKeys.FETCH,
+        .at(leader, input)
+        .fetch(
             request,
-            response -> {
-              Poll poll =
-                  response instanceof FetchResponseData data
-                      ? new Poll(input, offset, data.responses().getFirst().partitions().getFirst())
-                      : null;
-              if (poll != null && poll.data().errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
+            data -> {
+              var poll = new Poll(input, offset, data);
+              if (poll.data().errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
                 findStart(
                     leader,
                     input,
                     start -> pause(start < 0 ? this::restart : () -> poll(start, processor)));
                 return;
               }
-              if (poll == null
-                  || poll.data().errorCode() != Errors.NONE.code()
-                  || !poll.isSound(name, true)) {
+              if (poll.data().errorCode() != Errors.NONE.code() || !poll.isSound(name, true)) {
                 restart();
                 return;
               }

@@ -12,8 +12,6 @@ import io.millrace.simulation.program.Program;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /// Tries to read a topic and its side topic as two authenticated users. It knows the topic ids,
@@ -48,14 +46,11 @@ final class Guest extends Application {
 
   private void fetch(ClusterClient user, int leader, TopicPartition partition, long offset) {
     var request = Requests.fetch(cluster, partition, offset, 1, 0, IsolationLevel.READ_UNCOMMITTED);
-    user.broker(leader)
-        .send(
-            ApiKeys.FETCH,
+    user.at(leader, partition)
+        .fetch(
             request,
-            response -> {
-              if (response instanceof FetchResponseData data
-                  && FetchResponse.recordsSize(data.responses().getFirst().partitions().getFirst())
-                      > 0) {
+            data -> {
+              if (FetchResponse.recordsSize(data) > 0) {
                 if (!user.name().equals(SignIn.CONTRACTOR)) {
                   throw new InvariantBroken(
                       RightsHeld.class,

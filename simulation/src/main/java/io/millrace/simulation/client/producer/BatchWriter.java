@@ -6,6 +6,7 @@ import io.millrace.simulation.audit.StoredOnceInOrder;
 import io.millrace.simulation.audit.transaction.FencedWritesNothing;
 import io.millrace.simulation.audit.transaction.Transferred;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -151,27 +152,19 @@ public final class BatchWriter {
     long id = identity.producerId();
     short epoch = identity.epoch();
     int sequence = batch.sequence();
-    ProduceRequestData.TopicProduceDataCollection topics =
-        new ProduceRequestData.TopicProduceDataCollection();
-    topics.add(
-        new ProduceRequestData.TopicProduceData()
-            .setName(topic)
-            .setTopicId(cluster.topicId(topic))
-            .setPartitionData(
-                List.of(
-                    new ProduceRequestData.PartitionProduceData()
-                        .setIndex(batch.partition().partition())
-                        .setRecords(
-                            identity.transactionalId() == null
-                                ? MemoryRecords.withIdempotentRecords(
-                                    Compression.NONE, id, epoch, sequence, records)
-                                : MemoryRecords.withTransactionalRecords(
-                                    Compression.NONE, id, epoch, sequence, records)))));
-    return new ProduceRequestData()
+    var request =
+        Requests.produce(
+            cluster,
+            batch.partition(),
+            identity.transactionalId() == null
+                ? MemoryRecords.withIdempotentRecords(
+                    Compression.NONE, id, epoch, sequence, records)
+                : MemoryRecords.withTransactionalRecords(
+                    Compression.NONE, id, epoch, sequence, records));
+    return request
         .setTransactionalId(identity.transactionalId())
         .setAcks((short) -1)
-        .setTimeoutMs(cluster.requestTimeoutMs() * 2 / 3)
-        .setTopicData(topics);
+        .setTimeoutMs(cluster.requestTimeoutMs() * 2 / 3);
   }
 
   private void onAnswer(

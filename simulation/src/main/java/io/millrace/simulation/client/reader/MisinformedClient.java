@@ -10,11 +10,9 @@ import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.RestlessClient;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -23,9 +21,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.jspecify.annotations.Nullable;
 
 /// A consumer that asks leaders first in their own epoch, and then in the one before and in one to
 /// come, as if it had heard of no election, or of more than there were. Lives on one loop.
@@ -84,19 +80,10 @@ public final class MisinformedClient extends RestlessClient {
     if (epoch < 0) {
       return;
     }
-    OffsetForLeaderEpochRequestData request =
-        new OffsetForLeaderEpochRequestData().setReplicaId(-1);
-    request
-        .topics()
-        .add(
-            new OffsetForLeaderTopic()
-                .setTopic(topic)
-                .setPartitions(
-                    List.of(
-                        new OffsetForLeaderPartition()
-                            .setPartition(partition.partition())
-                            .setCurrentLeaderEpoch(leads)
-                            .setLeaderEpoch(epoch))));
+    var asked = new OffsetForLeaderPartition().setPartition(partition.partition());
+    asked.setCurrentLeaderEpoch(leads).setLeaderEpoch(epoch);
+    var request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
+    request.topics().add(new OffsetForLeaderTopic().setTopic(topic).setPartitions(List.of(asked)));
     countRequest();
     cluster
         .broker(leader)
@@ -119,9 +106,19 @@ public final class MisinformedClient extends RestlessClient {
       return;
     }
     Consumer<Short> judge =
-        error -> OtherEpochsRefused.check(partition, leads, epoch, Errors.forCode(error));
+        error -> {
+          if (error != Errors.NETWORK_EXCEPTION.code()) {
+            OtherEpochsRefused.check(partition, leads, epoch, Errors.forCode(error));
+          }
+        };
     if (fetches) {
-      fetch(leader, partition, epoch, offset, answer -> judge.accept(answer.errorCode()));
+      var request =
+          Requests.fetch(cluster, partition, offset, 1, 0, IsolationLevel.READ_UNCOMMITTED);
+      request.topics().getFirst().partitions().getFirst().setCurrentLeaderEpoch(epoch);
+      countRequest();
+      cluster
+          .at(leader, partition)
+          .fetch(request.setMinBytes(0), answer -> judge.accept(answer.errorCode()));
     } else {
       offset(leader, partition, epoch, answer -> judge.accept(answer.errorCode()));
     }
@@ -134,55 +131,9 @@ public final class MisinformedClient extends RestlessClient {
       Consumer<ListOffsetsResponseData.ListOffsetsPartitionResponse> onAnswer) {
     countRequest();
     cluster
-        .broker(leader)
-        .send(
-            ApiKeys.LIST_OFFSETS,
-            Requests.offset(
-                partition,
-                epoch,
-                ListOffsetsRequest.LATEST_TIMESTAMP,
-                IsolationLevel.READ_UNCOMMITTED),
-            answer -> {
-              if (answer instanceof ListOffsetsResponseData data) {
-                onAnswer.accept(data.topics().getFirst().partitions().getFirst());
-              }
-            });
-  }
-
-  private void fetch(
-      int leader,
-      TopicPartition partition,
-      int epoch,
-      long offset,
-      Consumer<FetchResponseData.PartitionData> onAnswer) {
-    FetchRequest.PartitionData what =
-        new FetchRequest.PartitionData(
-            cluster.topicId(topic),
-            offset,
-            FetchRequest.INVALID_LOG_START_OFFSET,
-            1,
-            Requests.epoch(epoch));
-    countRequest();
-    cluster
-        .broker(leader)
-        .send(
-            ApiKeys.FETCH,
-            FetchRequest.Builder.forConsumer(
-                    ApiKeys.FETCH.latestVersion(), 0, 0, Map.of(partition, what))
-                .build(ApiKeys.FETCH.latestVersion())
-                .data(),
-            answer -> {
-              FetchResponseData.PartitionData only = only(answer);
-              if (only != null) {
-                onAnswer.accept(only);
-              }
-            });
-  }
-
-  private static FetchResponseData.@Nullable PartitionData only(@Nullable Object answer) {
-    return answer instanceof FetchResponseData data && !data.responses().isEmpty()
-        ? data.responses().getFirst().partitions().getFirst()
-        : null;
+        .at(leader, partition)
+        .offset(
+            epoch, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED, onAnswer);
   }
 
   @Override

@@ -29,8 +29,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
@@ -233,17 +231,14 @@ public final class PartitionReader {
   private void askForEnd(TopicPartition partition, int leader, int epoch) {
     long known = ledger.committedEnd(partition, epoch);
     cluster
-        .broker(leader)
-        .send(
-            ApiKeys.LIST_OFFSETS,
-            Requests.offset(partition, epoch, ListOffsetsRequest.LATEST_TIMESTAMP, isolation),
-            answer -> {
-              if (answer instanceof ListOffsetsResponseData data) {
-                ListOffsetsPartitionResponse found =
-                    data.topics().getFirst().partitions().getFirst();
-                if (found.errorCode() == Errors.NONE.code()) {
-                  LatestIsKnown.check(cluster.name(), partition, known, found.offset());
-                }
+        .at(leader, partition)
+        .offset(
+            epoch,
+            ListOffsetsRequest.LATEST_TIMESTAMP,
+            isolation,
+            found -> {
+              if (found.errorCode() == Errors.NONE.code()) {
+                LatestIsKnown.check(cluster.name(), partition, known, found.offset());
               }
             });
   }
@@ -408,16 +403,13 @@ public final class PartitionReader {
     long floor = floor(partition);
     long known = ledger.committedEnd(partition, cluster.leaderEpoch(partition));
     cluster
-        .broker(leader)
-        .send(
-            ApiKeys.LIST_OFFSETS,
-            Requests.offset(partition, cluster.leaderEpoch(partition), timestamp, isolation),
-            answer -> {
-              ListOffsetsPartitionResponse found =
-                  answer instanceof ListOffsetsResponseData data
-                      ? data.topics().getFirst().partitions().getFirst()
-                      : null;
-              if (found == null || found.errorCode() != Errors.NONE.code()) {
+        .at(leader, partition)
+        .offset(
+            cluster.leaderEpoch(partition),
+            timestamp,
+            isolation,
+            found -> {
+              if (found.errorCode() != Errors.NONE.code()) {
                 refresh();
                 cluster.later(() -> seek(partition, position, timestamp));
                 return;

@@ -6,18 +6,16 @@ import io.millrace.runtime.World;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.RestlessClient;
+import io.millrace.simulation.client.admin.AdminRequests;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.CreateAclsRequestData;
-import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -25,7 +23,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
-import org.jspecify.annotations.Nullable;
 
 /// Writes the time to a partition, and gives a visitor the right to read it, takes it back, and so
 /// on. The next change waits until every broker has applied the last one. Lives on one loop.
@@ -115,18 +112,12 @@ public final class LenderClient extends RestlessClient {
             ApiKeys.PRODUCE,
             request,
             answer -> {
-              if (isWritten(answer)) {
+              if (Requests.error(answer) == Errors.NONE) {
                 loop.schedule(WRITE_NANOS, this::write);
               } else {
                 refresh();
               }
             });
-  }
-
-  private static boolean isWritten(@Nullable ApiMessage answer) {
-    return answer instanceof ProduceResponseData data
-        && data.responses().iterator().next().partitionResponses().getFirst().errorCode()
-            == Errors.NONE.code();
   }
 
   private void refresh() {
@@ -166,17 +157,8 @@ public final class LenderClient extends RestlessClient {
   }
 
   private ApiMessage gift() {
-    return new CreateAclsRequestData()
-        .setCreations(
-            List.of(
-                new AclCreation()
-                    .setResourceType(ResourceType.TOPIC.code())
-                    .setResourceName(partition.topic())
-                    .setResourcePatternType(PatternType.LITERAL.code())
-                    .setPrincipal(principal)
-                    .setHost("*")
-                    .setOperation(AclOperation.READ.code())
-                    .setPermissionType(AclPermissionType.ALLOW.code())));
+    return AdminRequests.grant(
+        AdminRequests.allow(principal, AclOperation.READ, ResourceType.TOPIC, partition.topic()));
   }
 
   private ApiMessage withdrawal() {

@@ -3,14 +3,11 @@ package io.millrace.simulation.client.rights;
 import io.millrace.runtime.World;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.SignIn;
-import java.util.ArrayList;
+import io.millrace.simulation.client.admin.AdminRequests;
 import java.util.List;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.message.CreateAclsRequestData;
-import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -40,26 +37,17 @@ public final class MemberSetUp {
     if (isDone()) {
       return;
     }
-    List<AclCreation> creations = new ArrayList<>();
-    creations.add(all(ResourceType.CLUSTER, Resource.CLUSTER_NAME));
-    for (ResourceType type :
-        List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)) {
-      creations.add(all(type, "*"));
-    }
     cluster.toAny(
         ApiKeys.CREATE_ACLS,
-        new CreateAclsRequestData().setCreations(creations),
+        AdminRequests.grant(
+            all(ResourceType.CLUSTER, Resource.CLUSTER_NAME),
+            all(ResourceType.TOPIC, "*"),
+            all(ResourceType.GROUP, "*"),
+            all(ResourceType.TRANSACTIONAL_ID, "*")),
         _ -> cluster.later(this::give));
   }
 
-  private static AclCreation all(ResourceType type, String name) {
-    return new AclCreation()
-        .setResourceType(type.code())
-        .setResourceName(name)
-        .setResourcePatternType(PatternType.LITERAL.code())
-        .setPrincipal("User:" + SignIn.MEMBER)
-        .setHost("*")
-        .setOperation(AclOperation.ALL.code())
-        .setPermissionType(AclPermissionType.ALLOW.code());
+  private static AclBinding all(ResourceType type, String name) {
+    return AdminRequests.allow("User:" + SignIn.MEMBER, AclOperation.ALL, type, name);
   }
 }

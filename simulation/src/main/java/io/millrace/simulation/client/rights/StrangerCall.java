@@ -11,10 +11,8 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
@@ -43,7 +41,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// Something that a client without rights must not get.
@@ -220,17 +217,8 @@ record StrangerCall(ApiKeys api, ApiMessage request, Predicate<ApiMessage> judge
             answer -> answer.errorCode() != Errors.NONE.code()),
         of(
             ApiKeys.CREATE_ACLS,
-            new CreateAclsRequestData()
-                .setCreations(
-                    List.of(
-                        new CreateAclsRequestData.AclCreation()
-                            .setResourceType(ResourceType.TOPIC.code())
-                            .setResourceName("*")
-                            .setResourcePatternType(PatternType.LITERAL.code())
-                            .setPrincipal("User:*")
-                            .setHost("*")
-                            .setOperation(AclOperation.ALL.code())
-                            .setPermissionType(AclPermissionType.ALLOW.code()))),
+            AdminRequests.grant(
+                AdminRequests.allow("User:*", AclOperation.ALL, ResourceType.TOPIC, "*")),
             CreateAclsResponseData.class,
             answer -> none(answer.results(), one -> one.errorCode())));
   }

@@ -10,11 +10,8 @@ import io.millrace.simulation.client.Requests;
 import java.util.List;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
-import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
@@ -95,13 +92,7 @@ public final class RareVisitor {
         ApiKeys.OFFSET_COMMIT,
         request,
         REQUEST_NANOS,
-        answer -> {
-          Errors error =
-              answer instanceof OffsetCommitResponseData data
-                  ? Errors.forCode(data.topics().getFirst().partitions().getFirst().errorCode())
-                  : Errors.NETWORK_EXCEPTION;
-          goOn(groups, error, this::commit, this::initialize);
-        });
+        answer -> goOn(groups, Requests.error(answer), this::commit, this::initialize));
   }
 
   private void initialize() {
@@ -112,10 +103,7 @@ public final class RareVisitor {
             .setTransactionTimeoutMs(TRANSACTION_TIMEOUT_MS),
         REQUEST_NANOS,
         answer -> {
-          Errors error =
-              answer instanceof InitProducerIdResponseData data
-                  ? Errors.forCode(data.errorCode())
-                  : Errors.NETWORK_EXCEPTION;
+          Errors error = Requests.error(answer);
           goOn(
               transactions,
               error,
@@ -148,10 +136,7 @@ public final class RareVisitor {
         new DescribeTransactionsRequestData().setTransactionalIds(List.of(name)),
         REQUEST_NANOS,
         answer -> {
-          Errors error =
-              answer instanceof DescribeTransactionsResponseData data
-                  ? Errors.forCode(data.transactionStates().getFirst().errorCode())
-                  : Errors.NETWORK_EXCEPTION;
+          Errors error = Requests.error(answer);
           boolean unknown = error == Errors.TRANSACTIONAL_ID_NOT_FOUND;
           goOn(
               transactions,
