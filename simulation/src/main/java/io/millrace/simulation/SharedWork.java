@@ -234,6 +234,7 @@ final class SharedWork {
                 model.check(views);
               });
         });
+    model.waivedChecks().forEach(it -> clusters.timeline.tell("run", "not checked: " + it));
     if (!model.trash.isEmpty()) {
       eventually(
           () ->

@@ -353,7 +353,19 @@ final class SimCommand implements Callable<Integer> {
     return map;
   }
 
+  /// The folder is created only at the first failure, which may come after hours.
+  private void checkSaveFolder() {
+    Path existing = save.toAbsolutePath();
+    while (!Files.exists(existing) && existing.getParent() instanceof Path parent) {
+      existing = parent;
+    }
+    if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
+      warn(List.of("failures cannot be saved in " + save + "; give another --save"));
+    }
+  }
+
   private int explore() throws InterruptedException {
+    checkSaveFolder();
     long start = first == null ? System.currentTimeMillis() * 1_000 : first;
     Limits limits = Limits.NONE;
     limits = seeds == null ? limits : limits.withSeeds(seeds);

@@ -16,11 +16,10 @@ final class UnusedOptions {
   /// @param runs the scenario of one run, or a sample of an exploration's
   static List<String> of(Scenario requested, List<Scenario> runs) {
     List<String> warnings = new ArrayList<>();
-    boolean named =
-        !requested.faults().equals(FaultKind.usual())
-            && !requested.faults().equals(FaultKind.general());
+
     for (FaultKind kind : requested.faults()) {
-      if (named && runs.stream().noneMatch(it -> it.possibleFaults().contains(kind))) {
+      if (namesFaults(requested)
+          && runs.stream().noneMatch(it -> it.possibleFaults().contains(kind))) {
         boolean needsNodes = requested.withNodes(3).possibleFaults().contains(kind);
         warnings.add(
             "--faults "
@@ -35,14 +34,38 @@ final class UnusedOptions {
     return warnings;
   }
 
+  private static boolean namesFaults(Scenario scenario) {
+    return !scenario.faults().equals(FaultKind.usual())
+        && !scenario.faults().equals(FaultKind.general());
+  }
+
   static List<String> of(Program program) {
     List<String> warnings = new ArrayList<>();
+    Scenario scenario = program.scenario();
+    List<String> undrawn =
+        scenario.possibleFaults().stream()
+            .map(Words::of)
+            .filter(it -> !program.has(it) && !program.has("wan-" + it))
+            .toList();
+    if (namesFaults(scenario) && !undrawn.isEmpty()) {
+      warnings.add("this run has no step for the faults " + String.join(", ", undrawn));
+    }
+    for (String topic : program.topicNames()) {
+      if (program.clients().stream()
+          .noneMatch(it -> it.topic().equals(topic) && it.kind().isProducer())) {
+        warnings.add("no client writes to '" + topic + "', so no record of it is checked");
+      }
+    }
     for (int id : program.scenario().without()) {
       if (program.steps().stream().noneMatch(step -> step.id() == id)) {
         warnings.add("--without " + id + " has no effect: there is no such step");
       }
     }
     for (Step step : program.steps()) {
+      if (step.options().values().get("group") instanceof String group
+          && program.clients().stream().noneMatch(it -> it.name().equals(group))) {
+        warnings.add("step " + step.id() + ": the program has no client '" + group + "'");
+      }
       if (step.options().values().get("topic") instanceof String topic
           && !program.topicNames().contains(topic.split("\\.", 2)[0])) {
         warnings.add("step " + step.id() + ": the program has no topic '" + topic + "'");

@@ -115,6 +115,9 @@ class SimMainTest {
     "--seeds 2 --first 1 --nodes 9 --faults voter, voter has no effect",
     "--seed 1 --nodes 1 --regions 3, --regions has no effect",
     "--seed 1 --without 999, no such step",
+    "'--seed 1 --clusters 2 --seconds 1 --faults kill,pause,restart,power', no step for the faults",
+    "--seed 1 --clusters 2 --workloads none, no client writes",
+    "--seeds 1 --first 1 --save pom.xml/failures, cannot be saved",
     "--seed 1 --no-shrink, only to explorations"
   })
   void anOptionWithoutEffectGetsAWarning(String options, String warning) {

@@ -164,6 +164,7 @@ public final class FaultInjector {
 
   private void inject(Fault fault, int attempts) {
     if (healing) {
+      timeline.tell("fault", fault + " was never injected: it was refused until the faults ended");
       return;
     }
     String refused = refusal(fault);

@@ -3,6 +3,7 @@ package io.millrace.simulation.model;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.program.Program;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -73,5 +74,20 @@ public final class Model {
     GroupsSkipNothing.check(end);
     AccessStaysRevoked.check(end);
     ReadsNeedAnAcl.check(end);
+  }
+
+  /// The checks that the steps have made inapplicable. A run that passes says nothing about them.
+  public List<String> waivedChecks() {
+    List<String> waived = new ArrayList<>();
+    if (!operator.followedRunbook()) {
+      waived.add(
+          "the RPO, the single writer, the copier and writes after the faults, because a step departed from the runbooks");
+    }
+    program.topicNames().stream()
+        .filter(topic -> !operator.leftUsable(topic))
+        .forEach(topic ->
+            waived.add(
+                "the groups of " + topic + ", because a step may have replaced or blocked it"));
+    return waived;
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.simulation.program;
 
 import static io.millrace.simulation.program.Step.SECOND;
 
+import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
@@ -16,6 +17,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a [Program]. Lines may refer only to earlier lines, and `#` begins a comment.
@@ -98,11 +102,26 @@ public final class ProgramParser {
         !scenario().isTiered(),
         "the workload 'tiered' cannot share its store; set remote.storage.enable instead");
     require(
-        !hasTopic(name) && !name.matches("orders|transfers|copies|jobs"),
+        !hasTopic(name) && !name.matches("orders|transfers|copies|jobs|lent|bait"),
         "the name '" + name + "' is taken");
     int partitions =
         Words.number("partitions", line.group(2), Program.SharedTopic.OUTPUT + 1, 1_000);
-    topics.add(new Program.SharedTopic(name, partitions, Options.parse(line.group(3))));
+    Options settings = Options.parse(line.group(3));
+    validate(settings);
+    topics.add(new Program.SharedTopic(name, partitions, settings));
+  }
+
+  /// Otherwise the broker's refusal would count as a failed run.
+  private static void validate(Options settings) {
+    ConfigDef known = AddedTopicSettings.define(LogConfig.configDefCopy());
+    for (String key : settings.values().keySet()) {
+      require(known.names().contains(key), "'" + key + "' is not a topic setting");
+    }
+    try {
+      known.parse(settings.values());
+    } catch (ConfigException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   private void addClient(Matcher line) {
@@ -141,6 +160,9 @@ public final class ProgramParser {
     } else {
       validator.accept(step);
       require(!topics.isEmpty(), "this step needs a topic");
+      require(
+          topology != Topology.SINGLE || !step.action().startsWith("wan-"),
+          "this step needs linked clusters");
       if (step.options().has("link")) {
         topology.link(step.options().text("link"));
       }

@@ -73,6 +73,10 @@ class ProgramsTest {
     "step 1 at 1 east create-partitions topic=events partitions=9999999999, partitions: ",
     "step 1 at 1 east alter-partition-reassignments topic=events partition=0 replicas=a, replicas=",
     "run seed=99999999999999999999 loops=1 round-trip-ms=1, 64-bit",
+    "topic other partitions=4 retention=1, not a topic setting",
+    "topic other partitions=4 retention.ms=soon, retention.ms",
+    "topic bait partitions=4, is taken",
+    "step 1 at 1 east wan-cut for=1, needs linked clusters",
     "client copier missing, no topic",
     "hello, expected run"
   })

@@ -60,6 +60,7 @@ class ModelTest {
         model.operator.onFault(program.steps().getFirst());
       }
     }
+    assertThat(model.waivedChecks()).anyMatch(it -> it.startsWith("the groups of events"));
     model.onHeartbeats("east", heartbeats, _ -> true);
     assertThat(excusedSeconds()).isEmpty();
     model.onHeartbeats("east", heartbeats, it -> !heartbeats.subList(4, 7).contains(it));
