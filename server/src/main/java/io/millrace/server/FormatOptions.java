@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.metadata.format.FormatRequest;
 import io.millrace.metadata.format.InitialControllers;
+import io.millrace.server.config.DeclaredUser;
 import io.millrace.server.config.NodeConfig;
 import java.util.List;
 import java.util.Map;
@@ -18,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 /// @param noInitialControllers `--no-initial-controllers`: join a quorum that exists
 /// @param features `--feature name=level`
 /// @param releaseVersion `--release-version`, null for the newest
-/// @param users `--add-scram`: the records of the cluster's first users
+/// @param users `--add-scram`: the cluster's first users
 public record FormatOptions(
     @Nullable String clusterId,
     @Nullable String initialControllers,
     boolean noInitialControllers,
     Map<String, Short> features,
     @Nullable String releaseVersion,
-    List<ApiMessageAndVersion> users) {
+    List<DeclaredUser> users) {
 
   /// Nothing was said.
   public static final FormatOptions NONE = new FormatOptions(null, null, false, Map.of(), null);
@@ -58,7 +59,9 @@ public record FormatOptions(
         releaseVersion,
         config.values().getBoolean("unstable.feature.versions.enable"),
         !config.roles().broker() || config.values().getBoolean("remote.log.storage.system.enable"),
-        users);
+        users.stream()
+            .map(user -> new ApiMessageAndVersion(user.credential(), (short) 0))
+            .toList());
   }
 
   private @Nullable InitialControllers initial() {

@@ -47,6 +47,7 @@ import io.millrace.server.management.HotKeyOperations;
 import io.millrace.server.management.LagHandler;
 import io.millrace.server.management.LegacyAliases;
 import io.millrace.server.management.LocalApis;
+import io.millrace.server.management.OverriddenFormat;
 import io.millrace.server.management.PartitionReports;
 import io.millrace.server.management.QuorumProbe;
 import io.millrace.server.management.ReplicationFactorChange;
@@ -171,7 +172,8 @@ final class ManagementAssembly {
     new HotKeyOperations(hot, fanOut(HOT_TOPICS_TIMEOUT_MS), image).register(registry);
   }
 
-  void registerBuiltIn(BrokerAssembly broker, FetchSessions sessions, NodeAudit audit) {
+  void registerBuiltIn(
+      BrokerAssembly broker, FetchSessions sessions, NodeAudit audit, FormatOptions format) {
     OperationRegistry registry = dispatcher.registry();
     Partitions partitions = broker.partitions();
     var traffic = new TrafficReports(partitions, world.clock(), loop);
@@ -180,7 +182,8 @@ final class ManagementAssembly {
     new CapacityReports(partitions).register(registry);
     new ScrubOperations(partitions.directories(), fanOut(REPORT_TIMEOUT_MS), image)
         .register(registry);
-    new SettingReports(configs, image, audit::lostEvents).register(registry);
+    var declared = new OverriddenFormat(format.users(), format.features(), format.releaseVersion());
+    new SettingReports(configs, declared, image, audit::lostEvents).register(registry);
     health.register(registry);
     access.register(registry);
     new PartitionReports(partitions, sessions, image).register(registry);

@@ -6,7 +6,7 @@ import io.millrace.admin.api.Operation;
 import java.util.List;
 
 /// A setting that exposes data, or lacks its intended effect. The only values that it contains are
-/// replica counts and segment sizes.
+/// counts, segment sizes, feature levels, and names of users and groups.
 ///
 /// @param exposure false if the setting lacks its effect
 public record SettingWarning(boolean exposure, String text, String remedy) {

@@ -1,5 +1,6 @@
 package io.millrace.cli.node;
 
+import io.millrace.server.config.DeclaredUser;
 import io.millrace.cli.environment.ScramUser;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.input.TextInput;
@@ -40,22 +41,14 @@ final class FirstUsers {
     this.words = words;
   }
 
-  /// The records that make these users.
-  ///
-  /// @throws CommandFailure if an argument is wrong
-  static List<ApiMessageAndVersion> records(List<String> arguments) {
-    List<ApiMessageAndVersion> records = new ArrayList<>();
-    for (String argument : arguments) {
-      records.add(new ApiMessageAndVersion(parse(argument).credential(), (short) 0));
-    }
-    return records;
+  /// @throws CommandFailure if the argument is invalid
+  static DeclaredUser of(String argument) {
+    return parse(argument).user();
   }
 
-  /// The record that creates a user of the environment.
-  static ApiMessageAndVersion record(ScramUser user) {
+  static DeclaredUser of(ScramUser user) {
     var words = Map.of("name", user.name(), "password", user.password());
-    return new ApiMessageAndVersion(
-        new FirstUsers(mechanism(user.mechanism()), words).credential(), (short) 0);
+    return new FirstUsers(mechanism(user.mechanism()), words).user();
   }
 
   private static ScramMechanism mechanism(String name) {
@@ -91,7 +84,7 @@ final class FirstUsers {
         : value;
   }
 
-  private UserScramCredentialRecord credential() {
+  private DeclaredUser user() {
     String name = words.getOrDefault("name", "");
     if (name.isEmpty()) {
       throw wrong("name is missing");
@@ -103,17 +96,18 @@ final class FirstUsers {
     try {
       ScramFormatter formatter = new ScramFormatter(mechanism);
       byte[] salt = words.containsKey("salt") ? decoded("salt") : formatter.secureRandomBytes();
-      byte[] salted =
-          words.containsKey("saltedpassword")
+String password = words.containsKey("saltedpassword") ? null : password();
+byte[] salted = password == null
               ? decoded("saltedpassword")
-              : formatter.saltedPassword(password(), salt, iterations);
-      return new UserScramCredentialRecord()
+              : formatter.saltedPassword(password, salt, iterations);
+      var credential = new UserScramCredentialRecord()
           .setName(name)
           .setMechanism(mechanism.type())
           .setSalt(salt)
           .setStoredKey(formatter.storedKey(formatter.clientKey(salted)))
           .setServerKey(formatter.serverKey(salted))
           .setIterations(iterations);
+return new DeclaredUser(credential, password);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JVM has the algorithms of " + mechanism, e);
     }

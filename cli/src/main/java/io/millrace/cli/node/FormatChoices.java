@@ -3,13 +3,13 @@ package io.millrace.cli.node;
 import io.millrace.cli.environment.KafkaEnvironment;
 import io.millrace.cli.environment.ScramUser;
 import io.millrace.server.FormatOptions;
+import io.millrace.server.config.DeclaredUser;
 import io.millrace.toolkit.CommandFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -107,12 +107,12 @@ public final class FormatChoices implements PlainStart.Options {
           "--initial-controllers and --no-initial-controllers exclude each other",
           "name the voters on a new quorum's members; name none on a node that joins");
     }
-    List<ApiMessageAndVersion> records = new ArrayList<>();
+    List<DeclaredUser> declared = new ArrayList<>();
     for (ScramUser user : environmentUsers) {
-      records.add(FirstUsers.record(user));
+      declared.add(FirstUsers.of(user));
     }
-    if (!users.isEmpty()) {
-      records.addAll(FirstUsers.records(users));
+    for (String argument : users) {
+      declared.add(FirstUsers.of(argument));
     }
     return new FormatOptions(
         clusterId,
@@ -120,6 +120,6 @@ public final class FormatChoices implements PlainStart.Options {
         noInitialControllers,
         featureLevels(),
         releaseVersion,
-        records);
+        declared);
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.List;
 import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
@@ -20,7 +19,7 @@ class FirstUsersTest {
   @TempDir Path directory;
 
   private static UserScramCredentialRecord record(String argument) {
-    return (UserScramCredentialRecord) FirstUsers.records(List.of(argument)).getFirst().message();
+    return FirstUsers.of(argument).credential();
   }
 
   private static byte[] salted(UserScramCredentialRecord user, String password) throws Exception {
@@ -79,15 +78,14 @@ class FirstUsersTest {
         "SCRAM-SHA-512=[name=a,password-file=/nowhere/at/all]"
       })
   void whatIsWrongIsToldWithoutThePassword(String argument) {
-    assertThatThrownBy(() -> FirstUsers.records(List.of(argument)))
+    assertThatThrownBy(() -> FirstUsers.of(argument))
         .hasMessageStartingWith("--add-scram: ")
         .satisfies(failure -> assertThat(failure.toString()).doesNotContain("sesame"));
   }
 
   @Test
   void aSaltIsNeededForASaltedPassword() {
-    assertThatThrownBy(
-            () -> FirstUsers.records(List.of("SCRAM-SHA-512=[name=a,saltedpassword=eA==]")))
+    assertThatThrownBy(() -> FirstUsers.of("SCRAM-SHA-512=[name=a,saltedpassword=eA==]"))
         .hasMessageContaining("salt");
   }
 }

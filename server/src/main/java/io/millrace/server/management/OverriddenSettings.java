@@ -84,6 +84,22 @@ final class OverriddenSettings {
     // Missing replicas must be added first, and have a finding of their own.
     topicSetting(name, MIN_ISR, prefix + ".min.isr", replicas);
     topicSetting(name, TopicConfig.SEGMENT_BYTES_CONFIG, prefix + ".segment.bytes", Long.MAX_VALUE);
+    partitionCount(topic, prefix + ".num.partitions");
+  }
+
+  private void partitionCount(TopicImage topic, String key) {
+    int count = topic.partitions().size();
+    if (current.staticProperties().containsKey(key) && declared.getInt(key) != count) {
+      found.add(
+          new SettingWarning(
+              false,
+              "the stored partition count of " + topic.name() + " overrides the configured " + key,
+              "the count cannot change: set "
+                  + key
+                  + "="
+                  + count
+                  + " in the node's configuration"));
+    }
   }
 
   private void topicSetting(String topic, String key, String nodeKey, long max) {

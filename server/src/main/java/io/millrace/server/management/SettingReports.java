@@ -12,7 +12,7 @@ import org.apache.kafka.image.MetadataImage;
 
 /// Serves `setting-warnings`.
 public record SettingReports(
-    ConfigView configs, Supplier<MetadataImage> image, LongSupplier lostAuditEvents) {
+    ConfigView configs, OverriddenFormat format, Supplier<MetadataImage> image, LongSupplier lostAuditEvents) {
 
   public void register(OperationRegistry registry) {
     registry.perBroker(
@@ -24,6 +24,7 @@ public record SettingReports(
   List<SettingWarning> warnings() {
     var warnings = new ArrayList<>(Exposures.of(configs, image.get().acls().acls().values()));
     warnings.addAll(OverriddenSettings.of(configs, image.get()));
+    warnings.addAll(format.warnings(image.get()));
     for (String key : configs.unapplied()) {
       warnings.add(
           new SettingWarning(

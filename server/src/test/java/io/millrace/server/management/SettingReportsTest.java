@@ -1,5 +1,12 @@
 package io.millrace.server.management;
 
+import io.millrace.server.config.DeclaredUser;
+import org.apache.kafka.common.metadata.UserScramCredentialRecord;
+import org.apache.kafka.common.metadata.FeatureLevelRecord;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.server.common.MetadataVersion;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.report.SettingWarning;
@@ -21,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SettingReportsTest {
+  private static final OverriddenFormat NO_FORMAT = new OverriddenFormat(List.of(), Map.of(), null);
   private static final String SCRAM = "sasl.enabled.mechanisms=SCRAM-SHA-512";
   private static final String OPENID =
       "console.listener=localhost:1 console.openid.issuer=https://id.example";
@@ -112,13 +120,55 @@ class SettingReportsTest {
     MetadataImage image = delta.apply(MetadataProvenance.EMPTY);
     configs.onImage(delta, image, null);
 
-    assertThat(new SettingReports(configs, () -> image, () -> 0).warnings())
+    assertThat(new SettingReports(configs, NO_FORMAT, () -> image, () -> 0).warnings())
         .hasSize(command == null ? 0 : 1)
         .allMatch(warning -> warning.remedy().endsWith("millrace config " + command));
   }
 
+  @ParameterizedTest
+  @CsvSource({"node.id=1, 0", "offsets.topic.num.partitions=1, 0", "offsets.topic.num.partitions=2, 1"})
+  void reportsADifferentPartitionCountOfAnInternalTopic(String configured, int expected) throws Exception {
+    Uuid id = new Uuid(1, 1);
+    MetadataImage image = image(new TopicRecord().setName("__consumer_offsets").setTopicId(id), new PartitionRecord().setTopicId(id).setReplicas(List.of(1)));
+
+    assertThat(OverriddenSettings.of(configs("127.0.0.1", "SSL", configured), image))
+        .hasSize(expected)
+        .allMatch(it -> it.remedy().contains("set offsets.topic.num.partitions=1"));
+  }
+
+  @Test
+  void aDeclaredUserIsReportedUntilTheClusterHasItsPassword() throws Exception {
+    var declared = new DeclaredUser(credential(ScramMechanism.SCRAM_SHA_512, "hunter2"), "hunter2");
+    var format = new OverriddenFormat(List.of(declared), Map.of(), null);
+
+    assertThat(format.warnings(image())).singleElement().matches(it -> it.remedy().endsWith(": millrace user add 'a b' --mechanism SCRAM-SHA-512"));
+    assertThat(format.warnings(image(credential(ScramMechanism.SCRAM_SHA_256, "hunter2")))).singleElement().matches(it -> it.remedy().endsWith("--mechanism SCRAM-SHA-256 --mechanism SCRAM-SHA-512"));
+    assertThat(format.warnings(image(credential(ScramMechanism.SCRAM_SHA_512, "other"))).toString()).contains("millrace user password 'a b'").doesNotContain("hunter2");
+    assertThat(format.warnings(image(credential(ScramMechanism.SCRAM_SHA_512, "hunter2")))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 4.0,", "1, , upgrade --feature share.version=1", "0, 4.1, upgrade --release-version 4.1", "0, 3.9, restart it", "0, latest, restart it"})
+  void reportsDeclaredFeatureLevelsThatTheClusterLacks(short level, String release, String remedy) {
+    var format = new OverriddenFormat(List.of(), Map.of("share.version", level), release);
+
+    assertThat(format.warnings(image())).hasSize(remedy == null ? 0 : 1).allMatch(it -> it.remedy().endsWith(remedy));
+  }
+
+  private static UserScramCredentialRecord credential(ScramMechanism mechanism, String password) throws Exception {
+    var salted = new ScramFormatter(mechanism).generateCredential(password, 4096);
+    return new UserScramCredentialRecord().setName("a b").setMechanism(mechanism.type()).setSalt(salted.salt()).setServerKey(salted.serverKey()).setIterations(salted.iterations());
+  }
+
+  private static MetadataImage image(ApiMessage... records) {
+    var delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
+    delta.replay(new FeatureLevelRecord().setName(MetadataVersion.FEATURE_NAME).setFeatureLevel(MetadataVersion.IBP_4_0_IV3.featureLevel()));
+    List.of(records).forEach(delta::replay);
+    return delta.apply(MetadataProvenance.EMPTY);
+  }
+
   private static List<String> warnings(ConfigView configs, long lostAuditEvents) {
-    var reports = new SettingReports(configs, () -> MetadataImage.EMPTY, () -> lostAuditEvents);
+    var reports = new SettingReports(configs, NO_FORMAT, () -> MetadataImage.EMPTY, () -> lostAuditEvents);
     return reports.warnings().stream().map(SettingWarning::text).toList();
   }
 
