@@ -38,19 +38,25 @@ public record DeadLetterAuthorization(Authorization authorization, MetadataImage
             "Setting up dead letters requires WRITE on the dead-letter topic.");
   }
 
-  /// The stored form of a caller. Null for one that may read and write all topics, so that a queue
-  /// does not depend on the account of an administrator.
-  public @Nullable String author(Caller caller) {
-    return Stream.of(AclOperation.READ, AclOperation.WRITE)
-            .allMatch(it -> allowsOnAllTopics(caller, it))
-        ? null
-        : String.join(
-            " ",
-            caller.protocol().name,
-            caller.listener().value(),
-            caller.address().getHostAddress().split("%", 2)[0],
-            caller.principal().getPrincipalType(),
-            caller.principal().getName());
+  /// The stored form of a caller. One that may read and write all topics is not named, so that a
+  /// queue does not depend on the account of an administrator.
+  ///
+  /// @param forwarded false for a broker's own request, which copies or restores the setting of an
+  ///   unknown user
+  /// @return null if no user's ACLs were checked
+  public @Nullable String author(Caller caller, boolean forwarded) {
+    if (Stream.of(AclOperation.READ, AclOperation.WRITE)
+        .allMatch(it -> allowsOnAllTopics(caller, it))) {
+      boolean checked = forwarded && !caller.isNode() && authorization.plugin().isPresent();
+      return checked ? DeadLetterSettings.UNRESTRICTED : null;
+    }
+    return String.join(
+        " ",
+        caller.protocol().name,
+        caller.listener().value(),
+        caller.address().getHostAddress().split("%", 2)[0],
+        caller.principal().getPrincipalType(),
+        caller.principal().getName());
   }
 
   private boolean allowsOnAllTopics(Caller caller, AclOperation operation) {

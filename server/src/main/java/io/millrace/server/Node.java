@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import org.apache.kafka.image.MetadataImage;
 import io.millrace.metadata.broker.RegionStartCheck;
 import io.millrace.metadata.format.DirectoryChecks;
 import io.millrace.metadata.format.FormatRequest;
@@ -84,7 +85,7 @@ public final class Node implements AutoCloseable {
     }
     if (!config.roles().broker()) {
       // Only brokers report their settings to the health check.
-      Exposures.of(new ConfigView(config), List.of())
+      Exposures.of(new ConfigView(config), MetadataImage.EMPTY)
           .forEach(it -> LOG.warn("{}; {}", it.text(), it.remedy()));
     }
     Node node = new Node(config, format, extensions);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.CommandRun;
+import io.millrace.metadata.config.DeadLetterSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,6 +130,17 @@ class CopyPermissionsTest {
   }
 
   @Test
+  void anAdministratorApprovesASettingByRepeatingIt() throws Exception {
+    set(user, "own-approved", TOPIC, "dlq.a");
+
+    assertThat(node.run("millrace config set group own-approved " + TOPIC + "=dlq.a").status())
+        .isZero();
+
+    assertThat(DeadLetterSettings.authors(node.image(), "own-approved")).isEmpty();
+    assertThat(DeadLetterSettings.withoutAuthor(node.image(), "own-approved")).isEmpty();
+  }
+
+  @Test
   void aUserWithBothAclsGetsLettersThatCanBeSentBack() throws Exception {
     set(user, "own-b", TOPIC, "dlq.b");
     try (var worker = worker("own-b", "mail")) {
@@ -171,7 +183,7 @@ class CopyPermissionsTest {
         .contains("mail (read from salaries)", "only they name salaries");
     assertThat(end("salaries")).isOne();
     assertThat(node.run(command + "--execute --to mail --allow salaries").err())
-        .contains("2 records went back");
+        .contains("2 records were sent back");
   }
 
   @Test

@@ -2,14 +2,13 @@ package io.millrace.metadata.config;
 
 import io.millrace.metadata.link.LinkStore;
 import java.util.List;
-import java.util.Objects;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /// The group settings that make a broker copy data into a dead-letter topic. The metadata log
-/// stores the *author* of each: the user that has set it, unless that user may access all topics.
+/// stores the *author* of each: the user that has set it, or [#UNRESTRICTED].
 public final class DeadLetterSettings {
   public static final String TOPIC = GroupConfig.ERRORS_DEADLETTERQUEUE_TOPIC_NAME_CONFIG;
   public static final String COPY_RECORD = "errors.deadletterqueue.copy.record.enable";
@@ -17,6 +16,9 @@ public final class DeadLetterSettings {
 
   /// A table of the [LinkStore]. Kafka would reject an unknown key among the group's settings.
   public static final String AUTHORS_TABLE = "dead-letter-authors";
+
+  /// Replaces an author that may read and write all topics.
+  public static final String UNRESTRICTED = "*";
 
   private DeadLetterSettings() {}
 
@@ -39,13 +41,25 @@ public final class DeadLetterSettings {
     return key + " " + group;
   }
 
-  /// The authors of the settings that are in effect.
+  /// The restricted authors of the settings that are in effect.
   public static List<String> authors(MetadataImage image, String group) {
     return KEYS.stream()
         .filter(key -> enablesCopy(key, value(image, group, key)))
         .map(key -> LinkStore.get(image, AUTHORS_TABLE, authorKey(group, key)))
-        .filter(Objects::nonNull)
+        .filter(author -> author != null && !author.equals(UNRESTRICTED))
         .distinct()
+        .toList();
+  }
+
+  /// The settings in effect whose author is unknown, because Kafka, an earlier release or a cluster
+  /// without an authorizer has stored them.
+  public static List<String> withoutAuthor(MetadataImage image, String group) {
+    if (value(image, group, TOPIC).isEmpty()) {
+      return List.of();
+    }
+    return KEYS.stream()
+        .filter(key -> enablesCopy(key, value(image, group, key)))
+        .filter(key -> LinkStore.get(image, AUTHORS_TABLE, authorKey(group, key)) == null)
         .toList();
   }
 }

@@ -3,6 +3,8 @@ package io.millrace.server.management;
 import io.millrace.admin.report.SettingWarning;
 import io.millrace.admin.text.Hosts;
 import io.millrace.admin.text.Secrets;
+import io.millrace.admin.text.ShellWords;
+import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.server.config.AuditSettings;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.ConsoleSettings;
@@ -16,12 +18,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 
@@ -33,6 +38,7 @@ public final class Exposures {
   private static final String JWKS = "sasl.oauthbearer.jwks.endpoint.url";
   private static final String TIER_KEY_FILE = "tier.encryption.key.file";
   private static final String TIER_ENCRYPTION_REQUIRED = "tier.encryption.required";
+  private static final int MAX_GROUPS = 10;
   private static final String ADD_ACLS = "set " + AUTHORIZER + " and add ACLs: see docs/acls.md";
   private static final Set<String> EDITABLE_CLAIMS =
       Set.of("name", "nickname", "given_name", "family_name", "preferred_username", "email");
@@ -46,7 +52,7 @@ public final class Exposures {
     this.properties = config.values().originals();
   }
 
-  public static List<SettingWarning> of(ConfigView configs, Collection<StandardAcl> acls) {
+  public static List<SettingWarning> of(ConfigView configs, MetadataImage image) {
     NodeConfig node = configs.node();
     var check = new Exposures(configs.current());
     List<Listener> reachable =
@@ -61,7 +67,8 @@ public final class Exposures {
         check.console();
       }
       if (node.roles().broker()) {
-        check.auditTopic(acls);
+        check.auditTopic(image.acls().acls().values());
+        check.deadLetters(image);
       }
       check.storedSecrets();
       check.tierEncryption();
@@ -176,6 +183,33 @@ public final class Exposures {
         && acl.permissionType() == AclPermissionType.ALLOW
         && List.of(AclOperation.ALL, AclOperation.READ, AclOperation.WRITE)
             .contains(acl.operation());
+  }
+
+  private void deadLetters(MetadataImage image) {
+    if (isSet(AUTHORIZER)) {
+      image.configs().resourceData().keySet().stream()
+          .filter(it -> it.type() == ConfigResource.Type.GROUP)
+          .map(ConfigResource::name)
+          .filter(group -> !DeadLetterSettings.withoutAuthor(image, group).isEmpty())
+          .sorted()
+          .limit(MAX_GROUPS)
+          .forEach(group ->
+              uncheckedLetters(
+                  ShellWords.word(group), DeadLetterSettings.withoutAuthor(image, group)));
+    }
+  }
+
+  /// Omits the topic's name, which requires DESCRIBE_CONFIGS on the group.
+  private void uncheckedLetters(String group, List<String> keys) {
+    add(
+        "the dead letters of group "
+            + group
+            + " are written without an ACL check, because the user that set them up is unknown",
+        "check which users can read its dead-letter topic, then set the values again (at the source, if a link copies them from Millrace): millrace config set group "
+            + group
+            + keys.stream()
+                .map(key -> " " + key + (key.equals(DeadLetterSettings.TOPIC) ? "=TOPIC" : "=true"))
+                .collect(Collectors.joining()));
   }
 
   private void storedSecrets() {

@@ -12,7 +12,10 @@ import org.apache.kafka.image.MetadataImage;
 
 /// Serves `setting-warnings`.
 public record SettingReports(
-    ConfigView configs, OverriddenFormat format, Supplier<MetadataImage> image, LongSupplier lostAuditEvents) {
+    ConfigView configs,
+    OverriddenFormat format,
+    Supplier<MetadataImage> image,
+    LongSupplier lostAuditEvents) {
 
   public void register(OperationRegistry registry) {
     registry.perBroker(
@@ -22,7 +25,7 @@ public record SettingReports(
   }
 
   List<SettingWarning> warnings() {
-    var warnings = new ArrayList<>(Exposures.of(configs, image.get().acls().acls().values()));
+    var warnings = new ArrayList<>(Exposures.of(configs, image.get()));
     warnings.addAll(OverriddenSettings.of(configs, image.get()));
     warnings.addAll(format.warnings(image.get()));
     for (String key : configs.unapplied()) {

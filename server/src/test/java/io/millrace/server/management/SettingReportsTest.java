@@ -1,16 +1,11 @@
 package io.millrace.server.management;
 
-import io.millrace.server.config.DeclaredUser;
-import org.apache.kafka.common.metadata.UserScramCredentialRecord;
-import org.apache.kafka.common.metadata.FeatureLevelRecord;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.server.common.MetadataVersion;
-import org.apache.kafka.common.security.scram.internals.ScramFormatter;
-import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.report.SettingWarning;
+import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.server.config.ConfigView;
+import io.millrace.server.config.DeclaredUser;
 import io.millrace.server.config.NodeConfig;
 import java.util.HashMap;
 import java.util.List;
@@ -18,11 +13,17 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
+import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.common.metadata.UserScramCredentialRecord;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
+import org.apache.kafka.server.common.MetadataVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -126,10 +127,18 @@ class SettingReportsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"node.id=1, 0", "offsets.topic.num.partitions=1, 0", "offsets.topic.num.partitions=2, 1"})
-  void reportsADifferentPartitionCountOfAnInternalTopic(String configured, int expected) throws Exception {
+  @CsvSource({
+    "node.id=1, 0",
+    "offsets.topic.num.partitions=1, 0",
+    "offsets.topic.num.partitions=2, 1"
+  })
+  void reportsADifferentPartitionCountOfAnInternalTopic(String configured, int expected)
+      throws Exception {
     Uuid id = new Uuid(1, 1);
-    MetadataImage image = image(new TopicRecord().setName("__consumer_offsets").setTopicId(id), new PartitionRecord().setTopicId(id).setReplicas(List.of(1)));
+    MetadataImage image =
+        image(
+            new TopicRecord().setName("__consumer_offsets").setTopicId(id),
+            new PartitionRecord().setTopicId(id).setReplicas(List.of(1)));
 
     assertThat(OverriddenSettings.of(configs("127.0.0.1", "SSL", configured), image))
         .hasSize(expected)
@@ -141,34 +150,76 @@ class SettingReportsTest {
     var declared = new DeclaredUser(credential(ScramMechanism.SCRAM_SHA_512, "hunter2"), "hunter2");
     var format = new OverriddenFormat(List.of(declared), Map.of(), null);
 
-    assertThat(format.warnings(image())).singleElement().matches(it -> it.remedy().endsWith(": millrace user add 'a b' --mechanism SCRAM-SHA-512"));
-    assertThat(format.warnings(image(credential(ScramMechanism.SCRAM_SHA_256, "hunter2")))).singleElement().matches(it -> it.remedy().endsWith("--mechanism SCRAM-SHA-256 --mechanism SCRAM-SHA-512"));
-    assertThat(format.warnings(image(credential(ScramMechanism.SCRAM_SHA_512, "other"))).toString()).contains("millrace user password 'a b'").doesNotContain("hunter2");
-    assertThat(format.warnings(image(credential(ScramMechanism.SCRAM_SHA_512, "hunter2")))).isEmpty();
+    assertThat(format.warnings(image()))
+        .singleElement()
+        .matches(it -> it.remedy().endsWith(": millrace user add 'a b' --mechanism SCRAM-SHA-512"));
+    assertThat(format.warnings(image(credential(ScramMechanism.SCRAM_SHA_256, "hunter2"))))
+        .singleElement()
+        .matches(it -> it.remedy().endsWith("--mechanism SCRAM-SHA-256 --mechanism SCRAM-SHA-512"));
+    assertThat(format.warnings(image(credential(ScramMechanism.SCRAM_SHA_512, "other"))).toString())
+        .contains("millrace user password 'a b'")
+        .doesNotContain("hunter2");
+    assertThat(format.warnings(image(credential(ScramMechanism.SCRAM_SHA_512, "hunter2"))))
+        .isEmpty();
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 4.0,", "1, , upgrade --feature share.version=1", "0, 4.1, upgrade --release-version 4.1", "0, 3.9, restart it", "0, latest, restart it"})
+  @CsvSource({
+    "0, 4.0,",
+    "1, , upgrade --feature share.version=1",
+    "0, 4.1, upgrade --release-version 4.1",
+    "0, 3.9, restart it",
+    "0, latest, restart it"
+  })
   void reportsDeclaredFeatureLevelsThatTheClusterLacks(short level, String release, String remedy) {
     var format = new OverriddenFormat(List.of(), Map.of("share.version", level), release);
 
-    assertThat(format.warnings(image())).hasSize(remedy == null ? 0 : 1).allMatch(it -> it.remedy().endsWith(remedy));
+    assertThat(format.warnings(image()))
+        .hasSize(remedy == null ? 0 : 1)
+        .allMatch(it -> it.remedy().endsWith(remedy));
   }
 
-  private static UserScramCredentialRecord credential(ScramMechanism mechanism, String password) throws Exception {
+  @Test
+  void reportsDeadLettersWithoutAnAuthorIfThereIsAnAuthorizer() throws Exception {
+    MetadataImage image =
+        image(
+            new ConfigRecord()
+                .setResourceType(ConfigResource.Type.GROUP.id())
+                .setResourceName("jobs")
+                .setName(DeadLetterSettings.TOPIC)
+                .setValue("dlq.jobs"));
+
+    assertThat(Exposures.of(configs("broker.example", "SSL", "node.id=1"), image)).isEmpty();
+    assertThat(Exposures.of(configs("broker.example", "SSL", ACLS.strip()), image))
+        .singleElement()
+        .matches(
+            it -> it.remedy().endsWith("set group jobs " + DeadLetterSettings.TOPIC + "=TOPIC"));
+  }
+
+  private static UserScramCredentialRecord credential(ScramMechanism mechanism, String password)
+      throws Exception {
     var salted = new ScramFormatter(mechanism).generateCredential(password, 4096);
-    return new UserScramCredentialRecord().setName("a b").setMechanism(mechanism.type()).setSalt(salted.salt()).setServerKey(salted.serverKey()).setIterations(salted.iterations());
+    return new UserScramCredentialRecord()
+        .setName("a b")
+        .setMechanism(mechanism.type())
+        .setSalt(salted.salt())
+        .setServerKey(salted.serverKey())
+        .setIterations(salted.iterations());
   }
 
   private static MetadataImage image(ApiMessage... records) {
     var delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
-    delta.replay(new FeatureLevelRecord().setName(MetadataVersion.FEATURE_NAME).setFeatureLevel(MetadataVersion.IBP_4_0_IV3.featureLevel()));
+    delta.replay(
+        new FeatureLevelRecord()
+            .setName(MetadataVersion.FEATURE_NAME)
+            .setFeatureLevel(MetadataVersion.IBP_4_0_IV3.featureLevel()));
     List.of(records).forEach(delta::replay);
     return delta.apply(MetadataProvenance.EMPTY);
   }
 
   private static List<String> warnings(ConfigView configs, long lostAuditEvents) {
-    var reports = new SettingReports(configs, NO_FORMAT, () -> MetadataImage.EMPTY, () -> lostAuditEvents);
+    var reports =
+        new SettingReports(configs, NO_FORMAT, () -> MetadataImage.EMPTY, () -> lostAuditEvents);
     return reports.warnings().stream().map(SettingWarning::text).toList();
   }
 

@@ -135,7 +135,7 @@ final class AlterConfigsCalls {
         Reviewer.refusal(Configure.replacing(resource, values, current), current));
     var decided =
         !body.validateOnly() && namesDeadLetters(changes.accepted)
-            ? withAuthor(request).replace(changes.accepted, forwarded)
+            ? withAuthor(request, forwarded).replace(changes.accepted, forwarded)
             : controller.legacyAlterConfigs(
                 contexts.of(request), changes.accepted, body.validateOnly(), forwarded);
     return decided.thenApply(results -> {
@@ -192,7 +192,7 @@ final class AlterConfigsCalls {
         Reviewer.refusal(SettingChange.resolve(resource, asList(operations), current), current));
     var decided =
         !body.validateOnly() && namesDeadLetters(changes.accepted)
-            ? withAuthor(request).alter(changes.accepted, forwarded)
+            ? withAuthor(request, forwarded).alter(changes.accepted, forwarded)
             : controller.incrementalAlterConfigs(
                 contexts.of(request), changes.accepted, body.validateOnly(), forwarded);
     return decided.thenApply(results -> {
@@ -264,11 +264,11 @@ final class AlterConfigsCalls {
         .anyMatch(settings -> DeadLetterSettings.KEYS.stream().anyMatch(settings::containsKey));
   }
 
-  private DeadLetterRecords withAuthor(Request request) {
+  private DeadLetterRecords withAuthor(Request request, boolean forwarded) {
     return new DeadLetterRecords(
         (QuorumController) controller,
         contexts.of(request),
-        deadLetters().author(request.caller()));
+        deadLetters().author(request.caller(), forwarded));
   }
 
   private DeadLetterAuthorization deadLetters() {
