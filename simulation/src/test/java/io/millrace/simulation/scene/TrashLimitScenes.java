@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.health.HealthReport;
+import io.millrace.admin.trash.TrashOperations;
 import io.millrace.runtime.virtual.Crash;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.tier.TieredWork;
@@ -106,6 +107,22 @@ public final class TrashLimitScenes {
     c.run(2);
     assertThatThrownBy(() -> c.purge("orders")).hasMessageContaining("--accept loses-records");
     assertThatThrownBy(() -> c.purge("billing")).hasMessageContaining("--accept loses-offsets");
+  }
+
+  public static void restoringAGroupWarnsOnlyIfItHasOffsets() {
+    var c = new TrashCluster(3, QUICK, Map.of());
+    c.write(5);
+    // The groups have different coordinators.
+    for (String group : List.of("a", "b", "c")) {
+      var restore = new TrashOperations.Restore(group, null, null, List.of(), List.of());
+      c.admin.commit(group, ORDERS, 3);
+      c.clusters.await(
+          "the coordinator", () -> catchThrowable(() -> c.admin.deleteGroup(group)) == null);
+      c.run(2);
+      assertThat(c.site.read(TrashOperations.RESTORE, restore).review().risks()).isEmpty();
+      c.admin.commit(group, ORDERS, 4);
+      assertThat(c.site.read(TrashOperations.RESTORE, restore).review().risks()).hasSize(1);
+    }
   }
 
   public static void aRestoreSurvivesAPowerFailureAtAnyPoint() {

@@ -11,7 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -43,6 +45,18 @@ record OffsetWriter(BrokerContext broker) {
 
   private int shard(String group) {
     return broker.groups().service().partitionFor(group);
+  }
+
+  /// A share group counts if it exists, because other brokers store its offsets.
+  CompletableFuture<Boolean> hasOffsets(String group) {
+    return broker
+        .groups()
+        .groups(new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, shard(group)))
+        .thenApply(all ->
+            all.stream()
+                .filter(it -> it.id().equals(group))
+                .anyMatch(it ->
+                    !it.offsets().isEmpty() || GroupType.parse(it.type()) == GroupType.SHARE));
   }
 
   /// For a topic that does not exist yet, so that running consumers find them when it appears.

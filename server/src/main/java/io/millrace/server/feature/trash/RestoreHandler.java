@@ -49,10 +49,11 @@ record RestoreHandler(
         request.name(),
         request.type(),
         (survey, found) ->
-            CompletableFuture.completedFuture(
-                found.entry().isGroup()
-                    ? planGroup(context, found, request)
-                    : planTopic(context, survey, found, request)));
+            found.entry().isGroup()
+                ? calls
+                    .mayHaveOffsets(found.entry().name())
+                    .thenApply(replaces -> planGroup(context, found, request, replaces))
+                : CompletableFuture.completedFuture(planTopic(context, survey, found, request)));
   }
 
   /// A client may have created the deleted topic again, and an operator deleted that one to free
@@ -128,21 +129,26 @@ record RestoreHandler(
         found.entry(), target, ranges, settings, permitted, notes, restore.review());
   }
 
-  private RestorePlan planGroup(OperationContext context, Survey.Found found, Restore request) {
+  private RestorePlan planGroup(
+      OperationContext context, Survey.Found found, Restore request, boolean replaces) {
     TrashEntry entry = found.entry();
     if (request.as() != null || !request.config().isEmpty()) {
       throw new InvalidRequestException("A new name and settings apply only to topics.");
     }
     context.require(AclOperation.READ, ResourceType.GROUP, entry.name());
     List<SavedOffsets.Offset> offsets = restorable(context, found);
-    Review review =
-        offsets.isEmpty()
-            ? Review.refused("The topics of these offsets were deleted, or you may not read them.")
-            : Review.of(
-                Risk.of(
-                    Risk.Kind.LOSES_OFFSETS,
-                    entry.resource(),
-                    "Replaces the current offsets, which go to the trash."));
+    Review review = Review.SAFE;
+    if (offsets.isEmpty()) {
+      review =
+          Review.refused("The topics of these offsets were deleted, or you may not read them.");
+    } else if (replaces) {
+      review =
+          Review.of(
+              Risk.of(
+                  Risk.Kind.LOSES_OFFSETS,
+                  entry.resource(),
+                  "Replaces the current offsets, which go to the trash."));
+    }
     return new RestorePlan(
         entry,
         entry.name(),

@@ -26,6 +26,8 @@ final class TrashCalls {
   /// @param reset whether they replace the offsets of one group for existing topics
   record Offsets(List<SavedOffsets.Offset> offsets, boolean reset) {}
 
+  record Group(String id) {}
+
   private static final Operation<LocalTrash.Query, LocalTrash.Report> REPORT =
       Operation.internal("trash/report", LocalTrash.Query.class, new TypeReference<>() {});
   private static final Operation<LocalTrash.Stage, LocalTrash.Progress> STAGE =
@@ -34,6 +36,8 @@ final class TrashCalls {
       Operation.internal("trash/discard", LocalTrash.Discard.class, new TypeReference<>() {});
   private static final Operation<Offsets, Boolean> OFFSETS =
       Operation.internal("trash/offsets", Offsets.class, new TypeReference<>() {});
+  private static final Operation<Group, Boolean> HAS_OFFSETS =
+      Operation.internal("trash/has-offsets", Group.class, new TypeReference<>() {});
 
   private final BrokerContext broker;
   private final LocalTrash local;
@@ -61,6 +65,7 @@ final class TrashCalls {
     registry.read(STAGE, (_, request) -> local.stage(request));
     registry.read(DISCARD, (_, request) -> local.discard(request));
     registry.read(OFFSETS, (_, request) -> writeHere(request));
+    registry.read(HAS_OFFSETS, (_, group) -> writer.hasOffsets(group.id));
   }
 
   private <Q, R> CompletableFuture<R> call(
@@ -87,6 +92,15 @@ final class TrashCalls {
     return all(
         survey.reports().brokers().keySet().stream()
             .map(id -> call(id, DISCARD, request.apply(id), local::discard)));
+  }
+
+  /// False only if the group's coordinator confirms it.
+  CompletableFuture<Boolean> mayHaveOffsets(String group) {
+    int coordinator = writer.coordinator(group);
+    return coordinator < 0
+        ? CompletableFuture.completedFuture(true)
+        : call(coordinator, HAS_OFFSETS, new Group(group), _ -> writer.hasOffsets(group))
+            .exceptionally(_ -> true);
   }
 
   CompletableFuture<Void> write(List<SavedOffsets.Offset> offsets, boolean reset) {
