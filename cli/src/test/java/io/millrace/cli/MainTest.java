@@ -115,6 +115,6 @@ class MainTest {
     CommandRun run = CommandRun.of("topic", "list", "-b", "127.0.0.1:1");
 
     assertThat(run.status()).isEqualTo(ExitCode.UNREACHABLE);
-    assertThat(run.err()).contains("nobody answers on 127.0.0.1:1", "millrace dev");
+    assertThat(run.err()).contains("cannot connect to 127.0.0.1:1", "millrace dev");
   }
 }

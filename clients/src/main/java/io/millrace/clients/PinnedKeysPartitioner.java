@@ -73,7 +73,7 @@ public final class PinnedKeysPartitioner extends LoadAwarePartitioner {
     try {
       int partition = Integer.parseInt(value);
       if (partition < 0) {
-        throw new IllegalArgumentException("no partition is " + value);
+        throw new IllegalArgumentException("invalid partition number " + value);
       }
       places.put(KeyText.bytes(name.substring(KEY.length())), partition);
     } catch (IllegalArgumentException e) {

@@ -36,10 +36,10 @@ public final class SaltedKeys {
     try {
       spread = count == null ? 2 : Integer.parseInt(count.toString().trim());
     } catch (NumberFormatException e) {
-      throw new ConfigException(PARTITIONS, count, "is no number");
+      throw new ConfigException(PARTITIONS, count, "is not a number");
     }
     if (spread < 2) {
-      throw new ConfigException(PARTITIONS, count, "spreads nothing; give 2 or more");
+      throw new ConfigException(PARTITIONS, count, "must be 2 or more");
     }
   }
 

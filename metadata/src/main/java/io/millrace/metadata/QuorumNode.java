@@ -449,14 +449,14 @@ public final class QuorumNode {
 
   private ControllerRole controllerRole() {
     if (controller == null) {
-      throw new IllegalStateException("this node is no controller");
+      throw new IllegalStateException("this node is not a controller");
     }
     return controller;
   }
 
   private BrokerRole brokerRole() {
     if (broker == null) {
-      throw new IllegalStateException("this node is no broker");
+      throw new IllegalStateException("this node is not a broker");
     }
     return broker;
   }

@@ -358,7 +358,7 @@ class QuorumNodeTest {
 
       assertThat(node.quorum().image().cluster().brokers()).isEmpty();
       assertThat(node.quorum().brokerEpoch()).isEqualTo(-1);
-      assertThatThrownBy(node.quorum()::lifecycle).hasMessageContaining("no broker");
+      assertThatThrownBy(node.quorum()::lifecycle).hasMessageContaining("not a broker");
     }
   }
 

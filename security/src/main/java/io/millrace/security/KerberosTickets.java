@@ -74,7 +74,7 @@ final class KerberosTickets {
     } catch (LoginException e) {
       throw new ConfigException(
           JaasEntries.source(SaslConfigs.GSSAPI_MECHANISM, settings)
-              + " leads to no key of this node: "
+              + " does not provide a Kerberos key for this node: "
               + e.getMessage());
     }
   }

@@ -76,7 +76,7 @@ public final class LoginCredentials implements PeerCredentials, AutoCloseable {
               values);
     } catch (LoginException | RuntimeException | LinkageError e) {
       throw new ConfigException(
-          "it gets no " + (isKerberos() ? "Kerberos ticket: " : "token: ") + reason(e));
+          "it cannot obtain a " + (isKerberos() ? "Kerberos ticket: " : "token: ") + reason(e));
     }
   }
 

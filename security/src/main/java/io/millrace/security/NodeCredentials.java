@@ -203,7 +203,7 @@ public final class NodeCredentials {
       }
     }
     throw new ConfigException(
-        "%ssasl.jaas.config must say who this node is, since %s is %s. Write it with the login module %s required%s; %s"
+        "%ssasl.jaas.config must contain this node's credentials, since %s is %s. Write it with the login module %s required%s; %s"
             .formatted(
                 listener.saslMechanismConfigPrefix(mechanism),
                 key,

@@ -85,7 +85,10 @@ public final class RenewableTls implements Supplier<TlsSettings> {
       TlsStores next = successor(ofTls(configs));
       if (next != stores) {
         stores = next;
-        LOG.info("New connections to {} get {}", listener, describe(next.chain()));
+        LOG.info(
+            "New connections to listener {} use a new certificate: {}",
+            listener,
+            describe(next.chain()));
       }
       refusal = null;
     } catch (KafkaException | IllegalArgumentException e) {

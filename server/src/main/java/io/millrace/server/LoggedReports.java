@@ -100,7 +100,7 @@ final class LoggedReports implements LogReports {
     Path directory = log.resolveSibling(".").normalize();
     synchronized (full) {
       if (full.remove(directory)) {
-        LOG.info("{} takes appends again", directory);
+        LOG.info("{} accepts appends again", directory);
       }
     }
   }

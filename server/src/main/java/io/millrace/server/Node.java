@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import org.apache.kafka.image.MetadataImage;
 import io.millrace.metadata.broker.RegionStartCheck;
 import io.millrace.metadata.format.DirectoryChecks;
 import io.millrace.metadata.format.FormatRequest;
@@ -34,6 +33,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -202,7 +202,7 @@ public final class Node implements AutoCloseable {
 
   private static void logStepFault(String where, Throwable cause) {
     try {
-      LOG.error("a step of {} failed", where, cause);
+      LOG.error("A task on {} failed", where, cause);
     } catch (VirtualMachineError _) {
       // No memory or stack is left to say so; the loop must go on to its next step.
     }

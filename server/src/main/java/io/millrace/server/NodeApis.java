@@ -200,7 +200,7 @@ final class NodeApis {
   /// The APIs of controller listeners. Only on a controller.
   ApiTable controller() {
     if (calls == null) {
-      throw new IllegalStateException("this node is no controller");
+      throw new IllegalStateException("this node is not a controller");
     }
     AtomicReference<ApiTable> table = new AtomicReference<>();
     ApiTable.Builder apis = ApiTable.builder();

@@ -73,7 +73,7 @@ record Prefixes(TierHost host, Catalog catalog, TopicIdPartition partition) {
                                       .thenComparingLong(RemoteSegment::endOffset))
                               .orElse(null);
                       if (catalog.segmentsOf(partition) == null) {
-                        then.onFailed(new IOException(Catalog.TOPIC + " is read anew"));
+                        then.onFailed(new IOException(Catalog.TOPIC + " is being reloaded"));
                       } else if (last == null) {
                         onNothing.run();
                       } else {

@@ -192,7 +192,7 @@ class ProduceConsumeTest {
     for (String command : List.of("produce", "consume")) {
       Program.Ended ended = Millrace.command(command, topic, "-b", stopped).run();
       assertThat(ended.exitCode()).isEqualTo(3);
-      assertThat(ended.err()).contains("nobody answers on " + stopped).doesNotContain("\tat ");
+      assertThat(ended.err()).contains("cannot connect to " + stopped).doesNotContain("\tat ");
     }
   }
 

@@ -72,7 +72,7 @@ class ConsoleReasonsTest {
           () -> {
             consumer.poll(Duration.ofMillis(200));
             assertThat(group("new").path("headline").asText())
-                .isEqualTo("new has committed nothing");
+                .isEqualTo("new has no committed offsets");
           });
     }
   }

@@ -69,7 +69,7 @@ public record QuotaWords(Map<String, @Nullable String> entity, List<String> rest
 
   public void requireNothingElse() {
     if (!rest.isEmpty()) {
-      throw new InvalidInput(rest.getFirst() + " names nobody", WHO);
+      throw new InvalidInput(rest.getFirst() + " is not a user, client or address", WHO);
     }
   }
 
@@ -93,7 +93,7 @@ public record QuotaWords(Map<String, @Nullable String> entity, List<String> rest
     for (String word : rest) {
       int equals = word.indexOf('=');
       if (equals < 0) {
-        throw new InvalidInput(word + " is no quota", allowed("=VALUE"));
+        throw new InvalidInput(word + " is not a quota", allowed("=VALUE"));
       }
       String key = key(word.substring(0, equals));
       quotas.put(key, amount(key, word.substring(equals + 1)));
@@ -124,7 +124,7 @@ public record QuotaWords(Map<String, @Nullable String> entity, List<String> rest
     BigDecimal parsed = (bytes ? Unit.BYTES_PER_SECOND : Unit.PER_SECOND).parse(text);
     if (parsed == null || parsed.signum() < 0) {
       throw new InvalidInput(
-          key + "=" + text + " is no amount",
+          key + "=" + text + " is not a valid rate",
           bytes
               ? "for example: 10485760, 10MB or 10MiB, each per second"
               : "for example: 50 or 0.5");

@@ -117,7 +117,7 @@ final class PartitionHealth {
                       silentlyLed,
                       "has a leader that does not respond",
                       "have leaders that do not respond"),
-                  (brokers.hasQuorum() ? "look after " : "start ") + brokers.named(silentLeaders))
+                  (brokers.hasQuorum() ? "check " : "start ") + brokers.named(silentLeaders))
               .on(silentlyLed)
               .at(silentLeaders));
     }

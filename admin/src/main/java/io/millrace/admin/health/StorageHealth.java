@@ -70,7 +70,7 @@ final class StorageHealth {
             worst.lastOffset(),
             worst.partition(),
             broker,
-            worst.lost() ? "other replica" : "replica that answers",
+            worst.lost() ? "other replica" : "responding replica",
             ranges.size() == 1 ? "" : ". The broker has " + ranges.size() + " corrupt ranges");
     String remedy =
         worst.lost()

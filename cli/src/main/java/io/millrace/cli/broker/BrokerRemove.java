@@ -54,7 +54,7 @@ public final class BrokerRemove extends ReviewedCommand {
     if (json.wanted()) {
       console.json(Json.object("id", id, "removed", true));
     } else {
-      console.line("broker " + id + " is forgotten");
+      console.line("broker " + id + " is unregistered");
     }
     return ExitCode.OK;
   }

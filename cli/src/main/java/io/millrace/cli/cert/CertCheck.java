@@ -116,7 +116,7 @@ final class CertCheck implements Callable<Integer> {
     }
     if (!fits) {
       problems.add(
-          "it is not for "
+          "it is not valid for "
               + host
               + ", but for "
               + (facts.hosts().isEmpty() ? "no host" : String.join(", ", facts.hosts())));

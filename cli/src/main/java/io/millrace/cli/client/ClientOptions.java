@@ -215,7 +215,7 @@ public final class ClientOptions {
     }
     throw new CommandFailure(
         ExitCode.UNREACHABLE,
-        "nobody answers on " + bootstrap + ": " + problem,
+        "cannot connect to " + bootstrap + ": " + problem,
         "start a node (./millrace dev), or name the cluster by -b HOST:PORT");
   }
 }

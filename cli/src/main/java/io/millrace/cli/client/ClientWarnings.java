@@ -121,7 +121,7 @@ public final class ClientWarnings implements AutoCloseable {
     }
     Matcher connection = CONNECTION.matcher(message);
     return connection.matches()
-        ? new Warning(System.nanoTime(), null, "nobody answers on " + connection.group(1))
+        ? new Warning(System.nanoTime(), null, "cannot connect to " + connection.group(1))
         : null;
   }
 

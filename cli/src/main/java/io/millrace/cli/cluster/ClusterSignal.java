@@ -57,7 +57,7 @@ final class ClusterSignal implements Callable<Integer> {
         selection.in(cluster).stream().filter(node -> node.process().isAlive()).toList();
     if (nodes.isEmpty()) {
       throw CommandFailure.failed(
-          selection.name() + " does not run",
+          selection.name() + " is not running",
           "start it: millrace cluster restart --dir "
               + cluster.directory()
               + " --"

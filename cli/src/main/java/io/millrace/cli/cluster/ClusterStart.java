@@ -123,7 +123,7 @@ final class ClusterStart implements Callable<Integer> {
       throw CommandFailure.usage(
           "the cluster in "
               + cluster.directory()
-              + " has its ports already: "
+              + " already uses other ports: "
               + cluster.bootstrap(),
           "leave out --base-port, or name another --dir");
     }

@@ -107,7 +107,7 @@ public final class GroupResetOffsets extends ReviewedCommand {
             : TopicWords.partitions(admin, topics);
     if (partitions.isEmpty()) {
       throw CommandFailure.failed(
-          "group " + group + " has committed nothing", "name topics by --topic");
+          "group " + group + " has no committed offsets", "name topics by --topic");
     }
     OffsetReset reset =
         OffsetReset.of(snapshot, TargetOffsets.read(admin, partitions, target.parse()));

@@ -164,7 +164,7 @@ final class AotTrainCluster {
 
   private static void awaitReady(Node node) throws InterruptedException {
     if (!node.awaitReady()) {
-      throw CommandFailure.failed("a node of the training did not get ready", "");
+      throw CommandFailure.failed("a node of the AOT training run did not become ready", "");
     }
   }
 

@@ -1,16 +1,14 @@
 package io.millrace.cli.node;
 
-import io.millrace.server.config.DeclaredUser;
 import io.millrace.cli.environment.ScramUser;
+import io.millrace.server.config.DeclaredUser;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.input.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +17,6 @@ import java.util.TreeSet;
 import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
-import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /// `--add-scram`: the users that a new cluster begins with. The words are those of Kafka's
 /// `kafka-storage format --add-scram`, and `password-file` besides: arguments of a process are no
@@ -71,7 +68,7 @@ final class FirstUsers {
       int at = part.indexOf('=');
       String word = at < 0 ? "" : part.substring(0, at).strip();
       if (!WORDS.contains(word)) {
-        throw wrong("between commas stand " + String.join(", ", new TreeSet<>(WORDS)));
+        throw wrong("unknown key; the valid keys are " + String.join(", ", new TreeSet<>(WORDS)));
       }
       words.put(word, unquoted(part.substring(at + 1)));
     }
@@ -90,24 +87,26 @@ final class FirstUsers {
       throw wrong("name is missing");
     }
     if (words.containsKey("saltedpassword") && !words.containsKey("salt")) {
-      throw wrong("saltedpassword needs its salt");
+      throw wrong("saltedpassword requires salt");
     }
     int iterations = iterations();
     try {
       ScramFormatter formatter = new ScramFormatter(mechanism);
       byte[] salt = words.containsKey("salt") ? decoded("salt") : formatter.secureRandomBytes();
-String password = words.containsKey("saltedpassword") ? null : password();
-byte[] salted = password == null
+      String password = words.containsKey("saltedpassword") ? null : password();
+      byte[] salted =
+          password == null
               ? decoded("saltedpassword")
               : formatter.saltedPassword(password, salt, iterations);
-      var credential = new UserScramCredentialRecord()
-          .setName(name)
-          .setMechanism(mechanism.type())
-          .setSalt(salt)
-          .setStoredKey(formatter.storedKey(formatter.clientKey(salted)))
-          .setServerKey(formatter.serverKey(salted))
-          .setIterations(iterations);
-return new DeclaredUser(credential, password);
+      var credential =
+          new UserScramCredentialRecord()
+              .setName(name)
+              .setMechanism(mechanism.type())
+              .setSalt(salt)
+              .setStoredKey(formatter.storedKey(formatter.clientKey(salted)))
+              .setServerKey(formatter.serverKey(salted))
+              .setIterations(iterations);
+      return new DeclaredUser(credential, password);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JVM has the algorithms of " + mechanism, e);
     }
@@ -126,7 +125,7 @@ return new DeclaredUser(credential, password);
       throw wrong(
           String.format(
               Locale.ROOT,
-              "iterations is a number from %d to %d",
+              "iterations must be a number from %d to %d",
               mechanism.minIterations(),
               mechanism.maxIterations()));
     }

@@ -166,7 +166,10 @@ final class SecureDev {
       RunningNodes.ofUser().announce(port, clientFile());
     } catch (IOException e) {
       console.note(
-          "Commands do not find their settings: " + e + "; add --command-config " + clientFile());
+          "Cannot register this node's client settings for other commands: "
+              + e
+              + "; add --command-config "
+              + clientFile());
     }
   }
 

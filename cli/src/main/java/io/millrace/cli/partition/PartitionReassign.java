@@ -62,7 +62,7 @@ public final class PartitionReassign extends PlannedCommand {
     int modes = (file == null ? 0 : 1) + (factor == null ? 0 : 1) + (replicas.isEmpty() ? 0 : 1);
     if (modes != 1 || (file == null) == partitions.isEmpty()) {
       throw CommandFailure.usage(
-          "either partitions and --replicas or --replication-factor, or --file",
+          "specify partitions with --replicas or --replication-factor, or use --file",
           "for example: partition reassign orders:0 --replicas 2,3,1");
     }
     ObservedCluster cluster = ObservedCluster.of(admin);

@@ -121,7 +121,7 @@ public final class QuorumAdd extends AdminCommand {
       requireNoVoter(looks.last);
       List<Replica> listed = FetchingDirectories.replicas(looks.last.observers(), id);
       if (listed.isEmpty()) {
-        throw CommandFailure.failed("node " + id + " does not observe the quorum", START_IT);
+        throw CommandFailure.failed("node " + id + " is not an observer of the quorum", START_IT);
       }
       Optional<List<Uuid>> fetching =
           FetchingDirectories.of(listed, looks.sinceMs(), FetchingDirectories.now(looks.last));

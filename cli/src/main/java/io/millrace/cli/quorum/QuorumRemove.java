@@ -45,7 +45,9 @@ public final class QuorumRemove extends AdminCommand {
             .toList();
     if (matching.size() != 1) {
       throw CommandFailure.failed(
-          matching.isEmpty() ? "node " + id + " is not a voter" : "node " + id + " votes twice",
+          matching.isEmpty()
+              ? "node " + id + " is not a voter"
+              : "node " + id + " has several entries in the voter set",
           "see: millrace quorum describe");
     }
     if (quorum.voters().size() == 1) {

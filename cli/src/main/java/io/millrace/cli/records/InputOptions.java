@@ -129,7 +129,8 @@ final class InputOptions {
     }
     if (delimiter != null
         && (delimiter = Escapes.replace("--delimiter", delimiter)).length() != 1) {
-      throw CommandFailure.usage("--delimiter is one character", "for example: --delimiter ';'");
+      throw CommandFailure.usage(
+          "--delimiter must be one character", "for example: --delimiter ';'");
     }
     template = format == null ? null : Template.parse(format);
     if (encoding != null && !encoding.equals(BINARY)) {

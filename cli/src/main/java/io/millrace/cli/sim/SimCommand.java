@@ -265,7 +265,7 @@ final class SimCommand implements Callable<Integer> {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_PROGRAM_BYTES);
       if (in.read() >= 0) {
-        throw new IllegalArgumentException("a program has at most 16 MiB");
+        throw new IllegalArgumentException("a program is limited to 16 MiB");
       }
       return Programs.parse(new String(bytes, StandardCharsets.UTF_8));
     } catch (IOException e) {

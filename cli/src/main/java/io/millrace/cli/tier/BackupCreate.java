@@ -45,7 +45,8 @@ final class BackupCreate extends AdminCommand {
   @Override
   protected void check() {
     if (file != null && Files.exists(file)) {
-      throw CommandFailure.failed(file + " exists", "name a new file; a backup replaces none");
+      throw CommandFailure.failed(
+          file + " exists", "name a new file; a backup never overwrites one");
     }
   }
 

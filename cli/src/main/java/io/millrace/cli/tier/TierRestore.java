@@ -41,7 +41,7 @@ final class TierRestore extends RestoreCommand {
       int status = restoreTopics(admin, store, stored);
       if (!execute && !json.wanted()) {
         console.note(
-            "Nothing was restored: --execute does it."
+            "Nothing was restored. Add --execute to restore."
                 + (drill ? "" : " Use --drill to test a restore beside a running cluster."));
       }
       return status;

@@ -164,7 +164,7 @@ public final class TopicSendBack extends AdminCommand {
           survey.total() == 0
               ? "Nothing is left to send back."
               : execute
-                  ? sent + " records went back."
+                  ? sent + " records were sent back."
                   : "Nothing was written. Add --execute to send the records.");
     }
   }

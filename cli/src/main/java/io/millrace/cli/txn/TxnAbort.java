@@ -48,7 +48,7 @@ final class TxnAbort extends AdminCommand {
   protected int run(Admin admin) {
     if (ids.isEmpty() != hanging) {
       throw CommandFailure.usage(
-          hanging ? "ids and --hanging exclude each other" : "which transactions?",
+          hanging ? "ids and --hanging exclude each other" : "no transaction is selected",
           "name transactional ids, or give --hanging: millrace txn list");
     }
     int status = hanging ? abortHanging(admin) : abortKnown(admin);

@@ -96,7 +96,7 @@ class CertCommandsTest {
       assertThat(refused.out())
           .contains("\"problems\":[]")
           .contains("it expires in less than 30 days")
-          .contains("it is not for 127.0.0.1, but for node2.example.com");
+          .contains("it is not valid for 127.0.0.1, but for node2.example.com");
 
       Path other = directory.resolve("other");
       new Authority(other).create("Other");
@@ -191,6 +191,6 @@ class CertCommandsTest {
     Files.writeString(file, Files.readString(file).replace("a.example.com", "a.example.org"));
     CommandRun other = CommandRun.of("cert", "check", "-c", file.toString());
     assertThat(other.status()).isEqualTo(1);
-    assertThat(other.out()).containsOnlyOnce("it is not for a.example.org");
+    assertThat(other.out()).containsOnlyOnce("it is not valid for a.example.org");
   }
 }

@@ -46,7 +46,7 @@ class ClientWarningsTest {
           "localhost/127.0.0.1:9092");
 
       Warning warning = Objects.requireNonNull(warnings.latest());
-      assertThat(warning.text()).isEqualTo("nobody answers on 127.0.0.1:9092");
+      assertThat(warning.text()).isEqualTo("cannot connect to 127.0.0.1:9092");
       assertThat(warning.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     }
   }

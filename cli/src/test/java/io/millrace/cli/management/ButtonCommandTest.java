@@ -263,7 +263,7 @@ class ButtonCommandTest {
           `set-broker`,`broker`:`1`,`key`:`node.id`,`value`:`5` | dynamically
           `add-user`,`user`:`x` | A password has
           `delete-acl`,`allow`:true,`type`:`ANY` | no resource of type
-          `set-quota`,`entity`:[`user`,`x`],`key`:`producer_byte_rate`,`value`:`much` | no amount
+          `set-quota`,`entity`:[`user`,`x`],`key`:`producer_byte_rate`,`value`:`much` | not a valid rate
           """)
   void badRequestsAreExplained(String request, String message) throws Exception {
     JsonNode plan = node.plan("`kind`:" + request);

@@ -36,7 +36,7 @@ class QuotaWordsTest {
   void aListIsOfNames() {
     CommandRun run = CommandRun.of("quota", "list", "alice");
     assertThat(run.status()).isEqualTo(ExitCode.USAGE);
-    assertThat(run.err()).contains("alice names nobody", "user NAME");
+    assertThat(run.err()).contains("alice is not a user", "user NAME");
   }
 
   @ParameterizedTest
@@ -56,11 +56,11 @@ class QuotaWordsTest {
         "user a ip 10.0.0.1 producer_byte_rate=1 | cannot be combined",
         "user a rate=1 | no quota rate for user a",
         "ip 10.0.0.1 producer_byte_rate=1 | no quota producer_byte_rate for ip 10.0.0.1",
-        "user a producer_byte_rate | producer_byte_rate is no quota",
-        "user a producer_byte_rate=fast | is no amount",
-        "user a request_percentage=1MB | is no amount",
+        "user a producer_byte_rate | producer_byte_rate is not a quota",
+        "user a producer_byte_rate=fast | is not a valid rate",
+        "user a request_percentage=1MB | is not a valid rate",
         "user a producer_byte_rate=0 | more than 0",
-        "user a producer_byte_rate=-5 | is no amount",
+        "user a producer_byte_rate=-5 | is not a valid rate",
       })
   void whatIsWrongIsSaidBeforeTheClusterIsCalled(String words, String problem) {
     assertThatThrownBy(

@@ -39,7 +39,9 @@ record TopicOrder(Traffic traffic, Map<String, GroupRow> slowest) {
       case "size" -> topic -> orZero(traffic.ofTopic(topic.name()).bytes());
       case "growth" -> topic -> orZero(traffic.ofTopic(topic.name()).bytesPerDay());
       case "lag" -> this::lagMs;
-      default -> throw CallFailure.badRequest("by is name, rate, size, count, growth or lag");
+      default ->
+          throw CallFailure.badRequest(
+              "The parameter by must be name, rate, size, count, growth or lag");
     };
   }
 

@@ -181,7 +181,7 @@ public final class GroupCalls {
     }
     if (!view.partitions().isEmpty()
         && view.partitions().stream().allMatch(place -> place.committed() == null)) {
-      return row.id() + " has committed nothing";
+      return row.id() + " has no committed offsets";
     }
     if (row.behind().equals("0") || !isBehind(row)) {
       return row.id() + " keeps up";

@@ -225,7 +225,11 @@ final class MarkerSender {
                     loop,
                     () -> {
                       outbox.underWay--;
-                      LOG.debug("broker {} was not told of {}: {}", broker, sent.keySet(), failure);
+                      LOG.debug(
+                          "broker {} did not receive the transaction markers of {}: {}",
+                          broker,
+                          sent.keySet(),
+                          failure);
                       sent.forEach(this::again);
                       flush(broker);
                     })));
@@ -290,7 +294,8 @@ final class MarkerSender {
         work.waiters.forEach(Runnable::run);
       }
       default -> {
-        LOG.debug("{} was not told of {}: {}", partition, work.ending, error);
+        LOG.debug(
+            "{} did not accept the transaction marker of {}: {}", partition, work.ending, error);
         again(work, List.of(partition));
       }
     }

@@ -115,7 +115,7 @@ public final class MirrorLeaders {
                 .whenComplete((_, failure) -> {
                   truncating.remove(id);
                   if (failure != null) {
-                    LOG.warn("{} is not truncated yet: {}", id, Requests.reason(failure));
+                    LOG.warn("The truncation of {} is postponed: {}", id, Requests.reason(failure));
                   }
                 });
           }

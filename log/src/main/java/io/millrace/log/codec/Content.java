@@ -83,7 +83,7 @@ final class Content implements AutoCloseable {
       }
     }
     return new UnreadableBatchException(
-        Reason.MALFORMED, "not what " + codec + " makes: " + thrown.getMessage(), thrown);
+        Reason.MALFORMED, "invalid " + codec + " data: " + thrown.getMessage(), thrown);
   }
 
   /// Bytes read so far.

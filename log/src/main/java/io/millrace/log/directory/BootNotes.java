@@ -262,7 +262,7 @@ final class BootNotes {
     try {
       BootNote.remove(disk, directory.path());
     } catch (IOException e) {
-      LOG.warn("{}: cannot be written at all", directory.path(), e);
+      LOG.warn("Log directory {} is not writable", directory.path(), e);
     }
   }
 }

@@ -559,7 +559,10 @@ public final class LogDirectories {
   public void fail(LogDirectory directory, IOException cause) {
     if (cause instanceof ShortageException) {
       if (directory.isNews(world.clock().nanos())) {
-        LOG.warn("{} stays online: {}", directory.path(), cause.getMessage());
+        LOG.warn(
+            "An operation in log directory {} has failed, but the directory stays online: {}",
+            directory.path(),
+            cause.getMessage());
       }
       return;
     }

@@ -34,7 +34,7 @@ public final class CleanShutdown {
     if (epoch.find()) {
       return Long.parseLong(epoch.group(1));
     }
-    LOG.warn("{} names no broker epoch", file);
+    LOG.warn("{} contains no valid broker epoch", file);
     return -1;
   }
 

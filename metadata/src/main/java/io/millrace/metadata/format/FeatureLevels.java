@@ -86,7 +86,10 @@ final class FeatureLevels {
     }
     if (!unstable && !release.isProduction()) {
       throw new IllegalArgumentException(
-          "metadata.version " + release + " is not stable yet; the newest that is: " + newest);
+          "metadata.version "
+              + release
+              + " is not stable yet; the newest stable version is "
+              + newest);
     }
     return release;
   }

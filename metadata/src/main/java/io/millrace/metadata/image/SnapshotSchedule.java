@@ -91,7 +91,7 @@ public final class SnapshotSchedule implements ImageListener {
   private void write(MetadataImage image) {
     MetadataProvenance provenance = image.provenance();
     LOG.info(
-        "Snapshot {}: {} bytes of metadata since the last",
+        "Snapshot {} follows {} bytes of new metadata",
         provenance.snapshotName(),
         rule.bytesSince());
     rule.onSnapshot(world.clock().nanos());

@@ -113,7 +113,7 @@ final class SpaceReserve {
     if (spent && disk.usableBytes(file.resolveSibling(".")) >= ENOUGH_BYTES) {
       maintain();
       spent = false;
-      LOG.info("{} has room again", file.getParent());
+      LOG.info("{} has free space again", file.getParent());
     }
     return spent;
   }

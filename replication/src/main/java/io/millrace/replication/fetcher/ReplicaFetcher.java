@@ -420,7 +420,7 @@ final class ReplicaFetcher {
     } else if (outOfRange) {
       askOffsets(one, fetched.error);
     } else if (fetched.error != Errors.NONE) {
-      LOG.debug("{}: broker {} answers {}", one.partition, source, fetched.error);
+      LOG.debug("{}: broker {} returned {}", one.partition, source, fetched.error);
       if (isTransient(fetched.error) && ++one.disagreements <= SOON) {
         holdFor(List.of(one), SOON_MS * 1_000_000L);
       } else {

@@ -259,7 +259,11 @@ final class DirectoryMove {
   }
 
   private long giveUp(String why) throws IOException {
-    LOG.error("{} stays in {}: {}", partition, partition.hosted().directory().path(), why);
+    LOG.error(
+        "The move of {} has failed, and it stays in log directory {}: {}",
+        partition,
+        partition.hosted().directory().path(),
+        why);
     clearUp();
     return ENDED;
   }
@@ -276,7 +280,7 @@ final class DirectoryMove {
       return RETRY_NANOS;
     }
     partition.swap().release();
-    LOG.info("{} lies in {} now", partition, target.path());
+    LOG.info("{} has moved to log directory {}", partition, target.path());
     return ENDED;
   }
 

@@ -107,7 +107,7 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
       return log.nowMs() - log.maxTimestamp().timestampMs()
           > log.config().compaction().tombstoneMs();
     } catch (IOException e) {
-      LOG.warn("{}: is copied again, because its newest record cannot be read", replica, e);
+      LOG.warn("{} is copied again, because its newest record cannot be read", replica, e);
       return true;
     }
   }

@@ -266,7 +266,8 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       replica.host.maintain(partition, change);
     } catch (DamagedBatchException e) {
       // The leader's next answer asks for the cut again; by then it may be repaired.
-      LOG.warn("{}: is cut later: {}", replica, e.getMessage());
+      LOG.warn(
+          "{}: truncation is postponed until the log is repaired: {}", replica, e.getMessage());
       damaged = true;
     } catch (IOException e) {
       failure = e;

@@ -105,7 +105,7 @@ final class IsrReports {
   private static void say(Map<Key, Asked> asked) {
     Asked first = asked.values().iterator().next();
     LOG.debug(
-        "{} {} to change who is in sync, first {} to {}",
+        "Requesting ISR changes for {} {}, first {} to {}",
         asked.size(),
         asked.size() == 1 ? "partition" : "partitions",
         first.partition(),
@@ -188,7 +188,7 @@ final class IsrReports {
       }
     }
     if (!refusals.isEmpty()) {
-      LOG.info("not changed: {}", refusals);
+      LOG.info("The controller rejected ISR changes: {}", refusals);
     }
   }
 

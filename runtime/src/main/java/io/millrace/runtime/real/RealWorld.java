@@ -218,7 +218,8 @@ public final class RealWorld implements World, AutoCloseable {
     private int workers = usual.workers();
     private int coldReaders = usual.coldReaders();
     private boolean nativeTransport = true;
-    private FaultHandler faults = (where, fault) -> LOG.error("fault on {}", where, fault);
+    private FaultHandler faults =
+        (where, fault) -> LOG.error("Unexpected error on {}", where, fault);
 
     private Builder() {}
 

@@ -269,7 +269,7 @@ final class CrossChecks {
             || !overrides.isBlank(),
         SocketServerConfigs.MAX_CONNECTIONS_PER_IP_CONFIG,
         0,
-        "nobody could connect",
+        "would refuse all connections",
         "Raise it, or allow addresses by " + overridesKey);
     try {
       AbstractKafkaConfig.getMap(overridesKey, overrides)

@@ -204,7 +204,9 @@ final class ListenerParser {
           listeners.withRole(ListenerRole.BROKER).isEmpty(),
           LISTENERS,
           values.getList(LISTENERS),
-          "must hold only the listeners of " + CONTROLLER_NAMES + " where there is no broker",
+          "must hold only the listeners of "
+              + CONTROLLER_NAMES
+              + " on a node without the broker role",
           "Remove the others, or add the role broker");
       return;
     }

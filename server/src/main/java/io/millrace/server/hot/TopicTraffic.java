@@ -109,7 +109,7 @@ public record TopicTraffic(String topic, int partitions, List<PartitionTraffic> 
 
     void take(String[] path, long value) {
       if (value < 0) {
-        throw new IllegalArgumentException("a figure below 0");
+        throw new IllegalArgumentException("a negative value");
       }
       if (path.length == 2 && path[1].equals("partitions")) {
         partitions = (int) Math.min(value, MOST_PARTITIONS);

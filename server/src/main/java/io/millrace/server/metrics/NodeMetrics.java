@@ -85,7 +85,7 @@ public final class NodeMetrics {
       throw e;
     } catch (RuntimeException e) {
       // The others' figures are worth having without it.
-      LOG.error("{} has no figures", source.getClass().getSimpleName(), e);
+      LOG.error("Cannot collect the metrics of {}", source.getClass().getSimpleName(), e);
     }
   }
 }

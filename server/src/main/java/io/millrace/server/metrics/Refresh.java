@@ -35,7 +35,7 @@ final class Refresh {
       try {
         source.refresh(refresh::onAnswer);
       } catch (RuntimeException e) {
-        LOG.debug("{} has nobody to ask", source.getClass().getSimpleName(), e);
+        LOG.debug("Cannot refresh the metrics of {}", source.getClass().getSimpleName(), e);
         refresh.onAnswer();
       }
     }

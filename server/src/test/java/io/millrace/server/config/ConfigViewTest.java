@@ -113,6 +113,6 @@ class ConfigViewTest {
         .isInstanceOf(ConfigException.class);
     assertThatThrownBy(() -> view.validate(Map.of("max.connections.per.ip", "0"), true))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("nobody could connect");
+        .hasMessageContaining("would refuse all connections");
   }
 }

@@ -151,7 +151,9 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
   private void onFailed(IOException failure) {
     if (reign.lasts()) {
       LOG.warn(
-          "{} is compacted later: {}", reign.partition().topicPartition(), failure.getMessage());
+          "Compaction of {} has failed and will be retried: {}",
+          reign.partition().topicPartition(),
+          failure.getMessage());
     }
     end();
   }

@@ -107,7 +107,8 @@ public record ClusterState(Path directory, List<ClusterNode> nodes, Regions regi
         .filter(node -> node.id() == id)
         .findFirst()
         .orElseThrow(() ->
-            CommandFailure.usage("there is no node " + id, "nodes here: 1 to " + nodes.size()));
+            CommandFailure.usage(
+                "there is no node " + id, "the cluster's nodes: 1 to " + nodes.size()));
   }
 
   /// The ids of the nodes whose process does not run, or is frozen.

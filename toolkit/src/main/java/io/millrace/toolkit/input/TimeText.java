@@ -49,7 +49,8 @@ public final class TimeText {
     Instant moment = parse(text, now);
     if (moment == null) {
       throw CommandFailure.usage(
-          option + " " + text + " is no time", "for example: 2026-12-21T10:00, 10:00, -2h or now");
+          option + " " + text + " is not a valid time",
+          "for example: 2026-12-21T10:00, 10:00, -2h or now");
     }
     return moment;
   }

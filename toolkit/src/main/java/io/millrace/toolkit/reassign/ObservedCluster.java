@@ -165,7 +165,8 @@ public record ObservedCluster(
   public Node broker(int id) {
     Node node = brokers.get(id);
     if (node == null) {
-      throw CommandFailure.usage("there is no broker " + id, "brokers here: " + brokers.keySet());
+      throw CommandFailure.usage(
+          "there is no broker " + id, "the cluster's brokers: " + brokers.keySet());
     }
     return node;
   }

@@ -37,7 +37,8 @@ final class BoundedJson {
     try (JsonGenerator out = FACTORY.createGenerator(buffer)) {
       source.writeTo(out);
     } catch (TooLargeException _) {
-      throw new IOException("more than " + allowed + " bytes come out of " + bytes);
+      throw new IOException(
+          "a value of " + bytes + " bytes decodes to more than " + allowed + " bytes");
     }
     return buffer.toByteArray();
   }

@@ -87,7 +87,7 @@ final class ProtobufForm {
           out.writeNumber(symbol.getNumber());
       case EnumValueDescriptor symbol -> out.writeString(symbol.getName());
       case Message message -> message(message, out);
-      default -> throw new IOException("a field of an unknown kind: " + type.getType());
+      default -> throw new IOException("unknown wire type: " + type.getType());
     }
   }
 

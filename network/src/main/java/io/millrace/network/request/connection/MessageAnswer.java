@@ -138,7 +138,7 @@ final class MessageAnswer extends Answer implements Responder {
       return error == null ? null : error.data();
     } catch (RuntimeException e) {
       // Some of Kafka's classes cannot refuse what they can read, such as a null list.
-      LOG.debug("no error answer for {} v{}", request.api(), request.version(), e);
+      LOG.debug("cannot build an error response to {} v{}", request.api(), request.version(), e);
       return null;
     }
   }

@@ -33,7 +33,7 @@ final class SignInDeadline {
     if (!connection.admission().isAdmitted()) {
       begin();
     } else if (sasl == null) {
-      LOG.debug("closing {}: nobody has said anything for {} s", connection.id(), SECONDS);
+      LOG.debug("closing {}: no request within {} s", connection.id(), SECONDS);
       connection.close();
     } else if (!sasl.hasSignedIn()) {
       String reason = "the client did not authenticate within " + SECONDS + " s";

@@ -46,7 +46,7 @@ public final class LentFile {
 
   private DiskFile file() throws IOException {
     if (file == null) {
-      throw new IOException("the transfer was given up");
+      throw new IOException("the transfer was aborted");
     }
     return file;
   }
