@@ -154,7 +154,11 @@ final class Retention {
     }
     if (baseOf(0) == log.nextOffset && log.inventory.isReplica()) {
       // Until the next checkpoint, only the name of an empty file would have the next offset.
-      log.snapshots.renewSpare(log.nextOffset);
+      if (log.config.tier().enabled()) {
+        log.snapshots.renewSpare(log.nextOffset);
+      } else {
+        log.snapshots.markExpired(log.nextOffset);
+      }
     }
     dropSnapshotsBelow(Math.min(baseOf(0), Math.max(0, log.snapshots.latest())));
     log.folderDirty = true;

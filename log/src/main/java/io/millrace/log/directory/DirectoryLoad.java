@@ -10,6 +10,7 @@ import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.journal.Claim;
+import io.millrace.log.producer.SnapshotFiles;
 import io.millrace.log.shutdown.Freshness;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.shutdown.LastStop;
@@ -368,15 +369,13 @@ final class DirectoryLoad {
   }
 
   /// Restored metadata may predate the tiering of a topic. Opening the log would then move its
-  /// start past the remote records, and have them deleted. Only a tiered log has a spare snapshot.
+  /// start past the remote records, and have them deleted.
   private boolean hasLostTiering(LogDirectory directory, Folder folder) throws IOException {
     if (!verdict.isRestored() || config(folder.partition().topic()).tier().enabled()) {
       return false;
     }
     long start = owner.checkpoints().logStartAtLoad(directory, folder.partition());
-    return world.disk().list(folder.path()).stream()
-        .anyMatch(
-            name -> LogFiles.is(name, LogFiles.SPARE_SNAPSHOT) && LogFiles.offsetOf(name) > start);
+    return SnapshotFiles.showsRemoteRecords(world.disk(), folder.path(), start);
   }
 
   /// Whose log a folder holds. The name alone does not tell: the topic may have been deleted and

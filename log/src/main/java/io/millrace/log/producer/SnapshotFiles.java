@@ -6,8 +6,10 @@ import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -17,6 +19,8 @@ import java.util.TreeSet;
 /// A snapshot is written without waiting for the device; [#unsynced] tells which ones a flush has
 /// to sync. One that a crash leaves damaged fails its checksum and is not used.
 public final class SnapshotFiles {
+  /// The content of a spare that only records an expiry.
+  private static final byte[] EXPIRED = "EXPIRED".getBytes(StandardCharsets.UTF_8);
 
   private final Disk disk;
   private final NavigableSet<Long> offsets = new TreeSet<>();
@@ -65,6 +69,34 @@ public final class SnapshotFiles {
         spares.remove(offset);
       }
     }
+  }
+
+  /// Records in a spare that an untiered log has deleted all records below `offset`.
+  public void markExpired(long offset) throws IOException {
+    if (!has(offset)) {
+      return; // A spare is only deleted with its snapshot.
+    }
+    try {
+      write(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT), EXPIRED);
+      spares.add(offset);
+      unsyncedSpares.add(offset);
+    } catch (ShortageException _) {
+      spares.remove(offset);
+    }
+  }
+
+  /// Whether the log in `dir` may have records at or above `startOffset` only in remote storage. A
+  /// damaged spare counts as that of a tiered log. Needs no guard.
+  public static boolean showsRemoteRecords(Disk disk, Path dir, long startOffset)
+      throws IOException {
+    for (String name : disk.list(dir)) {
+      if (LogFiles.is(name, LogFiles.SPARE_SNAPSHOT)
+          && LogFiles.offsetOf(name) > startOffset
+          && !Arrays.equals(disk.read(dir.resolve(name)), EXPIRED)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// -1 when there is none.

@@ -5,11 +5,11 @@ import io.millrace.log.LogOpenState;
 import io.millrace.log.LogReports;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.OffsetCheckpoint;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.producer.SnapshotFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.ShortageException;
 import io.millrace.runtime.World;
@@ -208,8 +208,7 @@ public final class Trash {
     if (rules.retentionMs() == 0) {
       return;
     }
-    boolean tiered =
-        disk.list(folder).stream().anyMatch(name -> LogFiles.is(name, LogFiles.SPARE_SNAPSHOT));
+    boolean tiered = SnapshotFiles.showsRemoteRecords(disk, folder, 0);
     try {
       PartitionLog log = open(folder, tiered, state);
       log.abandon();
