@@ -250,7 +250,7 @@ final class SharedWork {
       for (Program.Client client : program.clients()) {
         if (client.kind().isProducer()
             && model.operator.isPrimary(cluster)
-            && model.operator.followedRunbook()
+            && (program.topology() == Topology.SINGLE || model.operator.followedRunbook())
             && model.operator.leftUsable(client.topic())
             && !model.clients.hasWritten(client, cluster, sinceNanos)) {
           throw Progress.missed(client.name() + " cannot write to the primary " + cluster);

@@ -81,13 +81,15 @@ public final class Model {
     List<String> waived = new ArrayList<>();
     if (!operator.followedRunbook()) {
       waived.add(
-          "the RPO, the single writer, the copier and writes after the faults, because a step departed from the runbooks");
+          "the RPO, the single writer, the copier and the recovery of links, because a step departed from the runbooks");
     }
     program.topicNames().stream()
         .filter(topic -> !operator.leftUsable(topic))
         .forEach(topic ->
             waived.add(
-                "the groups of " + topic + ", because a step may have replaced or blocked it"));
+                "the groups and final writes of "
+                    + topic
+                    + ", because a step may have replaced or blocked it"));
     return waived;
   }
 }

@@ -60,7 +60,8 @@ class ModelTest {
         model.operator.onFault(program.steps().getFirst());
       }
     }
-    assertThat(model.waivedChecks()).anyMatch(it -> it.startsWith("the groups of events"));
+    assertThat(model.waivedChecks())
+        .anyMatch(it -> it.startsWith("the groups and final writes of events"));
     model.onHeartbeats("east", heartbeats, _ -> true);
     assertThat(excusedSeconds()).isEmpty();
     model.onHeartbeats("east", heartbeats, it -> !heartbeats.subList(4, 7).contains(it));
