@@ -40,6 +40,12 @@ class StaleReplicaTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"reassignment", "reset", "pause", "stop"})
+  void anInterruptedCopyContinues(String event) {
+    run(RestoreScenes.class, "anInterruptedCopyContinues", event);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "0, all, stop",
     "100, log, kill",

@@ -50,6 +50,12 @@ public final class LogComparison {
   private boolean expectsEligibility;
   private int waitingEpoch = -1;
 
+  /// Whether the log holds part of a copy. It then looks like one that needs no comparison.
+  private boolean copying;
+
+  /// Whether the copy has advanced since its last failed fetch.
+  private boolean advanced;
+
   /// The state at the election. An awaited replica may lose its eligibility as it returns.
   private LeaderState elected = LeaderState.UNKNOWN;
 
@@ -84,6 +90,10 @@ public final class LogComparison {
       if (next.leader() == replica.brokerId && replica.log.logEndOffset() == 0) {
         // The controller may have chosen a new disk although a running replica has the records.
         confirmed = false;
+        if (replica.log.freshness() == Freshness.CURRENT) {
+          // The copy must continue in a later epoch, and after a restart.
+          mark(Freshness.UNCONFIRMED);
+        }
       }
     }
     if (confirmed) {
@@ -125,6 +135,8 @@ public final class LogComparison {
   void confirm() {
     if (!confirmed) {
       confirmed = true;
+      copying = false;
+      advanced = false;
       waitingEpoch = -1;
       reported.clear();
       mark(Freshness.CURRENT);
@@ -152,7 +164,7 @@ public final class LogComparison {
   private boolean isExempt() {
     boolean trusted =
         isElectedUncleanly()
-            ? replica.log.logEndOffset() > 0
+            ? replica.log.logEndOffset() > 0 && !copying
             : replica.log.freshness() == Freshness.CURRENT;
     return trusted || replica.isMirror() || replica.log.knownEnd() < replica.log.logEndOffset();
   }
@@ -273,6 +285,8 @@ public final class LogComparison {
       effects = replica.begin();
       PartitionLink.appendUnchanged(replica, bytes, fetched.recordsAt, fetched.recordsLength);
       grown = replica.log.logEndOffset() > fetch.offset;
+      copying |= grown;
+      advanced |= grown;
       effects.end(replica);
     }
     effects.run(partition, replica);
@@ -288,6 +302,7 @@ public final class LogComparison {
         return;
       }
       replica.cutting = true;
+      copying = true;
     }
     following.rewrite(
         fetch.sourceStart,
@@ -302,11 +317,16 @@ public final class LogComparison {
         });
   }
 
-  /// The source did not respond, or its log has changed. It must report again.
+  /// The source did not respond, or its log has changed. It must report again, and gets a new
+  /// grace period for that if it has sent records.
   public void forget(Fetch fetch) {
     synchronized (replica) {
       if (isCurrent(fetch)) {
         reported.remove(fetch.source);
+        if (advanced) {
+          advanced = false;
+          sinceNanos = replica.host.nanos();
+        }
       }
     }
   }

@@ -6,6 +6,7 @@ import static io.millrace.simulation.scene.Stage.SECOND;
 import static io.millrace.simulation.scene.Stage.check;
 
 import io.millrace.runtime.virtual.DiskSnapshot;
+import io.millrace.runtime.virtual.VirtualNetwork;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
@@ -107,31 +109,70 @@ public final class RestoreScenes {
     pair.start(pair.first);
   }
 
-  /// The last leader and the preferred replica lose their logs, and the third is out of sync.
   public static void anUncleanElectionOfAnEmptyReplicaKeepsTheRecords() {
     for (boolean restarts : List.of(false, true)) {
       var pair = new ReplicaPair(1);
-      SimulatedNode third = pair.site.cluster.addBroker();
-      pair.start(third);
-      pair.site.send(
-          AdminRequests.reassign(
-              ReplicaPair.ID.topic(), 0, List.of(pair.first.id(), pair.second.id(), third.id())));
-      pair.run(3);
-      pair.write(100);
-      pair.end(third, "kill");
-      pair.end(pair.first, "kill");
-      // The empty replica is electable only if it starts before this leader is fenced.
-      pair.second.powerOff();
-      pair.first.machine().disk().lose();
-      pair.second.machine().disk().lose();
-      List.of(pair.first, pair.second, third).forEach(pair::start);
+      loseTwoOfThreeLogs(pair);
       if (restarts) {
         pair.end(pair.first, "stop");
         pair.start(pair.first);
       }
-      pair.run(3);
-      pair.site.send(AdminRequests.elect(ElectionType.UNCLEAN, ReplicaPair.ID.topic(), 0));
+      electUncleanly(pair);
       pair.expect(pair.written);
     }
+  }
+
+  /// The elected replica copies one segment per round trip, for longer than it awaits reports.
+  ///
+  /// @param event `reassignment`, `reset`, `pause`, or as [ReplicaPair#end] takes it
+  public static void anInterruptedCopyContinues(String event) {
+    var pair = new ReplicaPair(1);
+    SimulatedNode survivor = loseTwoOfThreeLogs(pair);
+    VirtualNetwork network = pair.clusters.world.network();
+    network.link(survivor.name(), pair.first.name()).distance(SECOND * 8 / 10);
+    electUncleanly(pair);
+    pair.clusters.await("most is copied", () -> replica(pair.first).logEndOffset() == 80);
+    switch (event) {
+      case "reassignment" -> assign(pair, pair.first, survivor, pair.second);
+      case "reset" -> network.reset(survivor.name(), pair.first.name());
+      case "pause" -> pair.first.machine().pause(20 * SECOND);
+      default -> {
+        pair.end(pair.first, event);
+        pair.start(pair.first);
+      }
+    }
+    pair.expect(pair.written);
+  }
+
+  /// The last leader and the preferred replica lose their logs.
+  ///
+  /// @return the third replica, which is out of sync and has all twelve segments
+  private static SimulatedNode loseTwoOfThreeLogs(ReplicaPair pair) {
+    SimulatedNode third = pair.site.cluster.addBroker();
+    pair.start(third);
+    assign(pair, pair.first, pair.second, third);
+    pair.set("segment.ms", "500");
+    for (int i = 0; i < 12; i++) {
+      pair.run(1);
+      pair.write(10);
+    }
+    pair.end(third, "kill");
+    pair.end(pair.first, "kill");
+    // The empty replica is electable only if it starts before this leader is fenced.
+    pair.second.powerOff();
+    pair.first.machine().disk().lose();
+    pair.second.machine().disk().lose();
+    List.of(pair.first, pair.second, third).forEach(pair::start);
+    return third;
+  }
+
+  private static void assign(ReplicaPair pair, SimulatedNode... replicas) {
+    pair.site.send(
+        AdminRequests.reassign(ID.topic(), 0, Stream.of(replicas).map(SimulatedNode::id).toList()));
+  }
+
+  private static void electUncleanly(ReplicaPair pair) {
+    pair.run(3);
+    pair.site.send(AdminRequests.elect(ElectionType.UNCLEAN, ID.topic(), 0));
   }
 }
