@@ -370,7 +370,7 @@ final class ClusterRun {
         regions.check(cluster.nodes(), image);
       }
       probe.look(cluster.nodes(), image, world.nanos());
-      if (!chaos && cluster.allReady() && !cluster.isLed()) {
+      if ((!chaos || injector.awaitsElection()) && cluster.allReady() && !cluster.isLed()) {
         elections.look(image, cluster.nodes().getFirst().rollbacks() > 0);
       }
     }

@@ -131,6 +131,13 @@ public final class FaultInjector {
     return done;
   }
 
+  /// Whether an incident needs the operator's election, and no other fault is in effect.
+  public boolean awaitsElection() {
+    return activeIncident().filter(Incident::awaitsElection).isPresent()
+        && world.nanos() > lastFaultEndNanos + RETRY_NANOS
+        && cluster.fenced().isEmpty();
+  }
+
   /// Whether a node may find its disk unusable now.
   public boolean mayFail(SimulatedNode node) {
     return disks.mayStop(node) || activeIncident().filter(it -> it.mayStop(node)).isPresent();

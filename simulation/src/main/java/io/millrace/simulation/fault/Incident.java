@@ -68,6 +68,11 @@ abstract class Incident {
     return false;
   }
 
+  /// Whether the damage is done, and the operator may now request unclean elections.
+  boolean awaitsElection() {
+    return false;
+  }
+
   final boolean isOver() {
     return over;
   }

@@ -13,6 +13,7 @@ import java.util.List;
 final class SurvivingReplica extends TopicIncident {
   private final Procedure steps;
   private final List<SimulatedNode> brokers = new ArrayList<>();
+  private boolean awaitsElection;
 
   SurvivingReplica(Context context, Fault fault) {
     super(context, fault, "surviving");
@@ -28,21 +29,38 @@ final class SurvivingReplica extends TopicIncident {
 
   private void plan() {
     if (fault.kind() == FaultKind.LOST_REPLICAS) {
-      loseDisks();
+      createOnNewBrokers(3);
+      produce(steps, "before");
+      steps.run(this::loseDisks);
     } else {
       restoreFiles();
     }
-    steps.startAll();
-    steps.run(this::produceAgain);
     steps.proceed();
   }
 
-  /// If an unclean election is needed, the run's operator requests it after the faults have ended.
+  private void recover() {
+    steps.run(() -> awaitsElection = fault.kind() == FaultKind.LOST_REPLICAS);
+    steps.startAll();
+    steps.run(() -> awaitsElection = false);
+    steps.run(this::produceAgain);
+  }
+
+  @Override
+  boolean awaitsElection() {
+    return awaitsElection;
+  }
+
+  /// An unclean election does not wait for a survivor that is unreachable.
+  @Override
+  boolean excludes(FaultKind kind) {
+    return awaitsElection || super.excludes(kind);
+  }
+
   private void loseDisks() {
-    createOnNewBrokers(3);
-    produce(steps, "before");
     List<SimulatedNode> followers = brokers.subList(0, 2);
-    SimulatedNode survivor = pick(followers);
+    // Another topic on these brokers commits records until the second one stops.
+    SimulatedNode survivor =
+        cluster.holds(followers.getFirst()) > 1 ? followers.getLast() : pick(followers);
     stopInTurn(followers);
     // An empty replica becomes electable if it starts before the failed leader is fenced.
     steps.run(brokers.getLast()::hold);
@@ -63,6 +81,7 @@ final class SurvivingReplica extends TopicIncident {
         }
       }
     }
+    recover();
   }
 
   private void restoreFiles() {
@@ -86,6 +105,7 @@ final class SurvivingReplica extends TopicIncident {
     steps.pause(1, 10);
     steps.startAll();
     steps.run(() -> restored.setDamaged(null));
+    recover();
   }
 
   private void createOnNewBrokers(int count) {

@@ -112,6 +112,7 @@ final class TargetedSteps {
     return switch (name) {
       case "add-raft-voter", "remove-raft-voter", "create-topics", "trash/restore", "trash/purge" ->
           List.of(); // Their prerequisites have these steps.
+      case "backup/store" -> List.of(line, line, line); // The store is faulty half of the time.
       case "delete-topics" -> deletionScript();
       case "alter-share-group-offsets", "delete-share-group-offsets" ->
           List.of("stop-client group=events-share-consumer", line);
