@@ -317,8 +317,8 @@ public final class LogComparison {
         });
   }
 
-  /// The source did not respond, or its log has changed. It must report again, and gets a new
-  /// grace period for that if it has sent records.
+  /// The source did not respond, or its log has changed. It must report again, and gets a new grace
+  /// period for that if it has sent records.
   public void forget(Fetch fetch) {
     synchronized (replica) {
       if (isCurrent(fetch)) {

@@ -200,7 +200,12 @@ final class FinalState {
                     || other.write().producer.kind() == ClientKind.PLAIN);
     return items(view, item.partition()).anyMatch(supersedes)
         || (!operator.failoversAffecting(item.write()).isEmpty()
-            && clients.items.values().stream().filter(supersedes).anyMatch(view::saved));
+            && clients.items.values().stream().filter(supersedes).anyMatch(this::isSaved));
+  }
+
+  /// After two failovers, a record can be in the side topic of a cluster that only mirrored it.
+  boolean isSaved(Write.Item item) {
+    return views.values().stream().anyMatch(view -> view.saved(item));
   }
 
   private Program.SharedTopic topic(String name) {

@@ -77,7 +77,7 @@ final class KeptOrReported {
   }
 
   private static void check(FinalState end, Write.Item item, ClusterView home) {
-    boolean saved = end.views().stream().anyMatch(view -> view.saved(item));
+    boolean saved = end.isSaved(item);
     if (home.keeps(item)) {
       require(!saved || mayBeInBoth(end, item, home), item, "is both kept and reported");
       return;
