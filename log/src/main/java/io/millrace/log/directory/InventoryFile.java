@@ -4,13 +4,13 @@ import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -26,18 +26,28 @@ final class InventoryFile {
 
   static final String NAME = ".millrace_replicas";
 
+  private record Location(Uuid topicId, String topic, String directory) {}
+
   private InventoryFile() {}
 
   static byte[] encode(Map<TopicIdPartition, String> directories) {
-    Map<String, Set<Integer>> lines = new TreeMap<>();
+    Map<Location, List<Integer>> byLocation = new LinkedHashMap<>();
     directories.forEach((id, directory) ->
-        lines
+        byLocation
             .computeIfAbsent(
-                id.topicId() + " " + id.topic() + " " + directory, _ -> new TreeSet<>())
+                new Location(id.topicId(), id.topic(), directory), _ -> new ArrayList<>())
             .add(id.partition()));
+    Map<String, List<Integer>> lines = new TreeMap<>();
+    byLocation.forEach((at, partitions) ->
+        lines.put(at.topicId + " " + at.topic + " " + at.directory, partitions));
     StringBuilder body = new StringBuilder();
     lines.forEach((rest, partitions) -> {
-      body.append(partitions.stream().map(String::valueOf).collect(Collectors.joining(",")));
+      Collections.sort(partitions);
+      String separator = "";
+      for (int partition : partitions) {
+        body.append(separator).append(partition);
+        separator = ",";
+      }
       body.append(' ').append(rest.replace('\n', ' ').replace('\r', ' ')).append('\n');
     });
     return (header(body.toString()) + body).getBytes(StandardCharsets.UTF_8);
