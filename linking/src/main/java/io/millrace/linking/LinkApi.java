@@ -77,7 +77,8 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
     read(LinkOperations.MIRRORS, (_, query) -> mirrors.mirrors(query));
     read(MirrorRegistry.HEARTBEAT, mirrors::onHeartbeat);
     read(MirrorRegistry.RECEIVED, (_, query) -> completedFuture(mirrors.received(query)));
-    read(BrokerOperations.CHANGES, (_, known) -> completedFuture(partitionChanges.apply(known)));
+    readPartitions(
+        BrokerOperations.CHANGES, known -> completedFuture(partitionChanges.apply(known)));
     read(LinkOperations.REPORT, new ReportReader(host)::read);
 
     read(
@@ -95,11 +96,10 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
     read(LeaseGrantor.ACQUIRE, (_, request) -> new LeaseGrantor(host).acquire(request));
     read(LeaseGrantor.ENROLL, (_, request) -> new LeaseGrantor(host).enroll(request));
 
-    read(MirrorLeaders.SCAN, (_, request) -> leaders.scan(request));
+    readPartitions(MirrorLeaders.SCAN, leaders::scan);
     read(MirrorLeaders.TRUNCATE, (_, request) -> leaders.truncate(request));
-    read(
-        BrokerOperations.STATUS,
-        (_, request) -> completedFuture(brokerStatus.apply(request.name())));
+    readPartitions(
+        BrokerOperations.STATUS, request -> completedFuture(brokerStatus.apply(request.name())));
     read(BrokerOperations.IMPORT_OFFSETS, (_, request) -> new OffsetImporter(host).handle(request));
     read(
         BrokerOperations.REWIND_OFFSETS,
@@ -162,6 +162,13 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
         (context, request) ->
             completedFuture(request)
                 .thenComposeAsync(_ -> handler.handle(context, request), host.loop()));
+  }
+
+  /// For frequent internal reads with one row per partition.
+  private <Q, R> void readPartitions(
+      Operation<Q, R> operation, Function<Q, CompletableFuture<R>> handler) {
+    read(operation, (_, request) -> handler.apply(request));
+    host.brokers().registerDirect(operation, handler);
   }
 
   private void change(

@@ -14,21 +14,27 @@ import io.millrace.linking.state.BrokerOperations.RemoteName;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PartitionChanges;
 import io.millrace.network.management.BrokerFanOut;
+import io.millrace.network.management.Deadlines;
 import io.millrace.runtime.EventLoop;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataImage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Requests to the brokers of this cluster, including this one. Futures complete on the loop
 /// `links`.
 public final class BrokerCalls {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerCalls.class);
   private static final int STATUS_TIMEOUT_MS = 3_000;
   private static final int TIMEOUT_MS = 20_000;
 
@@ -42,6 +48,9 @@ public final class BrokerCalls {
   /// The partitions that each broker has last reported, by link.
   private final Map<String, Map<Integer, PartitionChanges.Snapshot>> reported = new HashMap<>();
 
+  /// By operation path.
+  private final Map<String, Function<?, ?>> directHandlers = new HashMap<>();
+
   BrokerCalls(LocalBroker broker, EventLoop loop, Supplier<MetadataImage> image) {
     this.broker = broker;
     this.loop = loop;
@@ -51,6 +60,12 @@ public final class BrokerCalls {
             broker.nodeId(), image, broker.brokers(), connections, loop, STATUS_TIMEOUT_MS);
     slow =
         new BrokerFanOut(broker.nodeId(), image, broker.brokers(), connections, loop, TIMEOUT_MS);
+  }
+
+  /// Lets this broker call its own handler without JSON encoding. Only while the node is assembled.
+  public <Q, R> void registerDirect(
+      Operation<Q, R> operation, Function<Q, CompletableFuture<R>> handler) {
+    directHandlers.put(operation.path(), handler);
   }
 
   public int coordinator() {
@@ -125,6 +140,16 @@ public final class BrokerCalls {
 
   private <Q, R> CompletableFuture<R> call(
       BrokerFanOut connections, int brokerId, Operation<Q, R> operation, Q request) {
+    @SuppressWarnings("unchecked") // A path determines its types.
+    var direct = (Function<Q, CompletableFuture<R>>) directHandlers.get(operation.path());
+    if (direct != null && connections.isSelf(brokerId)) {
+      return Deadlines.run(loop, TIMEOUT_MS, () -> direct.apply(request))
+          .whenComplete((_, failure) -> {
+            if (failure != null && !(failure instanceof ApiException)) {
+              LOG.error("The operation {} has failed", operation.name(), failure);
+            }
+          });
+    }
     ApiMessage message = KafkaTransport.read(operation, request);
     return (connections.isSelf(brokerId)
             ? broker.apis().apply(message)

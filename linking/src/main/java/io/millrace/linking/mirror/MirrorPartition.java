@@ -3,7 +3,6 @@ package io.millrace.linking.mirror;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionLink;
-import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -169,7 +168,8 @@ final class MirrorPartition {
 
   /// For alerts, an unknown RPO is at least the time for which it has been unknown.
   long minRpoMs(long nowNanos) {
-    return Objects.requireNonNullElse(rpoMs(nowNanos), (nowNanos - createdNanos) / 1_000_000);
+    long complete = completeNanos();
+    return Math.max(0, nowNanos - (complete == NEVER ? createdNanos : complete)) / 1_000_000;
   }
 
   /// At the last contact.

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
@@ -37,6 +38,7 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfig
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,7 @@ public final class RemoteCluster {
 
   // On the connection loop.
   private final Map<String, PeerConnection> connections = new TreeMap<>();
+  private final MetadataParser metadataParser = new MetadataParser();
   private boolean closed;
 
   public RemoteCluster(World world, EventLoop loop, RemoteSettings settings) {
@@ -283,18 +286,21 @@ public final class RemoteCluster {
                                 TIMEOUT_MS,
                                 MAX_IN_FLIGHT,
                                 PeerObserver.NONE))
-                    .send(
-                        request,
-                        timeoutMs,
-                        ResponseHandler.parsed(
-                            request.api(),
-                            response::complete,
-                            failure -> response.completeExceptionally(error(broker, failure))));
+                    .send(request, timeoutMs, handler(broker, request.api(), response));
               }
               return response;
             },
             connectionLoop)
         .whenCompleteAsync((_, _) -> {}, loop);
+  }
+
+  private ResponseHandler handler(
+      Node broker, ApiKeys api, CompletableFuture<ApiMessage> response) {
+    Consumer<PeerFailure> onFailure =
+        failure -> response.completeExceptionally(error(broker, failure));
+    return api == ApiKeys.METADATA
+        ? metadataParser.handler(response::complete, onFailure)
+        : ResponseHandler.parsed(api, response::complete, onFailure);
   }
 
   /// Not a retriable error: an admin client would repeat the operation instead of showing the

@@ -29,6 +29,7 @@ public record RemoteMetadata(
     Map<Uuid, MetadataResponseTopic> topics,
     List<String> topicsWithoutId) {
 
+  /// @param response from a [MetadataParser]
   static RemoteMetadata of(ClusterIdentity identity, Peers peers, MetadataResponseData response) {
     Map<Integer, Node> brokers = new TreeMap<>();
     response
@@ -40,9 +41,6 @@ public record RemoteMetadata(
         .filter(topic -> !topic.partitions().isEmpty())
         .sorted(Comparator.comparing(MetadataResponseTopic::name))
         .forEach(topic -> {
-          topic
-              .partitions()
-              .sort(Comparator.comparingInt(MetadataResponsePartition::partitionIndex));
           if (Uuid.RESERVED.contains(topic.topicId())) {
             withoutId.add(topic.name());
           } else {
