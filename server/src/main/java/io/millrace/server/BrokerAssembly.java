@@ -183,8 +183,7 @@ final class BrokerAssembly {
   }
 
   private static BrokerContext.Settings featureSettings(EffectiveConfig config) {
-    return new BrokerContext.Settings(
-        config.values(), config.topicDefaults(), ModuleSettings.compactor(config.values()));
+    return new BrokerContext.Settings(config.values(), config.topicDefaults(), config.compactor());
   }
 
   /// The directories that `cordoned.log.dirs` names.

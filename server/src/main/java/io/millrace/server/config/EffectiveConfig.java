@@ -1,6 +1,8 @@
 package io.millrace.server.config;
 
+import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.config.LogConfig;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +24,9 @@ public final class EffectiveConfig {
   private final Map<String, String> clusterProperties;
   private final Map<String, String> brokerProperties;
   private final KafkaValues values;
+  private final Map<String, String> topicDefaults;
   private final LogConfig logDefaults;
+  private final CompactorSettings compactor;
   private final int fetchMaxBytes;
 
   private EffectiveConfig(
@@ -34,7 +38,9 @@ public final class EffectiveConfig {
     this.clusterProperties = clusterProperties;
     this.brokerProperties = brokerProperties;
     this.values = values;
-    this.logDefaults = LogConfig.of(topicDefaultsAsText(values));
+    this.topicDefaults = topicDefaultsAsText(values);
+    this.logDefaults = LogConfig.of(topicDefaults);
+    this.compactor = ModuleSettings.compactor(values);
     this.fetchMaxBytes = values.getInt("fetch.max.bytes");
   }
 
@@ -116,7 +122,11 @@ public final class EffectiveConfig {
 
   /// The defaults of all topic settings, by their names in `TopicConfig`.
   public Map<String, String> topicDefaults() {
-    return topicDefaultsAsText(values);
+    return topicDefaults;
+  }
+
+  public CompactorSettings compactor() {
+    return compactor;
   }
 
   /// The settings of a topic's logs.
@@ -141,6 +151,6 @@ public final class EffectiveConfig {
                   .orElse(ConfigDef.Type.STRING);
           text.put(key, ConfigDef.convertToString(value, type));
         });
-    return text;
+    return Collections.unmodifiableMap(text);
   }
 }

@@ -75,6 +75,16 @@ class ConfigViewTest {
   }
 
   @Test
+  void derivedSettingsAreComputedOncePerChange() {
+    set(Type.BROKER, "", "message.max.bytes", "2000");
+
+    assertThat(view.current().topicDefaults())
+        .containsEntry("max.message.bytes", "2000")
+        .isSameAs(view.current().topicDefaults());
+    assertThat(view.current().compactor()).isSameAs(view.current().compactor());
+  }
+
+  @Test
   void topicsSettingsLieOnTop() {
     set(Type.TOPIC, "events", "segment.ms", "5000");
     set(Type.BROKER, "", "message.max.bytes", "2000");
