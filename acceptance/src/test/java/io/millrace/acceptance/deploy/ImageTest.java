@@ -125,6 +125,21 @@ class ImageTest {
   }
 
   @Test
+  void bitnamisCommandsSetTheNodeIdAndTheVoters() {
+    String scripts = "/opt/bitnami/scripts/kafka/";
+    Container node =
+        container()
+            .options("--entrypoint=" + scripts + "entrypoint.sh")
+            .with("POD", "kafka-4")
+            .with("KAFKA_NODE_ID_COMMAND", "echo ${POD##*-}")
+            .with("KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND", "echo 4@127.0.0.1:9093")
+            .start(Podman.IMAGE, scripts + "run.sh")
+            .awaitReady();
+
+    assertThat(node.shell("millrace config describe broker 4 --all")).contains("4@127.0.0.1:9093");
+  }
+
+  @Test
   void mountedLibrariesAJaasFileAndExtraArgumentsReachTheJvm() throws IOException {
     Path config = podman.newVolume();
     Files.writeString(config.resolve("options"), "-Dfrom.file=yes\n");

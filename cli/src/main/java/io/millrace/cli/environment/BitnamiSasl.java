@@ -3,6 +3,7 @@ package io.millrace.cli.environment;
 import static io.millrace.cli.environment.ListenerProtocols.entries;
 
 import io.millrace.toolkit.CommandFailure;
+import java.nio.file.Files;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// The JAAS settings and SCRAM users that Bitnami's image derives from its user variables. Unlike
-/// that image, it has no default password. Explicit settings win.
+/// that image, it has no default password. Explicit settings and a mounted JAAS file win.
 final class BitnamiSasl {
   private static final String MECHANISMS = "sasl.enabled.mechanisms";
 
@@ -20,8 +21,10 @@ final class BitnamiSasl {
   private final Map<String, String> clients = new LinkedHashMap<>();
   private final Map<String, String> broker;
   private final Map<String, String> controller;
+  private final boolean hasJaasFile;
 
-  BitnamiSasl(Variables variables) {
+  BitnamiSasl(Variables variables, BitnamiFiles files) {
+    hasJaasFile = Files.exists(files.resolve("kafka_jaas.conf"));
     broker = nodeUser(variables, "KAFKA_INTER_BROKER", "user");
     controller = nodeUser(variables, "KAFKA_CONTROLLER", "controller_user");
     List<String> passwords =
@@ -95,6 +98,9 @@ final class BitnamiSasl {
     } else if (entries(properties, "inter.broker.listener.name").contains(listener)
         || entries(properties, "security.inter.broker.protocol").contains(listener)) {
       login = broker;
+    }
+    if (hasJaasFile) {
+      return;
     }
     accepted.putAll(login);
     String enabled = properties.containsKey(prefix + MECHANISMS) ? prefix + MECHANISMS : MECHANISMS;

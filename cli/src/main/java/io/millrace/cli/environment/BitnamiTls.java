@@ -1,6 +1,5 @@
 package io.millrace.cli.environment;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -15,13 +14,10 @@ final class BitnamiTls {
   private static final String TRUST_STORE = "KAFKA_TLS_TRUSTSTORE_FILE";
 
   private final Map<String, String> values = new TreeMap<>();
-  private final Path root;
-  private final Path mountedConfig;
+  private final BitnamiFiles files;
 
-  BitnamiTls(Variables variables, Path root) {
-    this.root = root;
-    mountedConfig =
-        root.resolve(variables.take("KAFKA_MOUNTED_CONF_DIR").orElse("bitnami/kafka/config"));
+  BitnamiTls(Variables variables, BitnamiFiles files) {
+    this.files = files;
     for (String name : List.of(TYPE, PASSWORD, TRUST_STORE)) {
       variables.take(name).ifPresent(value -> values.put(name, value));
     }
@@ -86,7 +82,6 @@ final class BitnamiTls {
   }
 
   private Path file(String name) {
-    Path mounted = mountedConfig.resolve("certs").resolve(name);
-    return Files.exists(mounted) ? mounted : root.resolve("opt/bitnami/kafka/config/certs/" + name);
+    return files.resolve("certs/" + name);
   }
 }

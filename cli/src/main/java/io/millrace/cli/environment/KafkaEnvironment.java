@@ -46,7 +46,7 @@ public record KafkaEnvironment(
   }
 
   /// @param file the settings of the configuration file, which variables override
-  /// @param root the directory that has `etc/kafka/secrets` and Bitnami's folders
+  /// @param root the directory that has `proc`, `etc/kafka/secrets` and Bitnami's folders
   public static KafkaEnvironment read(
       Map<String, String> environment, Map<String, String> file, Path root) {
     Variables variables = new Variables(environment);
@@ -54,6 +54,9 @@ public record KafkaEnvironment(
     boolean bitnami =
         names.stream().anyMatch(name -> name.startsWith(SettingVariables.BITNAMI_PREFIX));
     names.removeAll(HANDLED);
+    if (Variables.isBitnami(environment)) {
+      variables.renameBitnamiAliases();
+    }
 
     String clusterId = null;
     for (String name : List.of("KAFKA_KRAFT_CLUSTER_ID", "KAFKA_CLUSTER_ID", "CLUSTER_ID")) {
@@ -61,15 +64,17 @@ public record KafkaEnvironment(
     }
     String controllers = variables.take("KAFKA_INITIAL_CONTROLLERS").orElse(null);
     Map<String, String> stores = secrets(variables, root.resolve("etc/kafka/secrets"));
-    BitnamiTls tls = new BitnamiTls(variables, root);
-    BitnamiSasl sasl = new BitnamiSasl(variables);
+    BitnamiFiles files = new BitnamiFiles(variables, root);
+    BitnamiTls tls = new BitnamiTls(variables, files);
+    BitnamiSasl sasl = new BitnamiSasl(variables, files);
 
     Map<String, String> properties = new LinkedHashMap<>(file);
     SettingVariables.apply(variables.remaining(), properties);
     properties.putAll(stores);
     fillInListeners(properties);
     List<String> warnings = new ArrayList<>(variables.warnings());
-    warnings.addAll(DataDirectory.choose(properties, environment));
+    warnings.addAll(
+        DataDirectory.choose(properties, environment, root.resolve("proc/self/mountinfo")));
     if (bitnami || tls.isSet()) {
       tls.apply(properties);
     }
@@ -106,6 +111,7 @@ public record KafkaEnvironment(
   }
 
   private static void fillInListeners(Map<String, String> properties) {
+    properties.remove("listeners", "");
     properties.remove("advertised.listeners", "");
     String advertised = properties.get("advertised.listeners");
     if (advertised != null) {

@@ -14,7 +14,7 @@ final class SettingVariables {
 
   private SettingVariables() {}
 
-  /// Overrides `properties`. Bitnami's spelling wins, because its image ignores the other one.
+  /// Overrides `properties`. Bitnami's spelling wins.
   static void apply(Map<String, String> variables, Map<String, String> properties) {
     Map<String, String> settings = new LinkedHashMap<>();
     variables.forEach((name, value) -> {

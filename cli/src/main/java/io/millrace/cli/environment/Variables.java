@@ -23,8 +23,17 @@ final class Variables {
           "KAFKA_(JMX|LOG4J|TOOLS_LOG4J)_.*|JMX_(PORT|HOSTNAME|OPTS)|LOG_DIR|GC_LOG_ENABLED"
               + "|EXTRA_ARGS|KAFKA_DEBUG|JAVA_DEBUG_(PORT|OPTS)|DEBUG_SUSPEND_FLAG"
               + "|KAFKA_(BASE|VOLUME|DATA|CONF|CERTS|INITSCRIPTS)_DIR|KAFKA_CONF_FILE"
-              + "|KAFKA_(DAEMON_(USER|GROUP)|SKIP_KRAFT_STORAGE_INIT|CLIENT_LISTENER_NAME)"
+              + "|KAFKA_(DAEMON_(USER|GROUP)|SKIP_KRAFT_STORAGE_INIT)"
+              + "|KAFKA_CLIENT_(LISTENER(_NAME)?|SASL_MECHANISM)"
               + "|(BROKER_ID|HOSTNAME|PORT|RACK)_COMMAND");
+
+  /// Former names that Bitnami's image still accepts. [DataDirectory] handles `KAFKA_LOGS_DIRS`.
+  private static final Map<String, String> BITNAMI_ALIASES =
+      Map.of(
+          "KAFKA_SEGMENT_BYTES", "KAFKA_LOG_SEGMENT_BYTES",
+          "KAFKA_MAX_MESSAGE_BYTES", "KAFKA_MESSAGE_MAX_BYTES",
+          "KAFKA_BROKER_USER", "KAFKA_CLIENT_USERS",
+          "KAFKA_BROKER_PASSWORD", "KAFKA_CLIENT_PASSWORDS");
 
   private final SortedMap<String, String> remaining = new TreeMap<>();
   private final SortedSet<String> unsupported = new TreeSet<>();
@@ -40,6 +49,22 @@ final class Variables {
         remaining.put(name, value);
       }
     });
+  }
+
+  /// Whether the environment was written for Bitnami's image.
+  static boolean isBitnami(Map<String, String> environment) {
+    return environment.getOrDefault("MILLRACE_DATA_DIR", "").startsWith("/bitnami/")
+        || environment.keySet().stream()
+            .anyMatch(name -> name.matches("KAFKA_CFG_.*|BITNAMI_.*|ALLOW_PLAINTEXT_LISTENER"));
+  }
+
+  void renameBitnamiAliases() {
+    // Bitnami's default password does not exist here.
+    if (!remaining.containsKey("KAFKA_BROKER_PASSWORD") && take("KAFKA_BROKER_USER").isPresent()) {
+      unsupported.add("KAFKA_BROKER_USER");
+    }
+    BITNAMI_ALIASES.forEach(
+        (alias, name) -> take(alias).ifPresent(value -> remaining.putIfAbsent(name, value)));
   }
 
   /// Names the unsupported variables; empty if none is set.

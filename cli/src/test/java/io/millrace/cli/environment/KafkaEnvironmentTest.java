@@ -73,6 +73,58 @@ class KafkaEnvironmentTest {
         .isEqualTo(Map.of("node.id", "1", key, root.resolve(used).toString()));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "KAFKA_LOG_DIR=/logs, log.dirs, /volume",
+    "KAFKA_LOG_DIR=/volume/1, log.dir, /volume/1",
+    "KAFKA_LOG_DIR=, log.dirs, /volume",
+    "KAFKA_LOG_DIRS=, log.dirs, /volume"
+  })
+  void newDataGoesToConfluentsVolume(String variable, String key, String used) throws IOException {
+    write(
+        "proc/self/mountinfo",
+        "1 0 0:1 / / rw - overlay overlay rw\n2 1 8:1 /kafka /volume rw - ext4 /dev/sda1 rw");
+    assertThat(read(variable, "MILLRACE_DATA_DIR=/volume").properties())
+        .isEqualTo(Map.of(key, used));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"none, named", "default, default"})
+  void bitnamisLogsDirsAppliesUnlessTheDefaultHasData(String formatted, String used)
+      throws IOException {
+    write(formatted + "/meta.properties", "");
+    KafkaEnvironment environment =
+        read(
+            "BITNAMI_DEBUG=true",
+            "KAFKA_LOGS_DIRS=" + root.resolve("named"),
+            "MILLRACE_DATA_DIR=" + root.resolve("default"));
+    assertThat(environment.properties())
+        .isEqualTo(Map.of("log.dirs", root.resolve(used).toString()));
+  }
+
+  @Test
+  void bitnamisFormerNamesApplyOnlyBesideItsVariables() {
+    KafkaEnvironment environment =
+        read(
+            "KAFKA_CFG_NODE_ID=1",
+            "KAFKA_MAX_MESSAGE_BYTES=5",
+            "KAFKA_BROKER_USER=a",
+            "KAFKA_BROKER_PASSWORD=b");
+    assertThat(environment.properties()).containsEntry("message.max.bytes", "5");
+    assertThat(environment.users()).contains(new ScramUser("SCRAM-SHA-512", "a", "b"));
+    assertThat(read("KAFKA_MAX_MESSAGE_BYTES=5").properties())
+        .containsOnlyKeys("max.message.bytes");
+  }
+
+  @Test
+  void bitnamisUsersDoNotHideAMountedJaasFile() throws IOException {
+    write("bitnami/kafka/config/kafka_jaas.conf", "");
+    KafkaEnvironment environment =
+        read("KAFKA_CFG_LISTENERS=SASL_PLAINTEXT://:1", "KAFKA_CLIENT_PASSWORDS=b");
+    assertThat(environment.properties()).containsOnlyKeys("listeners", "sasl.enabled.mechanisms");
+    assertThat(environment.users()).hasSize(2);
+  }
+
   @Test
   void bitnamisSpellingWins() {
     assertThat(
