@@ -62,10 +62,11 @@
 {{- end }}
 {{- end }}
 
-{{/* The lines that may hold a credential: by the setting's name, or in a URL. */}}
+{{/* The lines that may hold a credential: by the setting's name, or within its value. */}}
 {{- define "millrace.secretSettings" -}}
-{{- $names := `passw|secret|jaas|credential|(keystore|private|api|access|account)\.?key|headers|token=|user\.info|connection\.string` }}
+{{- $names := `passw|passphrase|secret|jaas|credential|(keystore|private|api|access|account).?key|header|user.?info|connection.?string` }}
+{{- $assignments := `(password|pwd|\bpass|secret|token|keys?|\bsig|signature|licen[cs]e|authorization)=` }}
 {{- range include "millrace.settings" . | splitList "\n" }}
-  {{- if regexMatch (printf `(?i)^[^=]*(%s)|://[^/]*@` $names) . }}{{ println . }}{{ end }}
+  {{- if regexMatch (printf `(?i)^[^=]*(%s)|%s|://.*@|PRIVATE KEY` $names $assignments) . }}{{ println . }}{{ end }}
 {{- end }}
 {{- end }}

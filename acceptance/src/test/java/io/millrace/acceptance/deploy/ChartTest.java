@@ -111,12 +111,18 @@ class ChartTest {
               export.otlp.headers: Authorization=hunter2
               export.otlp.url: https://user:hunter2@collector.example
               metrics.bearer.auth.token: hunter2
+              export.elastic.url: https://user:a/hunter2@search.example
+              rsm.config.encryption.key: hunter2
+              rsm.config.endpoint: https://store.example/?sig=hunter2
+              plugin.api_key: hunter2
+              plugin.passphrase: hunter2
+              plugin.database: jdbc:postgresql://db/acls?password=hunter2
             """);
 
     byte[] secret =
         resources.remove("Secret/kafka-node-settings").at("/data/server.properties").binaryValue();
     assertThat(new String(secret, StandardCharsets.UTF_8).lines())
-        .hasSize(6)
+        .hasSize(12)
         .allMatch(line -> line.contains("hunter2"));
     assertThat(resources.toString()).contains("kafka-node-settings").doesNotContain("hunter2");
   }
