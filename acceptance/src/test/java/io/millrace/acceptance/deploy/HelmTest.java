@@ -104,7 +104,7 @@ class HelmTest {
     kubelet.awaitRollout("lost-broker");
 
     assertThat(broker(0).log()).doesNotContain("creating cluster");
-    admin("health --strict --wait");
+    completeHealth();
     assertRecords();
   }
 
@@ -161,6 +161,34 @@ class HelmTest {
 
     apply("config.num\\.partitions=2");
     kubelet.awaitRollout("secure-controller");
+    assertRecords();
+  }
+
+  @Test
+  void scalingNamesTheStoredSettingsThatAreLeftOver() {
+    release = "grow";
+    installWithRecords("brokers.replicas=1,controllers.replicas=1");
+    apply("brokers.replicas=3");
+    String remedy = "config set broker default min.insync.replicas=2";
+    assertThat(completeHealth()).contains(remedy);
+    admin(remedy);
+
+    admin("broker drain 2 --execute");
+    // With the settings of three brokers, no other pod restarts.
+    String settings =
+        "config.default\\.replication\\.factor=3,config.offsets\\.topic\\.replication\\.factor=3,"
+            + "config.transaction\\.state\\.log\\.replication\\.factor=3,"
+            + "config.transaction\\.state\\.log\\.min\\.isr=2,config.min\\.insync\\.replicas=2";
+    upgrade("brokers.replicas=2,allowScaleIn=true," + settings).expectSuccess();
+    kubelet.until("the broker stops", () -> kubelet.pods().size() == 2);
+    admin("broker remove 2");
+    apply("brokers.replicas=3");
+
+    assertThat(admin("partition balance --sample 0")).contains("millrace broker uncordon 2");
+    admin("broker uncordon 2");
+    Await.until(
+        "a move", () -> admin("partition balance --sample 0"), plan -> plan.contains("-> [2]"));
+    assertThat(completeHealth()).doesNotContain("overrides");
     assertRecords();
   }
 
@@ -227,6 +255,11 @@ class HelmTest {
   private void assertRecords() {
     assertThat(broker(0).shell("kcat -C -e -m 30 -t orders " + client).lines().distinct())
         .hasSize(1000);
+  }
+
+  /// A report in which no check was skipped.
+  private String completeHealth() {
+    return admin("health --strict --wait");
   }
 
   private Container broker(int id) {
