@@ -193,6 +193,23 @@ class HelmTest {
   }
 
   @Test
+  void healthNamesTheUsersThatDifferFromTheSecret() throws IOException {
+    release = "edited";
+    api.createSecret("edited", Map.of("millrace", "nodes", "alice", "old", "carol", "kept"));
+    apply("brokers.replicas=1,controllers.replicas=1,auth.secretName=edited");
+    api.send(
+        "PATCH",
+        ControlPlane.NAMESPACE + "/secrets/edited",
+        "{stringData: {alice: new, bob: added, empty: ''}, data: {binary: Yf/+}}");
+    kubelet.kill("edited-broker-0");
+    kubelet.awaitRollout("edited-broker");
+
+    assertThat(completeHealth())
+        .contains("user password alice", "user add bob")
+        .doesNotContain("carol");
+  }
+
+  @Test
   void theNodesPasswordRotatesInThreeRolls() throws IOException {
     release = "rotate";
     String login =
