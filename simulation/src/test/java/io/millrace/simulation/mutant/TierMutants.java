@@ -28,6 +28,11 @@ final class TierMutants {
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.of(
+                "tiering replaces new records with segments from before a restore",
+                "nodes=1 seconds=8 faults=restore-cluster workloads=mixed,tiered",
+                in("tiering.catalog.CatalogRecovery", "plan").takes("isOriginal", false))
+            .caught(1, Set.of("KeptOrReported")),
         of(
             "counts twice what is both local and remote",
             CALM,

@@ -171,10 +171,19 @@ public final class CatalogRecovery {
               if (segments == null || catalog.generation(partition) != generation) {
                 then.onFailed(Catalog.notRead());
               } else {
-                next.accept(result, new RecoveryPlan(segments, listed()));
+                next.accept(result, plan(segments));
               }
             },
             then::onFailed);
+  }
+
+  /// An original catalog can lack only its newest records, as after a restore of all disks. A
+  /// read-only store gets no uploads that could replace a segment.
+  private RecoveryPlan plan(PartitionSegments segments) {
+    var plan = new RecoveryPlan(segments, listed());
+    return catalog.isOriginal(partition) && !host.store().metadata().isReadOnly()
+        ? plan.preferringLogFrom(localStartOffset)
+        : plan;
   }
 
   private List<RemoteLogSegmentMetadata> listed() {

@@ -33,6 +33,38 @@ record RecoveryPlan(PartitionSegments catalog, List<RemoteLogSegmentMetadata> li
     return known == null || !(known.isLive() || known.isDiscarded());
   }
 
+  /// A plan in which no lost segment replaces local records. A restored cluster reuses offsets and
+  /// leader epochs, so a segment from after its backup would pass for a copy of newer records.
+  ///
+  /// A segment that also has earlier offsets is needed. It loses the epochs that begin in the local
+  /// log, and therefore does not [belong to][RemoteSegment#belongsTo] a log that has reused them.
+  RecoveryPlan preferringLogFrom(long localStartOffset) {
+    return new RecoveryPlan(
+        catalog,
+        listed.stream()
+            .filter(each -> !isLost(each) || each.startOffset() < localStartOffset)
+            .map(each -> isLost(each) ? withEpochsBelow(localStartOffset, each) : each)
+            .toList());
+  }
+
+  private static RemoteLogSegmentMetadata withEpochsBelow(
+      long offset, RemoteLogSegmentMetadata segment) {
+    var epochs = new TreeMap<>(segment.segmentLeaderEpochs());
+    epochs.tailMap(epochs.firstKey(), false).values().removeIf(start -> start >= offset);
+    return new RemoteLogSegmentMetadata(
+        segment.remoteLogSegmentId(),
+        segment.startOffset(),
+        segment.endOffset(),
+        segment.maxTimestampMs(),
+        segment.brokerId(),
+        segment.eventTimestampMs(),
+        segment.segmentSizeInBytes(),
+        segment.customMetadata(),
+        segment.state(),
+        epochs,
+        segment.isTxnIdxEmpty());
+  }
+
   /// The live segments that neither the manifest nor its continuation has, and whose offsets
   /// `restored` provides. They belong to another pass of compaction, and may be deleted already.
   List<RemoteLogSegmentMetadata> outdated(

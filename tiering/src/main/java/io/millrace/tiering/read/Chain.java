@@ -71,7 +71,7 @@ public record Chain(List<Link> links, boolean gapsAreLost, long bytes, long miss
       while (next < live.size() && live.get(next).startOffset() <= at) {
         begun.add(live.get(next++));
       }
-      Link link = linkAt(at, begun, log);
+      Link link = linkAt(at, begun, live.subList(next, live.size()), log);
       if (link != null) {
         links.add(link);
         at = link.to;
@@ -89,8 +89,10 @@ public record Chain(List<Link> links, boolean gapsAreLost, long bytes, long miss
   }
 
   /// The replica's own segment that goes furthest. Where the disk has nothing either, another
-  /// segment serves: the replica may lag, or have lost its older epochs.
-  private static @Nullable Link linkAt(long at, List<RemoteSegment> begun, Extent log) {
+  /// segment serves: the replica may lag, or have lost its older epochs. If that segment may have
+  /// other records, it serves only until an own one begins.
+  private static @Nullable Link linkAt(
+      long at, List<RemoteSegment> begun, List<RemoteSegment> later, Extent log) {
     begun.removeIf(segment -> segment.endOffset() <= at);
     RemoteSegment own = null;
     for (RemoteSegment segment : begun) {
@@ -106,7 +108,17 @@ public record Chain(List<Link> links, boolean gapsAreLost, long bytes, long miss
     }
     RemoteSegment newest =
         Collections.max(begun, Comparator.comparingInt(RemoteSegment::lastEpoch));
-    return new Link(newest, at, Math.min(newest.endOffset(), log.localStartOffset));
+    long end = Math.min(newest.endOffset(), log.localStartOffset);
+    boolean knowsEpoch = log.epochs.epochForOffset(end - 1) >= 0;
+    return new Link(
+        newest,
+        at,
+        later.stream()
+            .takeWhile(segment -> knowsEpoch && segment.startOffset() < end)
+            .filter(log::has)
+            .mapToLong(RemoteSegment::startOffset)
+            .findFirst()
+            .orElse(end));
   }
 
   /// The first offset behind it; 0 where it is empty.

@@ -19,6 +19,10 @@ class RecoveryPlanTest {
   private int broker;
 
   private RemoteLogSegmentMetadata segment(long first, long last) {
+    return segment(first, last, Map.of(0, first));
+  }
+
+  private RemoteLogSegmentMetadata segment(long first, long last, Map<Integer, Long> epochs) {
     return new RemoteLogSegmentMetadata(
         new RemoteLogSegmentId(ORDERS, new Uuid(9, ++next)),
         first,
@@ -27,7 +31,7 @@ class RecoveryPlanTest {
         broker,
         next,
         100,
-        Map.of(0, first),
+        epochs,
         true);
   }
 
@@ -50,6 +54,15 @@ class RecoveryPlanTest {
   void aListedSegmentIsLostIfItsStartOrItsCommitIs() {
     var listed = List.of(live(0, 9), uncommitted(10, 19), segment(20, 29));
     assertThat(new RecoveryPlan(catalog, listed).lost()).isEqualTo(listed.subList(1, 3));
+  }
+
+  @Test
+  void afterARestoreNoLostSegmentPassesForACopyOfLocalRecords() {
+    var listed = List.of(segment(0, 9), segment(10, 29, Map.of(1, 10L, 2, 20L)), segment(30, 39));
+
+    assertThat(new RecoveryPlan(catalog, listed).preferringLogFrom(20).lost())
+        .<Map<Integer, Long>>map(RemoteLogSegmentMetadata::segmentLeaderEpochs)
+        .containsExactly(Map.of(0, 0L), Map.of(1, 10L));
   }
 
   @Test

@@ -64,6 +64,12 @@ class ChainTest {
   }
 
   @Test
+  void aSegmentOfAnotherHistoryServesOnlyUntilAnOwnOneBegins() {
+    assertThat(ranges(chain(0, 200, segment(0, 150, 0), segment(90, 200, 1))))
+        .containsExactly("0-90", "90-200");
+  }
+
+  @Test
   void aGapAmongLocalOffsetsEndsTheChain() {
     assertThat(chain(0, 50, segment(0, 50, 0), segment(60, 90, 0)).endOffset()).isEqualTo(50);
   }
