@@ -269,6 +269,7 @@ final class DirectoryMove {
   }
 
   private long finish(HostedLog to) throws IOException {
+    partition.swap().copyFreshness(to.log());
     FlushTicket all = to.log().prepareFlush(true);
     all.run();
     to.log().completeFlush(all);

@@ -5,6 +5,7 @@ import io.millrace.log.LogRead;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.directory.FutureLogs;
+import io.millrace.log.shutdown.Freshness;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -44,6 +45,16 @@ public final class LogSwap {
     }
   }
 
+  /// Marks the copy of a log that may lack records likewise. It would otherwise lead without a
+  /// [LogComparison]. Durable with the copy's next full flush.
+  public void copyFreshness(PartitionLog copy) throws IOException {
+    Freshness freshness;
+    synchronized (replica) {
+      freshness = replica.log.freshness();
+    }
+    copy.markFreshness(freshness);
+  }
+
   /// Whether a copy that an earlier process began is a beginning of the log: it ends within, in the
   /// epoch that the log has there.
   public boolean agrees(PartitionLog copy) {
@@ -72,6 +83,7 @@ public final class LogSwap {
           || replica.suspendedSteps > 0
           || replica.stopped
           || log.truncations() != truncations
+          || copy.freshness() != log.freshness()
           || copy.recoveryPoint() < log.durableEnd()
           || !completes(copy)) {
         return false;

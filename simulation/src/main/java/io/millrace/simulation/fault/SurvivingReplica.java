@@ -1,12 +1,22 @@
 package io.millrace.simulation.fault;
 
+import io.millrace.log.format.SegmentManifest;
+import io.millrace.runtime.World;
 import io.millrace.runtime.virtual.DiskSnapshot;
+import io.millrace.runtime.virtual.VirtualDisk;
+import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.admin.AdminRequests;
+import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Damages all replicas of a partition except one, which has every record but may have left the
 /// ISR. The replicas are on new brokers, so the quorum is unaffected. No loss is excused.
@@ -86,9 +96,27 @@ final class SurvivingReplica extends TopicIncident {
 
   private void restoreFiles() {
     createOnNewBrokers(2);
-    SimulatedNode restored = pick(brokers);
-    boolean inPlace = random.nextBoolean();
+    // The broker that stops last is usually the only eligible one.
+    SimulatedNode restored = random.nextInt(4) == 0 ? brokers.getFirst() : brokers.getLast();
     produce(steps, "first");
+    if (random.nextBoolean()) {
+      restoreOldBackup(restored, random.nextBoolean());
+    } else {
+      steps.run(() -> restored.beforeNextStart(disk -> omitSegments(restored, disk)));
+    }
+    stopInTurn(brokers);
+    steps.run(restored::release);
+    if (random.nextInt(4) > 0) {
+      steps.await("a start", restored::isReady);
+      steps.run(() -> moveLog(restored));
+    }
+    steps.pause(1, 10);
+    steps.startAll();
+    steps.run(() -> restored.setDamaged(null));
+    recover();
+  }
+
+  private void restoreOldBackup(SimulatedNode restored, boolean inPlace) {
     steps.run(() -> {
       DiskSnapshot backup = restored.machine().disk().snapshot();
       restored.beforeNextStart(disk -> {
@@ -100,12 +128,42 @@ final class SurvivingReplica extends TopicIncident {
     produce(steps, "before");
     // A restore in place is detectable only if a checkpoint was written after the backup.
     steps.pause(5, 6);
-    stopInTurn(brokers);
-    steps.run(restored::release);
-    steps.pause(1, 10);
-    steps.startAll();
-    steps.run(() -> restored.setDamaged(null));
-    recover();
+  }
+
+  /// A current but incomplete backup: it lacks the manifest and the older half of the segments.
+  private void omitSegments(SimulatedNode restored, VirtualDisk disk) throws IOException {
+    List<Path> segments = segmentsOn(restored);
+    for (Path segment : segments.subList(0, segments.size() / 2)) {
+      log(restored.name() + " is restored without " + segment);
+      DiskChange.delete(segment).apply(disk);
+    }
+    DiskChange.delete(segments.getFirst().resolveSibling(SegmentManifest.NAME)).apply(disk);
+    restored.setDamaged(ROOT);
+  }
+
+  /// The operator moves the log off its directory, before any other replica has returned.
+  private void moveLog(SimulatedNode broker) {
+    List<Path> segments = segmentsOn(broker);
+    String directory =
+        broker.spareableDirectories().stream()
+            .filter(it -> segments.stream().noneMatch(segment -> segment.startsWith(it)))
+            .findFirst()
+            .orElse(SimulatedNode.METADATA_DIRECTORY)
+            .toString();
+    log("the log moves to " + directory + " of " + broker.name());
+    World machine = context.clients();
+    var admin =
+        new ClusterClient(
+            machine, machine.loops().getFirst(), topic + "-move", List.of(cluster.address(broker)));
+    var request = AdminRequests.move(new TopicPartition(topic, 0), directory);
+    admin.later(() -> admin.toAny(ApiKeys.ALTER_REPLICA_LOG_DIRS, request, _ -> {}));
+  }
+
+  private List<Path> segmentsOn(SimulatedNode broker) {
+    return broker.machine().disk().filesBelow(ROOT).stream()
+        .filter(file -> Copies.isSegment(file) && file.toString().contains("/" + topic + "-0/"))
+        .sorted()
+        .toList();
   }
 
   private void createOnNewBrokers(int count) {
