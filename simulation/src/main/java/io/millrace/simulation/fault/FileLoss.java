@@ -15,8 +15,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/// Deletes or shortens one file of a stopped node: a segment in half of the cases, and otherwise a
-/// file of any type. A log's first segment is deleted with or without the manifest.
+/// Deletes or shortens one file of a stopped node: a segment in at least half of the cases, and
+/// otherwise a file of any type. A log's first segment is deleted with or without the manifest.
 final class FileLoss extends NodeDamage {
   FileLoss(Context context, Fault fault) {
     super(context, fault);
@@ -58,6 +58,10 @@ final class FileLoss extends NodeDamage {
   }
 
   private Path pickFile(VirtualDisk disk) {
+    List<Path> closed = cluster.hasSharedTopics() ? closedUserSegments(disk) : List.of();
+    if (!closed.isEmpty() && random.nextBoolean()) {
+      return pick(closed);
+    }
     Map<String, List<Path>> byType = new TreeMap<>();
     boolean segmentsOnly = random.nextBoolean();
     for (Path file : disk.filesBelow(ROOT)) {
@@ -67,6 +71,17 @@ final class FileLoss extends NodeDamage {
       }
     }
     return pick(pick(List.copyOf(byType.values())));
+  }
+
+  /// Few files are such segments if clients are slow, and a fetch does not replace them.
+  private static List<Path> closedUserSegments(VirtualDisk disk) {
+    List<Path> segments = disk.filesBelow(ROOT).stream().filter(Copies::isSegment).toList();
+    return segments.stream()
+        .filter(file -> !file.toString().contains("/__") && disk.peek(file, 0, 1).length > 0)
+        .filter(file ->
+            segments.stream()
+                .anyMatch(next -> next.startsWith(file.getParent()) && next.compareTo(file) > 0))
+        .toList();
   }
 
   /// A segment often ends between two batches, where no checksum reveals the loss.

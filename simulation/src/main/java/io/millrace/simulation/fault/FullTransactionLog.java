@@ -11,7 +11,7 @@ import org.apache.kafka.common.internals.Topic;
 
 /// A coordinator's transaction logs repeatedly run out of space just after an append, which may be
 /// a decision. Unlike `disk-full`, this ends without a restart, which would complete all decided
-/// transactions.
+/// transactions. So does a new coordinator, and only a single node is sure to stay the leader.
 final class FullTransactionLog extends Incident {
   private static final long POLL_NANOS = 200_000;
 

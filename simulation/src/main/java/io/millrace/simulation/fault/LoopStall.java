@@ -21,7 +21,8 @@ import org.apache.kafka.metadata.Replicas;
 /// Suspends the next loop of the target that reaches one of the [StallPoints].
 ///
 /// A stall matters only if state changes meanwhile. So the target often loses its links for a
-/// moment, and its partitions move to another leader and back.
+/// moment, and its partitions move to another leader and back. Such a stall ends before the client
+/// times out, so that the response counts.
 final class LoopStall extends Incident {
   private final Runnable listener = this::onStallPoint;
   private boolean stalled;
@@ -49,10 +50,11 @@ final class LoopStall extends Incident {
     }
     StallPoints.remove(listener);
     stalled = true;
-    long nanos = SECOND + fault.lastsNanos();
+    boolean moves = random.nextInt(4) > 0;
+    long nanos = SECOND + (moves ? fault.lastsNanos() % SECOND : fault.lastsNanos());
     log("a loop of " + target.name() + " stalls");
     disturbClients(nanos);
-    if (random.nextInt(4) > 0) {
+    if (moves) {
       cutLinks(nanos / 4);
       moveLeadership(nanos / 2);
     }

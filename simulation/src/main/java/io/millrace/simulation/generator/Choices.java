@@ -31,6 +31,11 @@ final class Choices {
     return choices.get(random.nextInt(choices.size()));
   }
 
+  /// A single one of the choices in half of the cases, and otherwise all.
+  <T> List<T> allOrOne(List<T> choices) {
+    return oneIn(2) ? List.of(of(choices)) : choices;
+  }
+
   <T> List<T> shuffled(List<T> items) {
     List<T> copy = new ArrayList<>(items);
     Collections.shuffle(copy, random);

@@ -32,6 +32,9 @@ public final class Programs {
   /// A targeted program continues for this long after its last step, which may have to be retried.
   private static final int FINAL_SECONDS = 6;
 
+  private static final Set<String> ROLE_CHANGES =
+      Set.of("links/failover", "links/reverse", "links/promote", "links/delete");
+
   private final long seed;
   private final Scenario scenario;
   private final Effects required;
@@ -64,7 +67,7 @@ public final class Programs {
     Scenario timed =
         scenario.withWorkloads(
             Set.of(effects.has("default-timers") ? Workload.BACKGROUND : Workload.OPERATOR));
-    Program layout = new Programs(seed, timed, effects).layout();
+    Program layout = new Programs(seed, timed, effects).layout(scenario.nodes() == 1);
     List<Step> steps =
         new TargetedSteps(layout, effects, new StepGenerator(layout, scenario)).generate();
     int lastSecond = (int) (steps.stream().mapToLong(Step::atNanos).max().orElse(0) / SECOND);
@@ -101,25 +104,35 @@ public final class Programs {
               .toList();
       return new Program(seed, loops(2), 0, scenario, List.of(), List.of(), faults);
     }
-    Program program = layout();
-    return program.withSteps(new StepGenerator(program, scenario).generate());
+    List<Step> steps = new StepGenerator(layout(false), scenario).generate();
+    return layout(scenario.nodes() == 1 || steps.stream().noneMatch(Programs::mayDelayPrimary))
+        .withSteps(steps);
+  }
+
+  /// As in Kafka, a primary's follower that lags for longer than `delete.retention.ms` misses
+  /// tombstones and markers. A mirror's follower must copy its log again.
+  private static boolean mayDelayPrimary(Step step) {
+    return step.isFault()
+        ? step.cluster().equals(Topology.ORIGIN) || step.toFault(0).kind().isIncident()
+        : ROLE_CHANGES.contains(step.action());
   }
 
   /// The program without steps.
-  private Program layout() {
+  private Program layout(boolean tombstonesMayExpire) {
     var random = new Choices(seed, scenario, "layout");
     List<String> names =
         scenario.hasDefaultTimers() || random.oneIn(8) || required.has("delete-topics")
             ? List.of("events", "payments")
             : List.of("events");
-
+    List<Program.SharedTopic> topics =
+        names.stream().map(name -> topic(name, tombstonesMayExpire)).toList();
     return new Program(
         seed,
         loops(random.of(List.of(1, 1, 2, 2, 3, 4))),
         required.equals(Effects.NONE) ? random.of(ROUND_TRIPS_MS) : ROUND_TRIPS_MS.getFirst(),
         scenario.withWorkloads(scenario.separateWorkloads()),
-        names.stream().map(this::topic).toList(),
-        names.stream().flatMap(this::clients).toList(),
+        topics,
+        topics.stream().flatMap(this::clients).toList(),
         List.of());
   }
 
@@ -133,20 +146,19 @@ public final class Programs {
         || Stream.of(counterparts).anyMatch(scenario.workloads()::contains);
   }
 
-  private Program.SharedTopic topic(String name) {
+  private Program.SharedTopic topic(String name, boolean tombstonesMayExpire) {
     var random = new Choices(seed, scenario, "topic " + name);
     boolean slow = scenario.hasDefaultTimers();
     boolean compacted =
         slow ? name.equals("events") : selects(random, 3) || required.has("compaction");
     boolean expires = slow ? !compacted : selects(random, 6) || required.has("retention");
-    String settings = "segment.ms=" + (slow ? 120_000 : random.of(List.of(500, 1_500, 4_000)));
+    String settings = "segment.ms=" + (slow ? 120_000 : random.of(List.of(500, 500, 1_500, 4_000)));
     if (compacted) {
       settings +=
           " min.cleanable.dirty.ratio=0 cleanup.policy=compact"
               + (expires || required.has("delete-records") ? ",delete" : "");
     }
-    // As in Kafka, a follower that lags for longer than this would miss tombstones and markers.
-    if (compacted && scenario.nodes() == 1 && selects(random, 3)) {
+    if (compacted && tombstonesMayExpire && selects(random, 2)) {
       settings += " delete.retention.ms=2000";
     }
     if (expires) {
@@ -162,8 +174,8 @@ public final class Programs {
         name, slow && compacted && required.equals(Effects.NONE) ? 40 : 4, Options.parse(settings));
   }
 
-  private Stream<Program.Client> clients(String topic) {
-    var random = new Choices(seed, scenario, "clients " + topic);
+  private Stream<Program.Client> clients(Program.SharedTopic topic) {
+    var random = new Choices(seed, scenario, "clients " + topic.name());
     Set<ClientKind> kinds = EnumSet.allOf(ClientKind.class);
     kinds.removeIf(kind ->
         !switch (kind) {
@@ -173,17 +185,17 @@ public final class Programs {
           case OLD_TRANSACTIONAL -> selects(random, 4, Workload.TRANSACTIONS);
           case CONSUMER -> selects(random, 2, Workload.CLASSIC_GROUP, Workload.CONSUMER_GROUP);
           case REGIONAL_CONSUMER -> selects(random, 5, Workload.READER);
-          case DELETER -> selects(random, topic(topic).isCompacted() ? 2 : 20);
+          case DELETER -> selects(random, topic.isCompacted() ? 2 : 20);
           case PATTERN_CONSUMER -> selects(random, 6, Workload.CONSUMER_GROUP);
           case GUEST -> selects(random, 6, Workload.STRANGER);
           case SHARE_CONSUMER -> selects(random, 3, Workload.QUEUE);
         });
-    if (topic.equals("events")) {
+    if (topic.name().equals("events")) {
       Stream.of(ClientKind.values()).filter(it -> required.has(Words.of(it))).forEach(kinds::add);
     }
     if (!scenario.workloads().isEmpty() && kinds.stream().noneMatch(ClientKind::isProducer)) {
       kinds.add(ClientKind.IDEMPOTENT);
     }
-    return kinds.stream().map(kind -> new Program.Client(kind, topic));
+    return kinds.stream().map(kind -> new Program.Client(kind, topic.name()));
   }
 }

@@ -16,7 +16,9 @@ import io.millrace.simulation.scenario.Workload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Draws the steps of a program with shared topics: switches as in the runbooks, random commands,
 /// and faults. Commands and faults often come just after another step.
@@ -86,9 +88,11 @@ final class StepGenerator {
     String mirror = link.mirror();
     String plannedSwitch = topology == Topology.PREFIXED ? "links/promote" : "links/reverse";
     int intervalMs = new Choices(program.seed(), scenario, "switches").of(SWITCH_INTERVALS_MS);
+    boolean hasOtherSteps =
+        scenario.workloads().contains(Workload.OPERATOR) || !scenario.possibleFaults().isEmpty();
     for (int fromMs = 0; fromMs == 0 || fromMs + 4_500 < durationMs; fromMs += intervalMs) {
       Choices random = nextStream();
-      if (random.oneIn(5) && scenario.workloads().contains(Workload.OPERATOR)) {
+      if (random.oneIn(5) && hasOtherSteps) {
         return;
       }
       int atMs = fromMs + random.between(2_000, 4_500);
@@ -100,7 +104,7 @@ final class StepGenerator {
             link.peerOf(mirror),
             Words.of(cut),
             "for="
-                + (random.between(2, random.oneIn(3) ? 7 : 4)
+                + ((intervalMs / 1_000 - random.between(2, 4))
                     + (topology == Topology.LEASE ? 3 : 0)));
       }
       add(atMs, mirror, planned ? plannedSwitch : "links/failover", "link=" + link.name());
@@ -189,30 +193,43 @@ final class StepGenerator {
       kinds.remove(FaultKind.LOST_CATALOG);
     }
     var random = new Choices(program.seed(), scenario, "faults");
+    // Faults that are spread over all nodes often stop the cluster, and then no replica misses
+    // anything. So many programs confine them to one cluster, or to one node of each.
+    List<String> clusters = random.allOrOne(topology.clusters());
+    List<Integer> nodes =
+        random.allOrOne(IntStream.rangeClosed(1, scenario.nodes()).boxed().toList());
     List<FaultKind> unused = new ArrayList<>();
-    for (int count = kinds.isEmpty() ? 0 : random.between(2, 3 + durationMs / 2_500);
-        count > 0;
+    for (int count = random.between(2, 3 + durationMs / 2_500);
+        count > 0 && !kinds.isEmpty();
         count--) {
       if (unused.isEmpty()) {
         unused.addAll(kinds);
       }
-      addFault(unused.remove(random.between(0, unused.size() - 1)));
+      FaultKind kind = unused.remove(random.between(0, unused.size() - 1));
+      addFault(kind, clusters, nodes);
+      if (kind.destroysCluster() && !random.oneIn(3)) {
+        // A second restore often undoes the damage of the first.
+        kinds.remove(kind);
+      }
     }
   }
 
-  private void addFault(FaultKind kind) {
+  private void addFault(FaultKind kind, List<String> clusters, List<Integer> targets) {
     Choices random = nextStream();
     int nodes = scenario.nodes();
     // These affect the whole world, and only the first cluster checks response times.
     boolean global = kind == FaultKind.LOSS || kind == FaultKind.SILENT_CLIENTS;
-    String cluster = global ? Topology.ORIGIN : random.of(topology.clusters());
+    String cluster = global ? Topology.ORIGIN : random.of(clusters);
+    OptionalInt isolatedMs = lateInIsolation(cluster, random);
     // An incident may have to wait until the cluster has recovered from other faults.
-    int atMs = kind.isIncident() ? time(random) * 2 / 3 : time(random);
+    int atMs = kind.isIncident() ? time(random) * 2 / 3 : isolatedMs.orElseGet(() -> time(random));
     int forMs = random.between(100, random.of(List.of(1_000, 3_000, 6_000)));
     if (kind.isIncident()) {
       // The state must have time to change, for example after a backup.
       forMs += 1_000;
-    } else if (nodes > 1 && OUTAGES.contains(kind) && random.oneIn(3)) {
+    } else if (nodes > 1
+        && OUTAGES.contains(kind)
+        && (isolatedMs.isPresent() ? !random.oneIn(3) : random.oneIn(3))) {
       // The node misses all later steps.
       forMs = Math.max(forMs, durationMs - atMs);
     }
@@ -221,7 +238,7 @@ final class StepGenerator {
       add(atMs, cluster, wan, lasting(forMs));
       return;
     }
-    int node = random.between(1, nodes);
+    int node = kind.isIncident() ? random.between(1, nodes) : random.of(targets);
     int other = (node + random.between(0, nodes - 1)) % (nodes + 1) + 1;
     add(
         atMs,
@@ -242,6 +259,19 @@ final class StepGenerator {
           Words.of(WanFault.WAN_CUT),
           lasting(durationMs));
     }
+  }
+
+  /// Half of the faults of a cluster that gets isolated begin late in that period, when its logs
+  /// have diverged.
+  private OptionalInt lateInIsolation(String cluster, Choices random) {
+    List<Step> isolations =
+        steps.stream().filter(it -> WanFault.isOne(it) && it.cluster().equals(cluster)).toList();
+    if (isolations.isEmpty() || random.oneIn(2)) {
+      return OptionalInt.empty();
+    }
+    Step isolation = random.of(isolations);
+    int forMs = (int) (isolation.options().nanos("for") / MS);
+    return OptionalInt.of((int) (isolation.atNanos() / MS) + random.between(forMs / 2, forMs));
   }
 
   private static String lasting(int ms) {

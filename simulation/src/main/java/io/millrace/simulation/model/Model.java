@@ -69,6 +69,7 @@ public final class Model {
     trash.expect(end);
     TransactionsStayWhole.check(end);
     OneClusterWrites.check(end);
+    MirrorsStopAtDivergence.check(end);
     ClustersConverge.check(end);
     status.check(end);
     GroupsSkipNothing.check(end);

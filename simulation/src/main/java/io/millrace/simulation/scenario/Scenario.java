@@ -117,7 +117,8 @@ public record Scenario(
           kind.isIncident()
               && !kind.destroysCluster()
               && kind != FaultKind.EMPTY_CLUSTER
-              && kind != FaultKind.SUSPEND);
+              && kind != FaultKind.SUSPEND
+              && kind != FaultKind.FULL_TRANSACTION_LOG);
       possible.remove(FaultKind.CORRUPT_JOURNAL);
       possible.remove(FaultKind.ABSENT_DIRECTORY);
       possible.remove(FaultKind.DISK_ERROR);

@@ -89,6 +89,12 @@ final class IncidentMutants {
                 in("log.shutdown.BootNote", "isRestoredInPlace").returns(false))
             .caught(1, Mutant.LOST),
         Mutant.of(
+                "trusts a restored replica after a directory move",
+                ALONE + "restore-files",
+                in("replication.partition.LogSwap", "copyFreshness").isEmpty(),
+                in("replication.partition.LogSwap", "promote").takes("freshness", "CURRENT"))
+            .caught(1, Mutant.LOST),
+        Mutant.of(
                 "a wrong clock expires an idle group",
                 ALONE + "coordinator-clock",
                 in("server.clock.VerifiedClock", "expiryMs").takes("agree", true))
@@ -100,7 +106,7 @@ final class IncidentMutants {
             .caught(1, Set.of("IdleGroup")),
         Mutant.of(
                 "does not retry the completion of a transaction",
-                "seconds=10 workloads=transactions faults=full-transaction-log",
+                "nodes=1 seconds=10 workloads=transactions faults=full-transaction-log",
                 in("coordination.transaction.TransactionCoordinator", "retryCompletion").isEmpty())
             .caught(2, Mutant.STUCK),
         Mutant.of(

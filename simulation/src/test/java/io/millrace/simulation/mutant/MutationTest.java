@@ -29,7 +29,7 @@ class MutationTest {
 
   private static final Garden GARDEN = new Garden(ALL);
 
-  private static final int MAX_PROGRAMS = Integer.getInteger("simulation.programs", 200);
+  private static final int MAX_PROGRAMS = Integer.getInteger("simulation.programs", 40);
 
   static List<Mutant> chosen() {
     String pattern = System.getProperty("simulation.mutant");
@@ -53,14 +53,18 @@ class MutationTest {
             .as(() -> String.join("\n", result.story()))
             .satisfies(failure -> assertThat(mutant.explains(failure)).isTrue());
         System.out.printf("%s | %s | %d%n", mutant, result.failureKind(), seed);
-        RunResult sound = GARDEN.sound(seed, mutant.scenario());
-        assertThat(sound.failed())
-            .as(() -> String.join("\n", sound.story()) + "\n" + sound.summary())
-            .isFalse();
+        assertPassesWithoutBug(seed, mutant.scenario());
         return;
       }
     }
     assertThat(tried).as("seeds that did not notice '%s'", mutant).isEmpty();
+  }
+
+  private static void assertPassesWithoutBug(long seed, String scenario) {
+    RunResult sound = GARDEN.sound(seed, scenario);
+    assertThat(sound.failed())
+        .as(() -> String.join("\n", sound.story()) + "\n" + sound.summary())
+        .isFalse();
   }
 
   static Stream<RandomSearch> searches() {
@@ -76,7 +80,8 @@ class MutationTest {
       Program program = programs.next();
       runs++;
       RunResult result = GARDEN.run(search.mutant(), program.seed(), program.toString());
-      if (result.failed() && !GARDEN.sound(program.seed(), program.toString()).failed()) {
+      if (result.failed()) {
+        assertPassesWithoutBug(program.seed(), program.toString());
         System.out.printf(
             "%s | %s | run %d | seed %d%n",
             search.bug(), result.failureKind(), runs, program.seed());

@@ -1,58 +1,141 @@
 package io.millrace.simulation.mutant;
 
 import io.millrace.simulation.explore.ScenarioMatrix;
-import io.millrace.simulation.generator.Features;
 import io.millrace.simulation.generator.Programs;
+import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// A planted bug that an exploration must find without its scene or scenario.
 ///
-/// @param needs features and steps, separated by spaces. To save time, the search skips the
-///   programs that lack one
-record RandomSearch(String bug, String needs) {
+/// @param options of the exploration, as `millrace sim` takes them
+/// @param needs settings, clients and kinds of steps, which no option selects. To save time, the
+///   search skips the programs whose text lacks one, or has one that is marked with `!`
+record RandomSearch(String bug, String options, List<String> needs) {
   private static final int MAX_SEED = 100_000;
+  private static final String COMPACTED = "cleanup.policy=compact";
+  private static final String TIERED = "remote.storage.enable";
+  private static final String SHORT_SEGMENTS = "segment.ms=500";
+  private static final String TOMBSTONES_EXPIRE = "delete.retention.ms";
+  private static final String NO_SWITCH = "!links/";
 
   static final List<RandomSearch> ALL =
       List.of(
-          new RandomSearch("trusts restored metadata", "single restore-metadata"),
-          new RandomSearch("trusts a restored replica", "single restore-node"),
-          new RandomSearch("trusts a quorum of empty voters", "single empty-voters"),
-          new RandomSearch("trusts a clone", "single clone"),
-          new RandomSearch("trusts a log with a missing segment", "single missing-file"),
-          new RandomSearch("trusts a wrong clock", "single wrong-clock"),
-          new RandomSearch("a wrong clock expires an idle group", "single coordinator-clock"),
-          new RandomSearch("trusts the high watermark of a later epoch", "single stall"),
-          new RandomSearch(
+          single("trusts restored metadata", "nodes=1 faults=restore-metadata"),
+          single("trusts a restored replica", "faults=restore-node"),
+          single("trusts a quorum of empty voters", "faults=empty-voters"),
+          single("trusts a clone", "faults=clone"),
+          single(
+              "trusts a log with a missing segment",
+              "seconds=16 faults=missing-file",
+              SHORT_SEGMENTS,
+              "!" + TIERED),
+          single("trusts a wrong clock", "faults=wrong-clock"),
+          single("a wrong clock expires an idle group", "faults=coordinator-clock"),
+          single(
+              "trusts the high watermark of a later epoch",
+              "faults=stall workloads=mixed,idempotent"),
+          single(
               "does not retry the completion of a transaction",
-              "single full-transaction-log transactional"),
-          new RandomSearch("compaction pauses for minutes although logs are due", "default-timers"),
-          new RandomSearch("does not replace an undecodable commit", "single unreadable-commit"),
-          failover("a former primary drops its tail", "wan-cut"),
-          failover("a failover aborts per partition", "wan-cut transactional"),
+              "nodes=1 faults=full-transaction-log",
+              "transactional"),
+          single(
+              "compaction pauses for minutes although logs are due",
+              "nodes=1 seconds=600 faults=none workloads=background,mixed",
+              "!" + TIERED),
+          single("does not replace an undecodable commit", "faults=unreadable-commit"),
+          single("a directory move confirms an inferred log start", "faults=restore-files"),
+          failover("a former primary drops its tail"),
+          failover("a failover aborts per partition", "transactional"),
+          failover("a failover keeps outdated group offsets", "copier"),
+          failover("a truncated tail returns from tiered storage", TIERED, "!" + COMPACTED),
+          failover("healing keeps a log that was compacted in favor of its tail", COMPACTED),
           failover(
-              "healing keeps a log that was compacted in favor of its tail", "wan-cut compaction"));
+              "healing relies on the source's compacted transaction index",
+              COMPACTED,
+              SHORT_SEGMENTS,
+              "transactional"),
+          linked("a primary ignores its lease", "topology=lease", "wan-cut"),
+          linked(
+              "group offsets stay above a truncation",
+              "seconds=16",
+              "wan-cut",
+              "regional-consumer"),
+          linked(
+              "a restored source is appended to the mirror",
+              "seconds=16 faults=restore-cluster",
+              "east wan-cut",
+              NO_SWITCH,
+              "!" + COMPACTED),
+          linked(
+              "a new copy reuses compacted remote segments",
+              "seconds=12 faults=cut,kill workloads=mixed,tiered",
+              TOMBSTONES_EXPIRE,
+              SHORT_SEGMENTS,
+              "deleter"),
+          linked(
+              "an offline replica keeps its old copy",
+              "nodes=3 seconds=20 faults=kill",
+              TOMBSTONES_EXPIRE,
+              SHORT_SEGMENTS,
+              "deleter"),
+          linked(
+              "a replica that missed the healing keeps its compacted log",
+              "nodes=3 seconds=16 faults=kill",
+              COMPACTED,
+              SHORT_SEGMENTS,
+              "east wan-cut",
+              "east kill"));
 
-  private static RandomSearch failover(String bug, String needs) {
-    return new RandomSearch(LinkMutants.PREFIX + bug, "pair links/failover " + needs);
+  private static RandomSearch single(String bug, String options, String... needs) {
+    return new RandomSearch(
+        bug,
+        override("topology=single nodes=3 seconds=8 workloads=mixed", options),
+        List.of(needs));
+  }
+
+  private static RandomSearch linked(String bug, String options, String... needs) {
+    return new RandomSearch(
+        LinkMutants.PREFIX + bug,
+        override("topology=pair nodes=1 seconds=10 faults=none workloads=mixed", options),
+        List.of(needs));
+  }
+
+  private static RandomSearch failover(String bug, String... needs) {
+    return linked(
+        bug, "", Stream.concat(Stream.of("wan-cut"), Stream.of(needs)).toArray(String[]::new));
+  }
+
+  private static String override(String defaults, String options) {
+    Options given = Options.parse(options);
+    return Stream.of(defaults.split(" "))
+        .filter(option -> !given.has(option.split("=")[0]))
+        .collect(Collectors.joining(" ", "", " " + options))
+        .strip();
   }
 
   Mutant mutant() {
     return Mutants.all().stream().filter(it -> it.name().equals(bug)).findFirst().orElseThrow();
   }
 
-  /// From an exploration without options, in the order of their seeds.
+  /// In the order of their seeds.
   Stream<Program> programs() {
-    var matrix = new ScenarioMatrix("");
+    var matrix = new ScenarioMatrix(options);
     return LongStream.rangeClosed(1, MAX_SEED)
         .mapToObj(seed -> Programs.of(seed, matrix.of(seed).toString()))
-        .filter(program -> !program.topics().isEmpty() && meetsNeeds(program));
+        .filter(program -> meetsNeeds(program.toString()));
   }
 
-  private boolean meetsNeeds(Program program) {
-    List<String> features = Features.of(program, _ -> true);
-    return Stream.of(needs.split(" ")).allMatch(it -> features.contains(it) || program.has(it));
+  private boolean meetsNeeds(String text) {
+    return needs.stream()
+        .allMatch(it -> it.startsWith("!") ? !text.contains(it.substring(1)) : text.contains(it));
+  }
+
+  @Override
+  public String toString() {
+    return bug;
   }
 }

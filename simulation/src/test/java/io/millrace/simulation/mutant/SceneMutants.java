@@ -35,6 +35,10 @@ final class SceneMutants {
             "DiskScenes.theOnlyCopyReturnsWithItsFolder",
             in("log.directory.ReplicaInventory", "onChange").isEmpty()),
         of(
+            "a directory move confirms an inferred log start",
+            "LostFileScenes.aHeadIsRegainedBeforeItsLogMoves",
+            in("replication.partition.LogSwap", "awaitsHeadComparison").returns(false)),
+        of(
             "connections of silent clients stay open",
             "DiskScenes.replicasConvergeWhenClientsFallSilent",
             in("network.request.connection.Activity", "closeIfIdle").isEmpty()),
