@@ -23,7 +23,12 @@ import java.util.Set;
 /// - timers do not become more.
 public final class NothingLeaks {
 
-  private static final int MOST_CONNECTIONS_A_NODE = 24;
+  /// Between two nodes, without those of fetchers.
+  private static final int MAX_OTHER_CONNECTIONS = 16;
+
+  /// In both directions, for partitions that are synced or not, and in sync or catching up.
+  private static final int CONNECTIONS_PER_FETCHER = 8;
+
   private static final int MOST_WATCHERS_A_FOLLOWER = 3;
 
   /// One more or less is due at any moment.
@@ -66,10 +71,12 @@ public final class NothingLeaks {
     }
   }
 
-  private static void checkConnections(SimulatedNode node, Holdings now) {
+  private void checkConnections(SimulatedNode node, Holdings now) {
+    int fetchers = nodes.stream().mapToInt(SimulatedNode::replicaFetchers).max().orElseThrow();
+    int limit = MAX_OTHER_CONNECTIONS + CONNECTIONS_PER_FETCHER * fetchers;
     now.connections()
         .forEach((peer, count) -> {
-          if (peer.equals(SimulatedCluster.CLIENTS) || count > MOST_CONNECTIONS_A_NODE) {
+          if (peer.equals(SimulatedCluster.CLIENTS) || count > limit) {
             throw leak(node, count + " connections with " + peer);
           }
         });

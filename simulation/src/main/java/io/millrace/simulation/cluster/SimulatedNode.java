@@ -89,6 +89,10 @@ public final class SimulatedNode {
     return id;
   }
 
+  int replicaFetchers() {
+    return Integer.parseInt(properties.getOrDefault("num.replica.fetchers", "1"));
+  }
+
   /// The id in the disk's `meta.properties`; empty where there is none.
   public String directoryId() {
     String text =
