@@ -24,6 +24,11 @@ public final class LeaderEpochs {
 
   private int storedHere;
 
+  private int pinnedEpoch = -1;
+
+  /// The former result of [#startOffsetFor], once the log start has passed it; otherwise -1.
+  private long pinnedStart = -1;
+
   public LeaderEpochs() {}
 
   /// The entries as read from a checkpoint; those that break the order are dropped as [#assign]
@@ -128,8 +133,20 @@ public final class LeaderEpochs {
         : endOffsetFor(epoch, logEndOffset);
   }
 
-  /// The first offset with this epoch or a later one.
+  /// Keeps this epoch's start offset in memory when its first records are deleted.
+  public void pin(int epoch) {
+    if (epoch != pinnedEpoch) {
+      pinnedEpoch = epoch;
+      pinnedStart = -1;
+    }
+  }
+
+  /// The first offset with this epoch or a later one. Rises with the log start offset, unless the
+  /// epoch is pinned.
   public long startOffsetFor(int epoch, long logEndOffset) {
+    if (epoch == pinnedEpoch && pinnedStart >= 0) {
+      return pinnedStart;
+    }
     int index = firstHigher(epoch - 1);
     return index == count ? logEndOffset : starts[index];
   }
@@ -161,6 +178,10 @@ public final class LeaderEpochs {
 
   /// Drops the epochs that end at or before the new log start; the one that spans it begins there.
   public void truncateFromStart(long startOffset) {
+    long pinned = startOffsetFor(pinnedEpoch, startOffset);
+    if (pinned < startOffset) {
+      pinnedStart = pinned;
+    }
     int spanning = -1;
     while (spanning + 1 < count && starts[spanning + 1] <= startOffset) {
       spanning++;
@@ -176,6 +197,7 @@ public final class LeaderEpochs {
   }
 
   public void clear() {
+    pinnedStart = -1;
     count = 0;
     storedHere = 0;
   }

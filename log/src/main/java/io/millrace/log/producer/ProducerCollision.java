@@ -35,6 +35,17 @@ public enum ProducerCollision {
         : NONE;
   }
 
+  /// Whether the producer's open transaction came from another cluster. The switch offset may be
+  /// too high for deleted records, so a transaction that begins among them is judged by its end.
+  public static boolean hasMirroredTransaction(
+      @Nullable ProducerState state, long switchOffset, long logStartOffset) {
+    if (state == null || state.currentTxnFirstOffset < 0) {
+      return false;
+    }
+    long first = state.currentTxnFirstOffset;
+    return (first < logStartOffset ? state.lastWriteOffset() : first) < switchOffset;
+  }
+
   public static ProducerCollision ofBatch(
       @Nullable ProducerState state, ByteBuffer bytes, int at, long switchOffset, Headers stored)
       throws IOException {

@@ -24,8 +24,11 @@ final class LinkLimits {
     holdLog();
   }
 
-  /// Keeps `read_committed`, compaction and uploads below the cut.
+  /// Keeps `read_committed`, compaction and uploads below the cut, and the switch offset in place.
   void holdLog() {
+    if (replica.linked != null) {
+      replica.log.epochs().pin(replica.linked.sinceLeaderEpoch());
+    }
     replica
         .log
         .producers()

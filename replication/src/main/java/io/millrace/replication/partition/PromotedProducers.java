@@ -35,7 +35,10 @@ final class PromotedProducers {
     long switchOffset = replica.switchOffset();
     for (ActiveProducer producer : replica.log.producers().activeProducers()) {
       long start = producer.currentTxnStartOffset();
-      if (start >= 0 && start < switchOffset) {
+      if (ProducerCollision.hasMirroredTransaction(
+          replica.log.producers().state(producer.producerId()),
+          switchOffset,
+          replica.log.logStartOffset())) {
         reset(
             producer.producerId(),
             replica.linkLimits.commits(producer.producerId(), start)

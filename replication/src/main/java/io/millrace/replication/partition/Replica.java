@@ -240,7 +240,8 @@ final class Replica {
         && state.leaderEpoch() >= linked.sinceLeaderEpoch();
   }
 
-  /// The first offset that was not mirrored. Meaningful if [#isPromoted].
+  /// The first offset that was not mirrored. Meaningful if [#isPromoted]. If that record was
+  /// deleted before the log was opened, this is the log start offset of that time.
   long switchOffset() {
     return log.epochs()
         .startOffsetFor(linked == null ? 0 : linked.sinceLeaderEpoch(), log.logEndOffset());

@@ -16,6 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /// Changes of the primary cluster.
 public final class SwitchScenes {
@@ -47,6 +48,31 @@ public final class SwitchScenes {
     assertThat(east.committed("billing")).isEqualTo(3);
     assertThat(east.initProducer("new").producerId() >> 40)
         .isNotIn(0L, west.initProducer("new").producerId() >> 40);
+  }
+
+  public static void aLocalTransactionOutlivesItsFirstRecordAtTheNewPrimary() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    pair.reverseTo(pair.west);
+    Runnable commit = west.beginTransaction("long", ORDERS, "deleted");
+    RecordBatch first = pair.west.batches(ORDERS).getLast();
+
+    west.deleteRecords(ORDERS, first.nextOffset()).maybeThrow();
+    pair.runSeconds(20);
+    assertThat(pair.west.batches(ORDERS)).as("markers").isEmpty();
+    MemoryRecords second =
+        MemoryRecords.withTransactionalRecords(
+            Compression.NONE,
+            first.producerId(),
+            first.producerEpoch(),
+            1,
+            pair.record("k", "kept"));
+    pair.west.produce(ORDERS, second, "long").maybeThrow();
+    pair.restartLeader(pair.west);
+    pair.runSeconds(1);
+    commit.run();
+
+    pair.await(() -> pair.west.values(ORDERS).equals(List.of("kept")));
   }
 
   public static void aFormerPrimarySavesItsTailOnceDespiteACrash() {
