@@ -102,6 +102,7 @@ final class SurvivingReplica extends TopicIncident {
     if (random.nextBoolean()) {
       restoreOldBackup(restored, random.nextBoolean());
     } else {
+      produce(steps, "before");
       steps.run(() -> restored.beforeNextStart(disk -> omitSegments(restored, disk)));
     }
     stopInTurn(brokers);

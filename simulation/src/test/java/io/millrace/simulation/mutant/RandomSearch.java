@@ -47,7 +47,7 @@ record RandomSearch(String bug, String options, List<String> needs) {
               "nodes=1 seconds=600 faults=none workloads=background,mixed",
               "!" + TIERED),
           single("does not replace an undecodable commit", "faults=unreadable-commit"),
-          single("a directory move confirms an inferred log start", "faults=restore-files"),
+          single("a directory move confirms an inferred log start", "durability=page-cache faults=restore-files workloads=operator"),
           failover("a former primary drops its tail"),
           failover("a failover aborts per partition", "transactional"),
           failover("a failover keeps outdated group offsets", "copier"),
