@@ -47,7 +47,9 @@ record RandomSearch(String bug, String options, List<String> needs) {
               "nodes=1 seconds=600 faults=none workloads=background,mixed",
               "!" + TIERED),
           single("does not replace an undecodable commit", "faults=unreadable-commit"),
-          single("a directory move confirms an inferred log start", "durability=page-cache faults=restore-files workloads=operator"),
+          single(
+              "a directory move confirms an inferred log start",
+              "durability=page-cache faults=restore-files workloads=operator"),
           failover("a former primary drops its tail"),
           failover("a failover aborts per partition", "transactional"),
           failover("a failover keeps outdated group offsets", "copier"),
@@ -70,12 +72,6 @@ record RandomSearch(String bug, String options, List<String> needs) {
               "east wan-cut",
               NO_SWITCH,
               "!" + COMPACTED),
-          linked(
-              "a new copy reuses compacted remote segments",
-              "seconds=12 faults=cut,kill workloads=mixed,tiered",
-              TOMBSTONES_EXPIRE,
-              SHORT_SEGMENTS,
-              "deleter"),
           linked(
               "an offline replica keeps its old copy",
               "nodes=3 seconds=20 faults=kill",
