@@ -27,21 +27,20 @@ public record CpuLoad(
       case FURTHER_BATCH -> requestsPerSecond * (batchesPerRequest - 1) * replicas;
       case GB_WRITTEN -> gbPerSecond * replicas;
       case GB_SENT -> gbPerSecond * fetchers;
-      case GB_OF_TLS -> tls ? gbPerSecond * (1 + fetchers) : 0;
-      case GB_OF_FOLLOWER_TLS -> tls ? gbPerSecond * followers : 0;
+      case TLS_REQUEST -> tls ? quantity(CpuTerm.REQUEST) : 0;
+      case GB_OF_TLS -> tls ? gbPerSecond * (1 + fetchers + followers) : 0;
     };
   }
 
-  /// The cores that the whole cluster needs, margin included.
+  /// The cores that the whole cluster uses.
   public double cores() {
-    return cores(CpuTerm::cpuSeconds, CpuTerm.MARGIN);
+    return cores(CpuTerm::cpuSeconds);
   }
 
   /// The same with other constants.
-  public double cores(ToDoubleFunction<CpuTerm> cpuSeconds, double margin) {
+  public double cores(ToDoubleFunction<CpuTerm> cpuSeconds) {
     return Arrays.stream(CpuTerm.values())
-        .mapToDouble(term ->
-            quantity(term) * cpuSeconds.applyAsDouble(term) * (term.hasMargin() ? margin : 1))
+        .mapToDouble(term -> quantity(term) * cpuSeconds.applyAsDouble(term))
         .sum();
   }
 }

@@ -2,19 +2,16 @@ package io.millrace.admin.sizing;
 
 /// A unit of work and its cost in CPU seconds. `docs/scaling.md` gives the source of each value.
 public enum CpuTerm {
-  /// Includes the request's first batch.
-  REQUEST(19.7e-6),
-  /// Each other batch of a request, on each replica. The value is that of a whole request.
-  FURTHER_BATCH(19.7e-6),
+  /// A produce or fetch request, at one broker. Includes its first batch.
+  REQUEST(82e-6),
+  /// Each other batch of a produce request, on each replica.
+  FURTHER_BATCH(27e-6),
   GB_WRITTEN(1.26),
   GB_SENT(0.37),
-  /// At a listener.
-  GB_OF_TLS(2.6),
-  /// At the follower's end of a connection.
-  GB_OF_FOLLOWER_TLS(10.4);
-
-  /// Measured loads took up to this many times the unit costs, TLS excluded.
-  static final double MARGIN = 3.3;
+  /// In addition to [#REQUEST].
+  TLS_REQUEST(57e-6),
+  /// Encrypted or decrypted by a broker.
+  GB_OF_TLS(1.64);
 
   private final double cpuSeconds;
 
@@ -24,9 +21,5 @@ public enum CpuTerm {
 
   public double cpuSeconds() {
     return cpuSeconds;
-  }
-
-  boolean hasMargin() {
-    return this != GB_OF_TLS && this != GB_OF_FOLLOWER_TLS;
   }
 }

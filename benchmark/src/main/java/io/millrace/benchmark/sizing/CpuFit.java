@@ -2,13 +2,22 @@ package io.millrace.benchmark.sizing;
 
 import io.millrace.admin.sizing.CpuLoad;
 import io.millrace.admin.sizing.CpuTerm;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// The non-negative unit costs with the least squared relative error over some measured loads.
 final class CpuFit {
   private static final int SWEEPS = 20_000;
 
-  private final double[] costs = new double[CpuTerm.values().length];
+  /// Writing and sending keep their costs from the bulk rows. At the rates of Java clients on the
+  /// same machine, they are smaller than the noise.
+  private static final Set<CpuTerm> FITTED =
+      EnumSet.complementOf(EnumSet.of(CpuTerm.GB_WRITTEN, CpuTerm.GB_SENT));
+
+  private final double[] costs =
+      Stream.of(CpuTerm.values()).mapToDouble(CpuTerm::cpuSeconds).toArray();
   private final List<Sample> samples;
 
   /// A load, and the cores that all brokers used for it.
@@ -18,7 +27,7 @@ final class CpuFit {
   CpuFit(List<Sample> samples) {
     this.samples = samples;
     for (int sweep = 0; sweep < SWEEPS; sweep++) {
-      for (CpuTerm term : CpuTerm.values()) {
+      for (CpuTerm term : FITTED) {
         minimize(term);
       }
     }
@@ -29,7 +38,7 @@ final class CpuFit {
     double curvature = 0;
     for (Sample sample : samples) {
       double weight = sample.load.quantity(term) / sample.cores;
-      slope += weight * (sample.load.cores(this::cpuSeconds, 1) / sample.cores - 1);
+      slope += weight * (cores(sample.load) / sample.cores - 1);
       curvature += weight * weight;
     }
     if (curvature > 0) {
@@ -41,19 +50,7 @@ final class CpuFit {
     return costs[term.ordinal()];
   }
 
-  /// The smallest margin at which no fitted load is underestimated.
-  double margin() {
-    double margin = 1;
-    for (Sample sample : samples) {
-      double fixed = sample.load.cores(this::cpuSeconds, 0);
-      margin =
-          Math.max(
-              margin, (sample.cores - fixed) / (sample.load.cores(this::cpuSeconds, 1) - fixed));
-    }
-    return margin;
-  }
-
   double cores(CpuLoad load) {
-    return load.cores(this::cpuSeconds, margin());
+    return load.cores(this::cpuSeconds);
   }
 }

@@ -36,7 +36,7 @@ public final class SizingReport {
     if (samples.isEmpty()) {
       return "";
     }
-    var text = new StringBuilder("\nThe model of `millrace size`, margin included:\n");
+    var text = new StringBuilder("\nThe model of `millrace size`:\n");
     appendErrors(samples.values(), CpuLoad::cores, text);
     List<SizingLoad> fitted = Stream.of(SizingLoad.values()).filter(SizingLoad::isFitted).toList();
     if (!samples.keySet().containsAll(fitted)) {
@@ -47,7 +47,6 @@ public final class SizingReport {
     for (CpuTerm term : CpuTerm.values()) {
       text.append(String.format(Locale.ROOT, "    %s(%.3g)\n", term, fit.cpuSeconds(term)));
     }
-    text.append(String.format(Locale.ROOT, "    MARGIN = %.2f\n", fit.margin()));
     appendErrors(samples.values(), fit::cores, text);
     return text.toString();
   }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SizingReportTest {
-  private static final double[] COSTS = {30e-6, 5e-6, 2, 0.5, 1.5, 3};
+  private static final double[] COSTS = {30e-6, 5e-6, 1.26, 0.37, 20e-6, 1.5};
 
   @Test
   void theFitRecoversKnownCostsAndIgnoresTheCheckRows() {
@@ -25,16 +25,13 @@ class SizingReportTest {
         .contains(
             "REQUEST(3.00e-05)",
             "FURTHER_BATCH(5.00e-06)",
-            "GB_WRITTEN(2.00)",
-            "GB_SENT(0.500)",
-            "GB_OF_TLS(1.50)",
-            "GB_OF_FOLLOWER_TLS(3.00)",
-            "MARGIN = 1.00")
+            "TLS_REQUEST(2.00e-05)",
+            "GB_OF_TLS(1.50)")
         .containsPattern("size-check-production.* -50 %");
   }
 
   @Test
-  void noCostIsNegativeAndNoFittedLoadIsUnderestimated() {
+  void noCostIsNegative() {
     String text =
         report(
             Stream.of(SizingLoad.values())
@@ -42,14 +39,14 @@ class SizingReportTest {
 
     assertThat(text.substring(text.indexOf("A new fit")))
         .contains("GB_OF_TLS(0.00)")
-        .doesNotContainPattern("size-fit.* -\\d+ %");
+        .doesNotContain("(-");
   }
 
   @Test
   void aMissingRowPreventsTheFit() {
     assertThat(report(Stream.of(SizingLoad.values()).skip(1).map(load -> row(load, 1))))
         .contains("size-check-production", "needs a result")
-        .doesNotContain("MARGIN");
+        .doesNotContain("REQUEST(");
   }
 
   private static String report(Stream<Report.Row> rows) {
@@ -70,7 +67,7 @@ class SizingReportTest {
                 load.replicas(),
                 load.groups(),
                 load.tls())
-            .cores(term -> COSTS[term.ordinal()], 1);
+            .cores(term -> COSTS[term.ordinal()]);
     var log = new RunLog(0.1);
     log.add(
         new Measurement(
