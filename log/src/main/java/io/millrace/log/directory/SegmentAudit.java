@@ -21,7 +21,7 @@ final class SegmentAudit {
   static final long INTERVAL_MS = 5_000;
 
   private final OwnedLog target;
-  private List<SegmentSizes> suspects = List.of();
+  private List<SegmentSizes> expected = List.of();
   private boolean incomplete;
   private List<CorruptRange> gaps = List.of();
   private @Nullable SegmentReindex reindex;
@@ -35,8 +35,7 @@ final class SegmentAudit {
     LogOwner owner = entry.owner;
     if (owner != null) {
       SegmentAudit audit = new SegmentAudit(new OwnedLog(entry.hosted, owner));
-      audit.findSuspects(disk);
-      audit.target.guarded(audit::check);
+      audit.checkFiles(disk);
       audit.gaps.forEach(gap -> scrubber.report(entry.hosted.partition(), gap));
       if (audit.incomplete) {
         entry.maintain(audit::reindexAll);
@@ -45,9 +44,19 @@ final class SegmentAudit {
   }
 
   /// Reads the sizes without the guard, so that no request waits for those calls.
-  private void findSuspects(Disk disk) throws IOException {
-    target.guarded(log -> suspects = log.inventory().beginAudit());
-    suspects = suspects.stream().filter(sizes -> isSuspect(disk, sizes)).toList();
+  private void checkFiles(Disk disk) throws IOException {
+    target.guarded(log -> {
+      expected = log.inventory().beginAudit();
+      check(log);
+    });
+    for (SegmentSizes sizes : expected) {
+      if (isSuspect(disk, sizes)) {
+        target.guarded(log -> {
+          log.inventory().audit(sizes.baseOffset());
+          check(log);
+        });
+      }
+    }
   }
 
   private static boolean isSuspect(Disk disk, SegmentSizes sizes) {
@@ -58,10 +67,7 @@ final class SegmentAudit {
     }
   }
 
-  private void check(PartitionLog log) throws IOException {
-    for (SegmentSizes suspect : suspects) {
-      log.inventory().audit(suspect.baseOffset());
-    }
+  private void check(PartitionLog log) {
     // Searches, repairs and retention open files without marking the log.
     if (!log.isIdle()) {
       log.usage().markActive();
