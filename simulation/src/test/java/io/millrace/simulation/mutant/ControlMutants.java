@@ -53,7 +53,9 @@ final class ControlMutants {
                 "an unclean restart stays in sync",
                 ANY + "power,kill",
                 inKafka("controller.ReplicationControlManager", "handleBrokerShutdown")
-                    .assumes(2, 1))
+                    .assumes(2, 1),
+                // The elected replica would otherwise copy what it has lost from a follower.
+                in("replication.partition.LogComparison", "isExempt").returns(true))
             .caught(2, Mutant.LOST));
   }
 }

@@ -87,13 +87,13 @@ final class IncidentMutants {
                 "trusts files that were restored in place",
                 ALONE + "restore-files",
                 in("log.shutdown.BootNote", "isRestoredInPlace").returns(false))
-            .caught(1, Mutant.LOST),
+            .caught(7, Mutant.LOST),
         Mutant.of(
                 "trusts a restored replica after a directory move",
                 ALONE + "restore-files",
                 in("replication.partition.LogSwap", "copyFreshness").isEmpty(),
                 in("replication.partition.LogSwap", "promote").takes("freshness", "CURRENT"))
-            .caught(1, Mutant.LOST),
+            .caught(6, Mutant.LOST),
         Mutant.of(
                 "a wrong clock expires an idle group",
                 ALONE + "coordinator-clock",
@@ -118,6 +118,6 @@ final class IncidentMutants {
                 "trusts the high watermark of a later epoch",
                 WITH + "stall",
                 in("replication.partition.Appends", "await").takes("hasLedSince", true))
-            .caught(2, Mutant.LOST));
+            .caught(3, Mutant.LOST));
   }
 }

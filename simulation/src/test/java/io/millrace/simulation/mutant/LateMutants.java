@@ -12,8 +12,16 @@ final class LateMutants {
   private static final String QUIET =
       "nodes=3 durability=page-cache seconds=10 " + Mutant.PLAIN + " faults=none";
 
-  private static final String ANY =
-      "nodes=3 durability=page-cache seconds=20 " + Mutant.PLAIN + " faults=";
+  /// A new leader needs a round trip between regions to learn the high watermark.
+  private static final String DISTANT_ELECTIONS =
+      """
+      run seed=1 loops=2 round-trip-ms=0
+      scenario nodes=3 regions=3 seconds=14 faults=kill workloads=idempotent,at-least-once,unsafe,reader
+      step 0 at 2 east kill node=1 other=4 for=1 detail=0
+      step 1 at 5 east kill node=2 other=4 for=1 detail=0
+      step 2 at 8 east kill node=3 other=4 for=1 detail=0
+      step 3 at 11 east kill node=1 other=4 for=1 detail=0
+      """;
 
   private static final Set<String> LATE = Set.of("AnsweredSoon");
 
@@ -24,7 +32,8 @@ final class LateMutants {
         Mutant.of(
                 "readers are not told of what followers have",
                 QUIET,
-                in("replication.partition.Reads", "read").doesNotCall("Effects.end"))
+                in("replication.partition.Effects", "run").misreads("uncommitted", true),
+                in("replication.waiting.Watcher", "readsUncommitted").returns(false))
             .caught(1, LATE),
         Mutant.of(
                 "followers are not told of new records",
@@ -43,7 +52,7 @@ final class LateMutants {
             .caught(1, LATE),
         Mutant.of(
                 "a new leader tells the end that it knows",
-                ANY + "kill,slow-link",
+                DISTANT_ELECTIONS,
                 in("server.api.data.OffsetLookup", "ask").takes("leaderEpochStart", -1L))
             .caught(1, Set.of("LatestIsKnown")),
         Mutant.of(

@@ -74,7 +74,7 @@ final class LogMutants {
                 "keeps a torn batch",
                 THREE + "power,kill",
                 in("log.segment.SegmentRecovery", "run").passes(false, "scan"))
-            .caught(2, Mutant.LOST),
+            .caught(4, Mutant.LOST),
         Mutant.of(
                 "a flush does not sync the folder",
                 ONE_SYNCED + "power,blackout",

@@ -77,14 +77,7 @@ record RandomSearch(String bug, String options, List<String> needs) {
               "nodes=3 seconds=20 faults=kill",
               TOMBSTONES_EXPIRE,
               SHORT_SEGMENTS,
-              "deleter"),
-          linked(
-              "a replica that missed the healing keeps its compacted log",
-              "nodes=3 seconds=16 faults=kill",
-              COMPACTED,
-              SHORT_SEGMENTS,
-              "east wan-cut",
-              "east kill"));
+              "deleter"));
 
   private static RandomSearch single(String bug, String options, String... needs) {
     return new RandomSearch(

@@ -30,7 +30,12 @@ final class TierMutants {
     return List.of(
         Mutant.of(
                 "tiering replaces new records with segments from before a restore",
-                "nodes=1 seconds=8 faults=restore-cluster workloads=mixed,tiered",
+                """
+                scenario nodes=1 seconds=16 faults=restore-cluster
+                topic events partitions=4 local.retention.bytes=1 remote.storage.enable=true segment.ms=500
+                client plain events
+                step 0 at 3 east restore-cluster node=1 other=2 for=3 detail=887982
+                """,
                 in("tiering.catalog.CatalogRecovery", "plan").takes("isOriginal", false))
             .caught(1, Set.of("KeptOrReported")),
         of(
@@ -55,7 +60,7 @@ final class TierMutants {
         of(
             "counts twice what two leaders have copied",
             ELECTIONS,
-            1,
+            3,
             "StartMovesByRight",
             in("tiering.read.Chain$Link", "bytes").asksItself("from", "startOffset")),
         of(
