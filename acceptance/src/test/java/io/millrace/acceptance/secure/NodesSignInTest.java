@@ -126,7 +126,7 @@ class NodesSignInTest {
       Path keys = kdc.principal("kafka/localhost");
       Program.Ended refused = withTicket(1, kdc, kdc.principal("stranger")).run();
       assertThat(refused.err())
-          .contains("could not authenticate to other nodes", "no Kerberos ticket");
+          .contains("could not authenticate to other nodes", "cannot obtain a Kerberos ticket");
 
       for (int id = 1; id <= NODES; id++) {
         nodes.add(withTicket(id, kdc, keys).start());
