@@ -190,7 +190,7 @@ public final class ModuleKeys {
       boolean web =
           "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
       if (!web || url.getHost() == null || url.getRawQuery() != null || url.getFragment() != null) {
-        throw new ConfigException(key, value, "must list at least one server");
+        throw new ConfigException(key, value, "must be an HTTP(S) URL without query or fragment");
       }
       if (url.getUserInfo() != null) {
         throw new ConfigException(
