@@ -11,6 +11,7 @@ import io.millrace.linking.lease.Lease;
 import io.millrace.linking.lease.LeaseRenewer;
 import io.millrace.linking.ledger.Gaps;
 import io.millrace.linking.mirror.LinkMirror;
+import io.millrace.linking.mirror.SwitchRecorder;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteSettings;
 import io.millrace.linking.remote.Requests;
@@ -60,6 +61,7 @@ public final class Links {
   private final TailSaver tails;
   private final LeaseRenewer leases;
   private final MirrorCompaction compaction;
+  private final SwitchRecorder switches;
   private final LinkMetrics metrics = new LinkMetrics();
   private final AtomicBoolean updateRequested = new AtomicBoolean();
   private Map<String, LinkMirror> mirrors = new TreeMap<>();
@@ -85,6 +87,7 @@ public final class Links {
     tails = new TailSaver(host);
     leases = new LeaseRenewer(host);
     compaction = new MirrorCompaction(host);
+    switches = new SwitchRecorder(host);
   }
 
   public void register(OperationRegistry registry) {
@@ -223,6 +226,7 @@ public final class Links {
       runPeriodicWork();
     }
     led.values().forEach(partitions -> partitions.forEach(tails::resume));
+    switches.onTick(led.values().stream().flatMap(List::stream));
     if (!fenced.isEmpty()) {
       abortTransactions(fenced);
     }

@@ -13,6 +13,7 @@ import io.millrace.simulation.scene.LostHistoryScenes;
 import io.millrace.simulation.scene.MirrorGuardScenes;
 import io.millrace.simulation.scene.MirrorScenes;
 import io.millrace.simulation.scene.ReviewScenes;
+import io.millrace.simulation.scene.SwitchOffsetScenes;
 import io.millrace.simulation.scene.SwitchScenes;
 import io.millrace.simulation.scene.ThirdClusterScenes;
 import java.util.stream.Stream;
@@ -36,6 +37,7 @@ class LinkScenesTest {
         GroupOwnerScenes.class,
         LinkPermissionScenes.class,
         SwitchScenes.class,
+        SwitchOffsetScenes.class,
         DeletedLinkScenes.class,
         IncompleteMirrorScenes.class,
         LinkStorageScenes.class,

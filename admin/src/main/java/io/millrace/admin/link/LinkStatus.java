@@ -58,7 +58,8 @@ public record LinkStatus(
       List<LinkedPartitionStatus> partitions) {}
 
   /// @param endOffset the high watermark in this cluster
-  /// @param switchOffset the first offset that this cluster wrote after it became the primary
+  /// @param switchOffset the first offset that this cluster wrote after it became the primary; null
+  ///   if it was not promoted, or if the offset is unknown
   /// @param drained writes are refused, all records are replicated, and no transaction is open
   /// @param verified the source has confirmed that this log is a prefix of its own
   /// @param sourceEndOffset the source's high watermark at the last contact

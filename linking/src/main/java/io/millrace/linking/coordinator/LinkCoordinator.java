@@ -19,6 +19,7 @@ import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.Promotions;
 import io.millrace.metadata.link.SideTopics;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,10 +106,11 @@ public final class LinkCoordinator {
           }
         });
     for (String table :
-        List.of(CaughtUpTimes.TABLE, SideTopics.TABLE, GroupOwners.ADOPTIONS_TABLE)) {
+        List.of(
+            CaughtUpTimes.TABLE, SideTopics.TABLE, GroupOwners.ADOPTIONS_TABLE, Promotions.TABLE)) {
       LinkStore.table(image, table).keySet().stream()
-          .filter(id -> image.topics().getTopic(Uuid.fromString(id)) == null)
-          .forEach(id -> updates.add(LinkUpdate.of(Put.of(image, table, id, null))));
+          .filter(key -> image.topics().getTopic(Uuid.fromString(key.split(" ", 2)[0])) == null)
+          .forEach(key -> updates.add(LinkUpdate.of(Put.of(image, table, key, null))));
     }
     new Handovers(image).removeObsolete().forEach(put -> updates.add(LinkUpdate.of(put)));
     return updates;

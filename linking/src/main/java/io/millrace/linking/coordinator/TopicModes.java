@@ -11,8 +11,10 @@ import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
+import io.millrace.metadata.link.Promotions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -28,11 +30,20 @@ public record TopicModes(LinkHost host, Link link) {
   CompletableFuture<?> apply() {
     MetadataImage image = host.image();
     link.requireCurrent(image);
+    Map<String, Map<Integer, Long>> ends =
+        link.state().acceptsWrites() && !areApplied()
+            ? new Ledger(image, link).promotionOffsets()
+            : Map.of();
     List<LinkUpdate> updates = new ArrayList<>();
     link.topics(image)
         .forEach((name, topic) -> {
           if (topic.mode() != mode(topic) || topic.switching() != isSwitching()) {
-            updates.add(change(image, image.topics().getTopic(name), topic));
+            updates.add(
+                change(
+                    image,
+                    image.topics().getTopic(name),
+                    topic,
+                    ends.getOrDefault(name, Map.of())));
           }
         });
     return host.update(link, updates);
@@ -50,7 +61,8 @@ public record TopicModes(LinkHost host, Link link) {
     };
   }
 
-  private LinkUpdate change(MetadataImage image, TopicImage topic, LinkedTopic before) {
+  private LinkUpdate change(
+      MetadataImage image, TopicImage topic, LinkedTopic before, Map<Integer, Long> ends) {
     Mode mode = mode(before);
     LedgerInvariants.checkMode(new Ledger(image, link).last(), mode);
     boolean newEpoch = before.isMirror() != (mode == Mode.MIRROR);
@@ -63,16 +75,17 @@ public record TopicModes(LinkHost host, Link link) {
         newEpoch
             ? Math.addExact(LeaderEpochSteps.of(topic).getMax(), step)
             : before.sinceLeaderEpoch();
-    Put put =
-        Put.of(
-            image,
-            LinkedTopic.TABLE,
-            topic.name(),
-            new LinkedTopic(link.name(), topic.id(), mode, epoch, isSwitching()).text());
-    return newEpoch
-        ? LinkUpdate.of(
+    var after = new LinkedTopic(link.name(), topic.id(), mode, epoch, isSwitching());
+    Put put = Put.of(image, LinkedTopic.TABLE, topic.name(), after.text());
+    if (!newEpoch) {
+      return LinkUpdate.of(put);
+    }
+    LinkUpdate role =
+        LinkUpdate.of(
             new TopicChange(topic.id().toString(), topic.partitions().size(), epoch, true, null),
-            put)
-        : LinkUpdate.of(put);
+            put);
+    return after.isMirror()
+        ? role
+        : LinkUpdate.merge(List.of(role, Promotions.store(image, after, ends)));
   }
 }

@@ -13,7 +13,9 @@ import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LongValues;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
@@ -133,10 +135,30 @@ public record Ledger(MetadataImage image, Link link) {
   }
 
   public List<SwitchOffsets> switches() {
-    return switchSequences().stream()
-        .map(sequence ->
-            ApiJson.read(SwitchOffsets.class, LongValues.get(image, SWITCHES, key(sequence))))
-        .toList();
+    return switchSequences().stream().map(this::switchAt).toList();
+  }
+
+  /// The known log ends at which this cluster became the primary, by topic and partition. Empty if
+  /// it is not the primary.
+  public Map<String, Map<Integer, Long>> promotionOffsets() {
+    Map<String, Map<Integer, Long>> topics = new TreeMap<>();
+    entries(MAX_ENTRIES).reversed().stream()
+        .takeWhile(entry -> entry.state().acceptsWrites() && entry.cause() != Cause.UNKNOWN)
+        .map(LedgerEntry::sequence)
+        .filter(switchSequences()::contains)
+        .flatMap(sequence -> switchAt(sequence).partitions().stream())
+        .forEach(end -> {
+          if (end.endOffset() instanceof Long offset) {
+            topics
+                .computeIfAbsent(end.partition().topic(), _ -> new TreeMap<>())
+                .put(end.partition().partition(), offset);
+          }
+        });
+    return topics;
+  }
+
+  private SwitchOffsets switchAt(int sequence) {
+    return ApiJson.read(SwitchOffsets.class, LongValues.get(image, SWITCHES, key(sequence)));
   }
 
   /// Apply this together with the entry.

@@ -276,8 +276,15 @@ public record ReportReader(LinkHost host) {
                           + end
                           + ".");
                 } else if (!(logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log
-                    && log.switchOffset() instanceof Long from)) {
+                    && (log.writable() || log.switchOffset() != null))) {
                   pending.add("The leader of " + id.topicPartition() + " has not reported.");
+                } else if (!(log.switchOffset() instanceof Long from)) {
+                  pending.add(
+                      "The loss is unknown: the switch offset of "
+                          + id.topicPartition()
+                          + " was not recorded. The source ends at offset "
+                          + end
+                          + ".");
                 } else if (from > end) {
                   pending.add(
                       "The loss is unknown: the source has lost records of "

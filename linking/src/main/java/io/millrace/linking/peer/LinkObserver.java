@@ -43,6 +43,7 @@ public final class LinkObserver {
   private SourceView source = SourceView.NONE;
   private List<String> thirdPrimaries = List.of();
   private long unmirroredOffsets;
+  private int unknownSwitchOffsets;
   private long respondedNanos;
   private boolean stopped;
 
@@ -101,6 +102,12 @@ public final class LinkObserver {
           "The source cannot be fenced, and has "
               + unmirroredOffsets
               + " offset(s) that were not mirrored. Stop its producers, copy the records that the report lists, and delete the link.");
+    }
+    if (unknownSwitchOffsets > 0) {
+      problems.add(
+          "The source cannot be fenced, and the switch offset of "
+              + unknownSwitchOffsets
+              + " partition(s) is unknown. Check the source for writes since the switch, and delete the link.");
     }
     return problems;
   }
@@ -220,14 +227,18 @@ public final class LinkObserver {
     return host.remote(link)
         .listOffsets(
             remote, shared, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED)
-        .thenAccept(ends ->
-            unmirroredOffsets =
-                ends.entrySet().stream()
-                    .mapToLong(end ->
-                        logs.get(end.getKey().topicPartition()) instanceof LinkedPartitionStatus log
-                                && log.switchOffset() instanceof Long from
-                            ? Math.max(0, end.getValue() - from)
-                            : 0)
-                    .sum());
+        .thenAccept(ends -> {
+          unmirroredOffsets = 0;
+          unknownSwitchOffsets = 0;
+          ends.forEach((id, end) -> {
+            if (logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log) {
+              if (log.switchOffset() instanceof Long from) {
+                unmirroredOffsets += Math.max(0, end - from);
+              } else if (log.writable()) {
+                unknownSwitchOffsets++;
+              }
+            }
+          });
+        });
   }
 }

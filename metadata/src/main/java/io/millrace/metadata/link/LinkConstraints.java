@@ -6,33 +6,40 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/// The closed cut and the lease that apply to a topic.
+/// The closed cut, the switch offsets and the lease that apply to a topic.
 ///
 /// @param cuts by partition
 /// @param cutIsFinal whether a failover has chosen this cut
+/// @param switchOffsets by partition, from [Promotions]
 /// @param lease the lease that writes need; null for none
 /// @param clusterIsLinked whether any topic has been part of a link
 public record LinkConstraints(
     Map<Integer, PartitionCut> cuts,
     boolean cutIsFinal,
+    Map<Integer, Long> switchOffsets,
     @Nullable String lease,
     boolean clusterIsLinked) {
 
   /// The key of the lease by topic id.
   public static final String LEASED_TABLE = "leased";
 
-  public static final LinkConstraints NONE = new LinkConstraints(Map.of(), false, null, false);
+  public static final LinkConstraints NONE =
+      new LinkConstraints(Map.of(), false, Map.of(), null, false);
 
   public static LinkConstraints of(MetadataImage image, String topic) {
     return new LinkConstraints(
         PartitionCut.parse(cuts(image, topic)),
         isFinal(image, topic),
+        LinkedTopic.of(image, topic) instanceof LinkedTopic linked
+            ? Promotions.offsets(image, linked)
+            : Map.of(),
         lease(image, topic),
         isLinked(image));
   }
 
   public static boolean differs(MetadataImage before, MetadataImage after, String topic) {
     return !cuts(before, topic).equals(cuts(after, topic))
+        || !promotion(before, topic).equals(promotion(after, topic))
         || isLinked(before) != isLinked(after)
         || isFinal(before, topic) != isFinal(after, topic)
         || !Objects.equals(lease(before, topic), lease(after, topic));
@@ -47,6 +54,12 @@ public record LinkConstraints(
   private static String cuts(MetadataImage image, String topic) {
     return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
         ? LongValues.get(image, PartitionCut.TABLE, linked.link() + " " + linked.topicId())
+        : "";
+  }
+
+  private static String promotion(MetadataImage image, String topic) {
+    return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
+        ? Promotions.text(image, linked)
         : "";
   }
 

@@ -52,6 +52,11 @@ final class LinkLimits {
     return constraints.cuts().get(replica.id.partition());
   }
 
+  /// -1 if the metadata has none.
+  long recordedSwitchOffset() {
+    return constraints.switchOffsets().getOrDefault(replica.id.partition(), -1L);
+  }
+
   /// From now on the link appends nothing, not even a response that was in flight.
   boolean cutIsFinal() {
     return constraints.cutIsFinal();

@@ -27,7 +27,8 @@ public final class PartitionLink {
   /// A leader's log at one moment.
   ///
   /// @param lastEpoch of the last batch; -1 if there is none
-  /// @param switchOffset the first offset written since the promotion; -1 if there was none
+  /// @param switchOffset the first offset written since the promotion; -1 if there was none, or if
+  ///   it is unknown
   /// @param drained fenced, fully replicated, and without open transactions
   public record Position(
       LinkedTopic topic,
@@ -77,10 +78,22 @@ public final class PartitionLink {
           replica.highWatermark(),
           log.logEndOffset(),
           log.epochs().epochForOffset(log.logEndOffset() - 1),
-          replica.isPromoted() ? replica.switchOffset() : -1,
+          replica.isPromoted() ? new SwitchOffset(replica).known() : -1,
           new LinkedAppends(replica, topic).refusal() == Errors.NONE
               && !replica.linkLimits.lacksLease(),
           topic.mode() == Mode.FENCED && replica.stableOffset() == log.logEndOffset());
+    }
+  }
+
+  /// Null unless this leader knows a switch offset that differs from the recorded one.
+  public @Nullable Position unrecordedSwitch() {
+    synchronized (replica) {
+      return replica.isPromoted()
+              && position() instanceof Position log
+              && log.switchOffset() >= 0
+              && log.switchOffset() != replica.linkLimits.recordedSwitchOffset()
+          ? log
+          : null;
     }
   }
 

@@ -32,7 +32,7 @@ final class PromotedProducers {
 
   /// Ends the transactions that were open when mirroring ended. No coordinator here knows them.
   void endMirroredTransactions() {
-    long switchOffset = replica.switchOffset();
+    long switchOffset = new SwitchOffset(replica).inheritedBelow();
     for (ActiveProducer producer : replica.log.producers().activeProducers()) {
       long start = producer.currentTxnStartOffset();
       if (ProducerCollision.hasMirroredTransaction(
@@ -51,7 +51,8 @@ final class PromotedProducers {
   /// @return the error that refuses the transaction, or NONE
   Errors beforeTransaction(long producerId) {
     return ProducerCollision.ofTransaction(
-                replica.log.producers().state(producerId), replica.switchOffset())
+                replica.log.producers().state(producerId),
+                new SwitchOffset(replica).inheritedBelow())
             == ProducerCollision.NONE
         ? Errors.NONE
         : reset(producerId);
@@ -70,7 +71,7 @@ final class PromotedProducers {
           replica.log.producers().state(producerId),
           bytes,
           position,
-          replica.switchOffset(),
+          new SwitchOffset(replica).inheritedBelow(),
           this::header)) {
         case NONE -> Errors.NONE;
         case OTHER_PRODUCER -> reset(producerId);

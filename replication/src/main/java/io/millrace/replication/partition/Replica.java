@@ -240,13 +240,6 @@ final class Replica {
         && state.leaderEpoch() >= linked.sinceLeaderEpoch();
   }
 
-  /// The first offset that was not mirrored. Meaningful if [#isPromoted]. If that record was
-  /// deleted before the log was opened, this is the log start offset of that time.
-  long switchOffset() {
-    return log.epochs()
-        .startOffsetFor(linked == null ? 0 : linked.sinceLeaderEpoch(), log.logEndOffset());
-  }
-
   EpochEnd endOfEpoch(int epoch) {
     return isMirror()
         ? log.epochs().mirroredEndOffsetFor(epoch, log.logEndOffset())

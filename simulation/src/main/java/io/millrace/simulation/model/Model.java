@@ -22,6 +22,7 @@ public final class Model {
 
   private final Set<String> hadAcls = new TreeSet<>();
   private final StatusIsTrue status = new StatusIsTrue(this);
+  private final SwitchOffsetsNeverRise switchOffsets = new SwitchOffsetsNeverRise();
 
   public Model(Program program, LongSupplier nanos) {
     this.program = program;
@@ -34,6 +35,7 @@ public final class Model {
     operator.onStatus(cluster, askedNanos, links);
     links.forEach(link -> restores.onStatus(cluster, askedNanos, link));
     links.forEach(link -> status.check(cluster, askedNanos, link));
+    links.forEach(link -> switchOffsets.check(operator, cluster, link));
   }
 
   /// @param topics those for which a mirror has an ACL of [ClusterView#PRINCIPAL]
