@@ -9,6 +9,7 @@ import io.millrace.server.Node;
 import io.millrace.server.NodeAssembly;
 import io.millrace.server.NodeStartException;
 import io.millrace.server.config.InvalidConfiguration;
+import io.millrace.server.config.ModuleSettings;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.simulation.audit.Timeline;
 import java.nio.charset.StandardCharsets;
@@ -54,6 +55,7 @@ public final class SimulatedNode {
   private @Nullable Path damaged;
   private boolean diskReplaced;
   private int rollbacks;
+  private int replicaFetchers;
   private @Nullable String failure;
   private final ArrayDeque<DiskChange> diskChanges = new ArrayDeque<>();
 
@@ -90,7 +92,7 @@ public final class SimulatedNode {
   }
 
   int replicaFetchers() {
-    return Integer.parseInt(properties.getOrDefault("num.replica.fetchers", "1"));
+    return replicaFetchers;
   }
 
   /// The id in the disk's `meta.properties`; empty where there is none.
@@ -174,10 +176,13 @@ public final class SimulatedNode {
     VirtualNode incarnation = machine;
 
     try {
+      NodeConfig config = NodeConfig.parse(properties);
+      replicaFetchers =
+          ModuleSettings.replication(config.values(), incarnation.loops().size()).fetchers();
       NodeAssembly made =
           new NodeAssembly(
               incarnation,
-              NodeConfig.parse(properties),
+              config,
               format,
               name,
               (what, cause) -> onFault(incarnation, what, cause));

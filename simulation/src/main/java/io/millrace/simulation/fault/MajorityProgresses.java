@@ -1,6 +1,7 @@
 package io.millrace.simulation.fault;
 
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.state.PartitionStatus;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.cluster.SimulatedNode;
@@ -89,8 +90,7 @@ final class MajorityProgresses {
           return restartPeriod(
               id + " has leader " + state.leader + " and ISR " + Arrays.toString(state.isr));
         }
-        // The operator may have raised min.insync.replicas to all replicas.
-        if (partition.isLeader() && !partition.status().isUnderMinIsr()) {
+        if (partition.isLeader() && canCommit(partition.status(), state)) {
           committed &=
               reaches(
                   partition.id().toString(), partition.highWatermark(), partition.logEndOffset());
@@ -98,6 +98,13 @@ final class MajorityProgresses {
       }
     }
     return committed && nowNanos - periodStartNanos >= PERIOD_NANOS;
+  }
+
+  /// The operator may have raised `min.insync.replicas` to all replicas. The high watermark then
+  /// stops, so the faulty replica has all committed records and may rejoin the ISR.
+  private boolean canCommit(PartitionStatus status, PartitionRegistration state) {
+    return !status.isUnderMinIsr()
+        && Replicas.copyWithout(state.replicas, faulty.id()).length >= status.minInSync();
   }
 
   private boolean mayStayOffline(PartitionRegistration state) {
