@@ -84,6 +84,35 @@ class ImageTest {
         log -> log.contains("/tmp/kafka-logs is on no persistent volume"));
   }
 
+  @Test
+  void aReplacedDefaultConfigurationAppliesAndKeepsExistingData() throws IOException {
+    Path volume = podman.newVolume();
+    Container first = container().mount(volume, "/var/lib/kafka/data").startNode();
+    first.assertServes(LOCAL);
+    first.stop();
+    Path defaults = podman.newVolume();
+    Files.writeString(
+        defaults.resolve("server.properties"),
+        """
+        process.roles=broker,controller
+        node.id=1
+        controller.quorum.voters=1@localhost:9093
+        controller.listener.names=CONTROLLER
+        listeners=PLAINTEXT://localhost:19092,CONTROLLER://localhost:9093
+        log.dirs = /tmp/kraft-combined-logs
+        """
+            .replace("\n", "\r\n"));
+
+    Container second =
+        container()
+            .mount(volume, "/var/lib/kafka/data")
+            .mount(defaults, "/etc/kafka/docker")
+            .startNode();
+
+    assertThat(second.shell("kcat -C -e -m 30 -t orders -b localhost:19092")).isEqualTo("one\n");
+    assertThat(second.log()).contains("is used instead of /tmp/kraft-combined-logs.");
+  }
+
   /// Testcontainers runs in a container, where it can find no other engine's socket.
   @Test
   void testcontainersNeedsOnlyTheImageChanged() {
