@@ -123,6 +123,9 @@ final class SharedWork {
     if (isTiered(program)) {
       settings.put("tier.store", "file:/" + cluster);
     }
+    if (program.smallFetches()) {
+      settings.put("fetch.max.bytes", "1024");
+    }
     if (Operator.authenticates(program)) {
       settings.put(SignIn.TOKEN_SECRET, cluster);
     }

@@ -102,11 +102,14 @@ public final class Programs {
               .stream()
               .map(fault -> Step.of(fault, Topology.ORIGIN))
               .toList();
-      return new Program(seed, loops(2), 0, scenario, List.of(), List.of(), faults);
+      return new Program(seed, loops(2), 0, false, scenario, List.of(), List.of(), faults);
     }
     List<Step> steps = new StepGenerator(layout(false), scenario).generate();
-    return layout(scenario.nodes() == 1 || steps.stream().noneMatch(Programs::mayDelayPrimary))
-        .withSteps(steps);
+    Program program =
+        layout(scenario.nodes() == 1 || steps.stream().noneMatch(Programs::mayDelayPrimary))
+            .withSteps(steps);
+    boolean hasBacklog = program.has("links/pause") && program.has("links/resume");
+    return program.withSmallFetches(hasBacklog && new Choices(seed, scenario, "fetches").oneIn(2));
   }
 
   /// As in Kafka, a primary's follower that lags for longer than `delete.retention.ms` misses
@@ -130,6 +133,7 @@ public final class Programs {
         seed,
         loops(random.of(List.of(1, 1, 2, 2, 3, 4))),
         required.equals(Effects.NONE) ? random.of(ROUND_TRIPS_MS) : ROUND_TRIPS_MS.getFirst(),
+        false,
         scenario.withWorkloads(scenario.separateWorkloads()),
         topics,
         topics.stream().flatMap(this::clients).toList(),

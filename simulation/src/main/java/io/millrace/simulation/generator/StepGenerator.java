@@ -16,14 +16,17 @@ import io.millrace.simulation.scenario.Workload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Draws the steps of a program with shared topics: switches as in the runbooks, random commands,
-/// and faults. Commands and faults often come just after another step.
+/// Draws the steps of a program with shared topics: switches or a pause as in the runbooks, random
+/// commands, and faults. Commands and faults often come just after another step.
 final class StepGenerator {
   private static final List<Integer> SWITCH_INTERVALS_MS = List.of(6_000, 9_000);
+
+  private static final int MIN_DURATION_FOR_PAUSE_MS = 16_000;
 
   /// A run with the default timers has the steps of this many seconds, spread over its first half.
   private static final int BACKGROUND_SECONDS = 30;
@@ -50,7 +53,12 @@ final class StepGenerator {
 
   List<Step> generate() {
     if (topology != Topology.SINGLE) {
-      addSwitches();
+      var random = new Choices(program.seed(), scenario, "pause");
+      if (durationMs >= MIN_DURATION_FOR_PAUSE_MS && random.oneIn(4)) {
+        addPause(random);
+      } else {
+        addSwitches();
+      }
     }
     if (scenario.workloads().contains(Workload.OPERATOR)) {
       addCommands();
@@ -81,6 +89,15 @@ final class StepGenerator {
 
   private Choices nextStream() {
     return new Choices(program.seed(), scenario, "step " + steps.size());
+  }
+
+  /// The source compacts, deletes and offloads records that the mirror has not yet copied.
+  private void addPause(Choices random) {
+    Topology.Edge link = random.of(topology.links());
+    int atMs = random.between(durationMs / 8, durationMs / 2);
+    int forMs = random.between(durationMs / 4, durationMs / 2);
+    add(atMs, link.mirror(), "links/pause", "link=" + link.name());
+    add(atMs + forMs, link.mirror(), "links/resume", "link=" + link.name());
   }
 
   private void addSwitches() {
@@ -192,10 +209,12 @@ final class StepGenerator {
     if (program.topics().stream().noneMatch(Program.SharedTopic::isTiered)) {
       kinds.remove(FaultKind.LOST_CATALOG);
     }
+    List<String> candidates = new ArrayList<>(topology.clusters());
+    maybeAddLongOutage().ifPresent(candidates::remove);
     var random = new Choices(program.seed(), scenario, "faults");
     // Faults that are spread over all nodes often stop the cluster, and then no replica misses
     // anything. So many programs confine them to one cluster, or to one node of each.
-    List<String> clusters = random.allOrOne(topology.clusters());
+    List<String> clusters = random.allOrOne(candidates);
     List<Integer> nodes =
         random.allOrOne(IntStream.rangeClosed(1, scenario.nodes()).boxed().toList());
     List<FaultKind> unused = new ArrayList<>();
@@ -212,6 +231,28 @@ final class StepGenerator {
         kinds.remove(kind);
       }
     }
+  }
+
+  /// A node fails near the end of its cluster's isolation, and misses all later steps.
+  ///
+  /// @return that cluster, which needs its other nodes to execute those steps
+  private Optional<String> maybeAddLongOutage() {
+    var random = new Choices(program.seed(), scenario, "long outage");
+    List<Step> isolations = steps.stream().filter(WanFault::isOne).toList();
+    List<FaultKind> kinds = OUTAGES.stream().filter(scenario.possibleFaults()::contains).toList();
+    if (scenario.nodes() == 1 || isolations.isEmpty() || kinds.isEmpty() || !random.oneIn(3)) {
+      return Optional.empty();
+    }
+    Step isolation = isolations.getFirst();
+    int endMs = (int) ((isolation.atNanos() + isolation.options().nanos("for")) / MS);
+    int atMs = endMs - random.between(0, 1_000);
+    int node = random.between(1, scenario.nodes());
+    add(
+        atMs,
+        isolation.cluster(),
+        Words.of(random.of(kinds)),
+        faultOptions(Math.max(1_000, durationMs - atMs), node, random));
+    return Optional.of(isolation.cluster());
   }
 
   private void addFault(FaultKind kind, List<String> clusters, List<Integer> targets) {
@@ -239,18 +280,7 @@ final class StepGenerator {
       return;
     }
     int node = kind.isIncident() ? random.between(1, nodes) : random.of(targets);
-    int other = (node + random.between(0, nodes - 1)) % (nodes + 1) + 1;
-    add(
-        atMs,
-        cluster,
-        Words.of(kind),
-        lasting(forMs)
-            + " node="
-            + node
-            + " other="
-            + other
-            + " detail="
-            + random.between(0, 999_999));
+    add(atMs, cluster, Words.of(kind), faultOptions(forMs, node, random));
     if (topology != Topology.SINGLE && kind.isIncident() && random.oneIn(2)) {
       // The cluster recovers and serves its clients before the other clusters can reach it.
       add(
@@ -272,6 +302,18 @@ final class StepGenerator {
     Step isolation = random.of(isolations);
     int forMs = (int) (isolation.options().nanos("for") / MS);
     return OptionalInt.of((int) (isolation.atNanos() / MS) + random.between(forMs / 2, forMs));
+  }
+
+  private String faultOptions(int forMs, int node, Choices random) {
+    int nodes = scenario.nodes();
+    int other = (node + random.between(0, nodes - 1)) % (nodes + 1) + 1;
+    return lasting(forMs)
+        + " node="
+        + node
+        + " other="
+        + other
+        + " detail="
+        + random.between(0, 999_999);
   }
 
   private static String lasting(int ms) {

@@ -15,12 +15,15 @@ import java.util.stream.Stream;
 /// @param seed selects the schedule of events, the clients' choices and the hardware
 /// @param loops event loops per node
 /// @param roundTripMs between clusters
+/// @param smallFetches limits fetch responses to 1 KiB, so that a backlog takes many, as a real one
+///   does. Otherwise each response has a whole segment
 /// @param scenario the clusters, and the workloads that have their own topics in the first one
 /// @param topics shared by the clients, the links and the operator
 public record Program(
     long seed,
     int loops,
     int roundTripMs,
+    boolean smallFetches,
     Scenario scenario,
     List<SharedTopic> topics,
     List<Client> clients,
@@ -93,11 +96,15 @@ public record Program(
   }
 
   public Program withSeed(long other) {
-    return new Program(other, loops, roundTripMs, scenario, topics, clients, steps);
+    return new Program(other, loops, roundTripMs, smallFetches, scenario, topics, clients, steps);
+  }
+
+  public Program withSmallFetches(boolean small) {
+    return new Program(seed, loops, roundTripMs, small, scenario, topics, clients, steps);
   }
 
   public Program withScenario(Scenario other) {
-    return new Program(seed, loops, roundTripMs, other, topics, clients, steps);
+    return new Program(seed, loops, roundTripMs, smallFetches, other, topics, clients, steps);
   }
 
   /// Also removes the clients of topics that are gone.
@@ -106,22 +113,28 @@ public record Program(
         clients.stream()
             .filter(client -> others.stream().anyMatch(topic -> topic.name.equals(client.topic)))
             .toList();
-    return new Program(seed, loops, roundTripMs, scenario, others, remaining, steps);
+    return new Program(seed, loops, roundTripMs, smallFetches, scenario, others, remaining, steps);
   }
 
   public Program withClients(List<Client> others) {
-    return new Program(seed, loops, roundTripMs, scenario, topics, others, steps);
+    return new Program(seed, loops, roundTripMs, smallFetches, scenario, topics, others, steps);
   }
 
   public Program withSteps(List<Step> others) {
-    return new Program(seed, loops, roundTripMs, scenario, topics, clients, others);
+    return new Program(seed, loops, roundTripMs, smallFetches, scenario, topics, clients, others);
   }
 
   @Override
   public String toString() {
     List<String> head =
         List.of(
-            "run seed=" + seed + " loops=" + loops + " round-trip-ms=" + roundTripMs,
+            "run seed="
+                + seed
+                + " loops="
+                + loops
+                + " round-trip-ms="
+                + roundTripMs
+                + (smallFetches ? " small-fetches" : ""),
             "scenario " + scenario);
     return Stream.of(head, topics, clients, steps)
         .flatMap(List::stream)

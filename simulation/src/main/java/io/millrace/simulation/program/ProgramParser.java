@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads a [Program]. Lines may refer only to earlier lines, and `#` begins a comment.
 public final class ProgramParser {
   private static final Pattern RUN =
-      Pattern.compile("run seed=(-?\\d+) loops=([1-9]) round-trip-ms=(\\d{1,3})");
+      Pattern.compile("run seed=(-?\\d+) loops=([1-9]) round-trip-ms=(\\d{1,3})( small-fetches)?");
   private static final Pattern TOPIC = Pattern.compile("topic ([a-z]+) partitions=(\\d+)( .*|)");
   private static final Pattern CLIENT = Pattern.compile("client (\\S+) (\\S+)");
   private static final Pattern STEP = Pattern.compile("step (\\d+) at (\\S+) (\\S+) (\\S+)(.*)");
@@ -35,6 +35,7 @@ public final class ProgramParser {
   private final List<Program.Client> clients = new ArrayList<>();
   private final Map<Integer, Step> steps = new LinkedHashMap<>();
   private @Nullable Scenario scenario;
+  private boolean smallFetches;
   private boolean hasRun;
   private long seed = 1;
   private int loops = 2;
@@ -60,19 +61,28 @@ public final class ProgramParser {
     }
     require(!topics.isEmpty() || scenario().clusters() == 1, "linked clusters need a topic");
     return new Program(
-        seed, loops, roundTripMs, scenario(), topics, clients, List.copyOf(steps.values()));
+        seed,
+        loops,
+        roundTripMs,
+        smallFetches,
+        scenario(),
+        topics,
+        clients,
+        List.copyOf(steps.values()));
   }
 
   private void read(String line) {
     switch (line.split(" ", 2)[0]) {
       case "" -> {}
       case "run" -> {
-        Matcher run = match(RUN, line, "run seed=N loops=1..9 round-trip-ms=0..999");
+        Matcher run =
+            match(RUN, line, "run seed=N loops=1..9 round-trip-ms=0..999 [small-fetches]");
         require(!hasRun, "a program has one run line");
         hasRun = true;
         seed = Options.parse("seed=" + run.group(1)).number("seed");
         loops = Integer.parseInt(run.group(2));
         roundTripMs = Integer.parseInt(run.group(3));
+        smallFetches = run.group(4) != null;
       }
       case "scenario" -> setScenario(line.substring("scenario".length()));
       case "topic" -> addTopic(match(TOPIC, line, "topic NAME partitions=N [SETTING=VALUE]..."));

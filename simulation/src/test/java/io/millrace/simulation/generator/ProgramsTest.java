@@ -47,6 +47,16 @@ class ProgramsTest {
   }
 
   @Test
+  void someLinksArePausedAndCatchUpInSmallFetches() {
+    assertThat(programs("clusters=2 seconds=16 faults=none").filter(Program::smallFetches))
+        .isNotEmpty()
+        .allSatisfy(program ->
+            assertThat(program.steps())
+                .map(Step::action)
+                .containsExactly("links/pause", "links/resume"));
+  }
+
+  @Test
   void namedWorkloadsMeetOnALinkedTopic() {
     Program program = Programs.of(1, "clusters=2 workloads=tiered,queue,transactions,hostile");
 

@@ -77,7 +77,22 @@ record RandomSearch(String bug, String options, List<String> needs) {
               "nodes=3 seconds=20 faults=kill",
               TOMBSTONES_EXPIRE,
               SHORT_SEGMENTS,
-              "deleter"));
+              "deleter"),
+          linked(
+              "a replica that missed the healing keeps its compacted log",
+              "nodes=3 seconds=16 faults=kill",
+              COMPACTED,
+              SHORT_SEGMENTS,
+              "deleter",
+              "east wan-cut",
+              "east kill",
+              "!" + TIERED),
+          linked(
+              "a new copy reuses compacted remote segments",
+              "seconds=16 workloads=mixed,tiered",
+              TOMBSTONES_EXPIRE,
+              "deleter",
+              "small-fetches"));
 
   private static RandomSearch single(String bug, String options, String... needs) {
     return new RandomSearch(
