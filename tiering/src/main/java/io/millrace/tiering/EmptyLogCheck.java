@@ -3,6 +3,7 @@ package io.millrace.tiering;
 import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.CatalogRecovery;
+import io.millrace.tiering.catalog.LocalLog;
 import io.millrace.tiering.catalog.PartitionSegments;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierHost;
@@ -43,8 +44,13 @@ record EmptyLogCheck(
 
   private void recover() {
     new CatalogRecovery(
-            host, catalog, partition, leaderEpoch, Completion.of(this::onRecovered, this::onFailed))
-        .begin(0, Long.MAX_VALUE);
+            host,
+            catalog,
+            partition,
+            leaderEpoch,
+            LocalLog.empty(),
+            Completion.of(this::onRecovered, this::onFailed))
+        .begin();
   }
 
   private void onRecovered(CatalogRecovery.Result result) {

@@ -134,17 +134,7 @@ record RemoteRestore(
         .submit(
             host.scratch()::create,
             step(file -> {
-              Completion<Optional<CustomMetadata>> end =
-                  host.files()
-                      .then(
-                          custom -> {
-                            host.scratch().drop(file);
-                            stored.onDone(custom);
-                          },
-                          failure -> {
-                            host.scratch().drop(file);
-                            stored.onFailed(failure);
-                          });
+              Completion<Optional<CustomMetadata>> end = host.dropping(file, stored);
               host.store()
                   .download(
                       source,

@@ -30,6 +30,8 @@
 /// 8. A manifest is written only from a catalog that was compared with the previous manifest.
 /// 9. The objects of a segment stay as long as the manifest lists it.
 /// 10. Only the cluster that owns a partition changes its objects.
+/// 11. A recovered segment counts as a copy of local records only after a comparison with them. A
+///     manifest that fails the comparison is replaced before the next upload.
 @NullMarked
 package io.millrace.tiering;
 

@@ -36,7 +36,7 @@ final class TierMutants {
                 client plain events
                 step 0 at 3 east restore-cluster node=1 other=2 for=3 detail=887982
                 """,
-                in("tiering.catalog.CatalogRecovery", "plan").takes("isOriginal", false))
+                in("tiering.catalog.CatalogRecovery", "plan").misreads("commonEnd", Long.MAX_VALUE))
             .caught(1, Set.of("KeptOrReported")),
         of(
             "counts twice what is both local and remote",

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 /// Adds the segments to a partition's catalog that the store has and the catalog has lost.
 ///
 /// ```
-///  read the manifest --> confirm the catalog --> read pending copies --> write the difference
+///  read the manifest --> confirm the catalog --> compare lost segments with the log
+///    --> read and compare pending copies --> write the difference
 /// ```
 ///
 /// An interrupted recovery can be repeated. Runs once, on the control lane.
@@ -31,48 +32,79 @@ public final class CatalogRecovery {
   ///
   /// @param deletedBelow the manifest's log start; 0 without a manifest
   /// @param vanished listed segments that are neither in the catalog nor in the store
+  /// @param manifestEpoch the leader epoch of the manifest; -1 without one
+  /// @param diverges whether the manifest lists records that the log may not have
   public record Result(
       int generation,
-      boolean hasManifest,
+      int manifestEpoch,
+      boolean diverges,
       long deletedBelow,
-      List<RemoteLogSegmentMetadata> vanished) {}
+      List<RemoteLogSegmentMetadata> vanished) {
+
+    public boolean hasManifest() {
+      return manifestEpoch >= 0;
+    }
+  }
 
   private final TierHost host;
   private final Catalog catalog;
   private final TopicIdPartition partition;
   private final int leaderEpoch;
   private final int generation;
+  private final LocalLog log;
   private final Completion<Result> then;
 
   private Optional<PartitionManifest> manifest = Optional.empty();
-  private long logStartOffset;
-  private long localStartOffset;
+
+  /// Below this offset the manifest has the history of the log.
+  private long commonEnd = Long.MAX_VALUE;
+
+  private boolean diverges;
 
   public CatalogRecovery(
       TierHost host,
       Catalog catalog,
       TopicIdPartition partition,
       int leaderEpoch,
+      LocalLog log,
       Completion<Result> then) {
     this.host = host;
     this.catalog = catalog;
     this.partition = partition;
     this.leaderEpoch = leaderEpoch;
     this.generation = catalog.generation(partition);
+    this.log = log;
     this.then = then;
   }
 
-  /// @param localStart [Long#MAX_VALUE] for a replica that has lost its log
-  public void begin(long logStart, long localStart) {
-    logStartOffset = logStart;
-    localStartOffset = localStart;
+  public void begin() {
     host.store()
         .metadata()
         .readManifest(
             partition,
             step((found, _) -> {
               manifest = found;
-              catalog.confirm(partition, step((_, plan) -> findExisting(plan)));
+              catalog.confirm(partition, step((_, plan) -> compareListed(plan)));
+            }));
+  }
+
+  private void compareListed(RecoveryPlan plan) {
+    long known = plan.lastLiveStart();
+    List<RemoteLogSegmentMetadata> unknown =
+        plan.lost().stream().filter(each -> each.endOffset() >= known).toList();
+    log.comparison()
+        .findCommonEnd(
+            unknown,
+            step((end, now) -> {
+              commonEnd = Math.max(known, end);
+              diverges = unknown.stream().anyMatch(each -> each.endOffset() >= commonEnd);
+              if (diverges) {
+                LOG.warn(
+                    "The remote segments of {} do not match its log from offset {} on, as after a restore of all disks. The local records are kept, and those segments stay in the store",
+                    partition.topicPartition(),
+                    commonEnd);
+              }
+              findExisting(plan(now.catalog()));
             }));
   }
 
@@ -82,8 +114,8 @@ public final class CatalogRecovery {
   }
 
   private void findPending(List<RemoteLogSegmentMetadata> existing, RecoveryPlan plan) {
-    long start = Math.max(logStartOffset, deletedBelow());
-    if (existing.isEmpty() && plan.firstUncovered(start) >= localStartOffset) {
+    long start = Math.max(log.logStartOffset(), deletedBelow());
+    if (existing.isEmpty() && plan.firstUncovered(start) >= log.localStartOffset()) {
       finish(plan);
       return;
     }
@@ -92,7 +124,21 @@ public final class CatalogRecovery {
         .readPending(
             partition,
             step((pending, now) ->
-                restore(existing, now.continuation(pending, start, localStartOffset), now)));
+                comparePending(
+                    existing,
+                    now.continuation(usable(pending, now), start, log.localStartOffset()),
+                    now)));
+  }
+
+  private void comparePending(
+      List<RemoteLogSegmentMetadata> existing,
+      List<RemoteLogSegmentMetadata> copies,
+      RecoveryPlan plan) {
+    log.comparison()
+        .findCommonEnd(
+            copies.stream().filter(plan::isLost).toList(),
+            step((end, now) ->
+                restore(existing, now.limitedTo(copies, log.logStartOffset(), end), now)));
   }
 
   /// Outdated segments are discarded first: after an interruption, the next attempt must still find
@@ -102,10 +148,11 @@ public final class CatalogRecovery {
       List<RemoteLogSegmentMetadata> copies,
       RecoveryPlan plan) {
     List<Change> changes = new ArrayList<>();
-    plan.outdated(existing, copies, logStartOffset).forEach(each -> changes.add(discard(each)));
+    plan.outdated(existing, copies, log.logStartOffset())
+        .forEach(each -> changes.add(discard(each)));
     changes.addAll(
         announce(Stream.concat(copies.stream().filter(plan::isLost), existing.stream()).toList()));
-    plan.replacedBy(copies, logStartOffset).stream()
+    plan.replacedBy(copies, log.logStartOffset()).stream()
         .filter(each -> !plan.isLost(each) || existing.contains(each))
         .forEach(each -> changes.add(discard(each)));
     write(changes, plan);
@@ -119,7 +166,13 @@ public final class CatalogRecovery {
   }
 
   private void finish(RecoveryPlan plan) {
-    then.onDone(new Result(generation, manifest.isPresent(), deletedBelow(), plan.lost()));
+    then.onDone(
+        new Result(
+            generation,
+            manifest.map(PartitionManifest::leaderEpoch).orElse(-1),
+            diverges,
+            deletedBelow(),
+            plan.lost()));
   }
 
   private long deletedBelow() {
@@ -177,19 +230,30 @@ public final class CatalogRecovery {
             then::onFailed);
   }
 
-  /// An original catalog can lack only its newest records, as after a restore of all disks. A
-  /// read-only store gets no uploads that could replace a segment.
   private RecoveryPlan plan(PartitionSegments segments) {
-    var plan = new RecoveryPlan(segments, listed());
-    return catalog.isOriginal(partition) && !host.store().metadata().isReadOnly()
-        ? plan.preferringLogFrom(localStartOffset)
-        : plan;
+    var all = new RecoveryPlan(segments, listed(), log.epochs());
+    return new RecoveryPlan(
+        segments,
+        all.limitedTo(usable(all.listed(), all), log.logStartOffset(), commonEnd),
+        log.epochs());
+  }
+
+  /// An empty log continues after the segments of earlier leader epochs. Other segments would pass
+  /// for copies of the records that it is about to accept.
+  private List<RemoteLogSegmentMetadata> usable(
+      List<RemoteLogSegmentMetadata> stored, RecoveryPlan plan) {
+    return stored.stream()
+        .filter(each ->
+            !log.isEmpty()
+                || !plan.isLost(each)
+                || each.segmentLeaderEpochs().lastKey() < leaderEpoch)
+        .toList();
   }
 
   private List<RemoteLogSegmentMetadata> listed() {
     return manifest.stream()
         .flatMap(found -> found.segments().stream())
-        .filter(segment -> segment.endOffset() >= logStartOffset)
+        .filter(segment -> segment.endOffset() >= log.logStartOffset())
         .toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.tiering.catalog;
 
+import io.millrace.log.epoch.LeaderEpochs;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +20,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 /// lists it no more. So a listed segment that is unknown or uncommitted shows lost records.
 ///
 /// @param listed the manifest's segments that reach the log start, in ascending order
-record RecoveryPlan(PartitionSegments catalog, List<RemoteLogSegmentMetadata> listed) {
+/// @param epochs of the leader's log
+record RecoveryPlan(
+    PartitionSegments catalog, List<RemoteLogSegmentMetadata> listed, LeaderEpochs epochs) {
 
   private static final Comparator<RemoteLogSegmentMetadata> BY_UPLOAD_TIME =
       Comparator.comparingLong(RemoteLogSegmentMetadata::eventTimestampMs);
@@ -33,18 +36,29 @@ record RecoveryPlan(PartitionSegments catalog, List<RemoteLogSegmentMetadata> li
     return known == null || !(known.isLive() || known.isDiscarded());
   }
 
-  /// A plan in which no lost segment replaces local records. A restored cluster reuses offsets and
-  /// leader epochs, so a segment from after its backup would pass for a copy of newer records.
+  /// The start of the last listed segment that is live, or 0. Manifest and catalog have the same
+  /// history below it.
+  long lastLiveStart() {
+    return listed.stream()
+        .filter(this::isLive)
+        .mapToLong(RemoteLogSegmentMetadata::startOffset)
+        .max()
+        .orElse(0);
+  }
+
+  /// Leaves out the lost segments that could replace local records from `commonEnd` on.
   ///
-  /// A segment that also has earlier offsets is needed. It loses the epochs that begin in the local
-  /// log, and therefore does not [belong to][RemoteSegment#belongsTo] a log that has reused them.
-  RecoveryPlan preferringLogFrom(long localStartOffset) {
-    return new RecoveryPlan(
-        catalog,
-        listed.stream()
-            .filter(each -> !isLost(each) || each.startOffset() < localStartOffset)
-            .map(each -> isLost(each) ? withEpochsBelow(localStartOffset, each) : each)
-            .toList());
+  /// A segment that also has earlier offsets is needed. It loses the epochs that begin later, and
+  /// therefore does not [belong to][RemoteSegment#belongsTo] a log that has reused them.
+  List<RemoteLogSegmentMetadata> limitedTo(
+      List<RemoteLogSegmentMetadata> stored, long logStartOffset, long commonEnd) {
+    return stored.stream()
+        .filter(each ->
+            !isLost(each)
+                || Math.max(each.startOffset(), logStartOffset) < commonEnd
+                || each.endOffset() < commonEnd)
+        .map(each -> isLost(each) ? withEpochsBelow(commonEnd, each) : each)
+        .toList();
   }
 
   private static RemoteLogSegmentMetadata withEpochsBelow(
@@ -137,7 +151,15 @@ record RecoveryPlan(PartitionSegments catalog, List<RemoteLogSegmentMetadata> li
   }
 
   private long listedEnd(long logStartOffset) {
-    return listed.isEmpty() ? logStartOffset : listed.getLast().endOffset() + 1;
+    return listed.isEmpty()
+        ? logStartOffset
+        : validEnd(RemoteSegment.of(catalog.partition(), listed.getLast(), 0));
+  }
+
+  /// A segment's records were undone from the offset at which the log has a later epoch.
+  private long validEnd(RemoteSegment segment) {
+    return Math.min(
+        segment.endOffset(), epochs.startOffsetFor(segment.lastEpoch() + 1, Long.MAX_VALUE));
   }
 
   private static Set<RemoteLogSegmentId> idsOf(Stream<RemoteLogSegmentMetadata> segments) {
@@ -185,7 +207,7 @@ record RecoveryPlan(PartitionSegments catalog, List<RemoteLogSegmentMetadata> li
             .filter(each -> each.isLive() && each.endOffset() > offset)
             .sorted(Comparator.comparingLong(RemoteSegment::startOffset))
             .toList()) {
-      end = segment.startOffset() <= end ? Math.max(end, segment.endOffset()) : end;
+      end = segment.startOffset() <= end ? Math.max(end, validEnd(segment)) : end;
     }
     return end;
   }

@@ -23,20 +23,14 @@ public record CompactionPlan(List<Chain.Link> links, long dirtyFrom, LogConfig c
       Chain chain, long stableOffset, LogConfig config, long nowMs) {
     CompactionConfig rules = config.compaction();
     long dirtyFrom = chain.compactedBelow();
-    List<Chain.Link> links = new ArrayList<>();
+    List<Chain.Link> links = compactable(chain, stableOffset, rules.minLagMs(), nowMs);
     long bytes = 0;
     long dirtyBytes = 0;
     boolean overdue = false;
-    for (Chain.Link link : chain.links()) {
+    for (Chain.Link link : links) {
       RemoteSegment segment = link.segment();
       long ageMs = nowMs - segment.timestampMs();
       boolean dirty = link.to() > dirtyFrom;
-      if (link.to() > stableOffset
-          || link.to() < segment.endOffset()
-          || (dirty && rules.minLagMs() > 0 && ageMs < rules.minLagMs())) {
-        break;
-      }
-      links.add(link);
       bytes += link.bytes();
       dirtyBytes += dirty ? link.bytes() : 0;
       // A segment may have been open for as long as it takes to roll.
@@ -48,6 +42,28 @@ public record CompactionPlan(List<Chain.Link> links, long dirtyFrom, LogConfig c
         ? new CompactionPlan(
             List.copyOf(links), Math.max(dirtyFrom, links.getFirst().from()), config, nowMs)
         : null;
+  }
+
+  /// A partial link is merged with the next one, since its producer snapshot is of another history.
+  /// Its segment can be discarded only when others have all its offsets.
+  private static List<Chain.Link> compactable(
+      Chain chain, long stableOffset, long minLagMs, long nowMs) {
+    long dirtyFrom = chain.compactedBelow();
+    List<Chain.Link> links = new ArrayList<>();
+    for (Chain.Link link : chain.links()) {
+      if (link.to() > stableOffset
+          || link.segment().endOffset() > chain.endOffset()
+          || (link.to() > dirtyFrom
+              && minLagMs > 0
+              && nowMs - link.segment().timestampMs() < minLagMs)) {
+        break;
+      }
+      links.add(link);
+    }
+    while (!links.isEmpty() && links.getLast().isPartial()) {
+      links.removeLast();
+    }
+    return links;
   }
 
   public long endOffset() {
@@ -66,7 +82,8 @@ public record CompactionPlan(List<Chain.Link> links, long dirtyFrom, LogConfig c
               || (bytes <= config.segmentBytes()
                   && link.to() - group.getFirst().from() <= Integer.MAX_VALUE
                   && group.size() + 1 < Catalog.MOST_CHANGES);
-      if (!fits || link.from() >= mappedBelow) {
+      boolean required = !group.isEmpty() && group.getLast().isPartial();
+      if (!required && (!fits || link.from() >= mappedBelow)) {
         break;
       }
       group.add(link);

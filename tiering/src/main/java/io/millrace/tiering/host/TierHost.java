@@ -1,7 +1,9 @@
 package io.millrace.tiering.host;
 
 import io.millrace.log.compact.KeyTables;
+import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.World;
+import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore;
 import java.util.function.Supplier;
 
@@ -71,5 +73,19 @@ public record TierHost(
     downloads.close();
     store.close();
     scratch.clear();
+  }
+
+  /// A completion that drops a scratch file before it continues.
+  public <T> Completion<T> dropping(DiskFile file, Completion<T> then) {
+    return files()
+        .then(
+            result -> {
+              scratch().drop(file);
+              then.onDone(result);
+            },
+            failure -> {
+              scratch().drop(file);
+              then.onFailed(failure);
+            });
   }
 }

@@ -38,6 +38,7 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
   /// From the wish for a pass until the pause after it is over.
   private boolean busy;
 
+  private boolean delayReported;
   private @Nullable Result waiting;
 
   /// The result of the last [#begin], which saves reading the same snapshot again.
@@ -55,7 +56,21 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
     this.onResult = onResult;
   }
 
+  /// Logs once per leader epoch that a segment with undone records delays compaction.
+  private void maybeReportDelay(TierView view) {
+    for (Chain.Link link : view.chain().links()) {
+      if (!delayReported && link.segment().endOffset() > view.chain().endOffset()) {
+        delayReported = true;
+        LOG.warn(
+            "Compaction pauses at the {}, whose later records were undone. It continues when offset {} has been uploaded again",
+            link.segment(),
+            link.segment().endOffset() - 1);
+      }
+    }
+  }
+
   void maybeBegin(TierView view) {
+    maybeReportDelay(view);
     if (!busy && plan(view) != null) {
       busy = true;
       turns.take(this::begin);

@@ -4,6 +4,7 @@ import io.millrace.log.StartReason;
 import io.millrace.runtime.Invariant;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.CatalogRecovery;
+import io.millrace.tiering.catalog.LocalLog;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.TierView;
@@ -32,6 +33,9 @@ final class Gaps implements Duty {
   /// The generation of the catalog that was compared with the store.
   private int reconciled = -1;
 
+  /// The leader epoch of a stored manifest that may describe another history; otherwise -1.
+  private int divergentEpoch = -1;
+
   Gaps(Reign reign) {
     this.reign = reign;
   }
@@ -39,6 +43,20 @@ final class Gaps implements Duty {
   /// Whether the catalog is known to have all stored segments that the manifest lists.
   boolean isReconciled() {
     return reconciled == reign.catalog().generation(reign.partition().id());
+  }
+
+  /// Whether the manifest must be replaced before an upload (invariant 11). Once local records are
+  /// deleted, a later recovery has nothing to compare it with.
+  boolean isManifestDivergent() {
+    return divergentEpoch >= 0;
+  }
+
+  int divergentEpoch() {
+    return divergentEpoch;
+  }
+
+  void onManifestReplaced() {
+    divergentEpoch = -1;
   }
 
   /// Has the catalog compared with the store again.
@@ -52,17 +70,26 @@ final class Gaps implements Duty {
   }
 
   private void recover(TierView view, Completion<Done> then) {
+    Chain.Extent log = view.log();
     new CatalogRecovery(
             reign.host(),
             reign.catalog(),
             view.partition().id(),
             reign.leaderEpoch(),
+            new LocalLog(
+                log.logStartOffset(),
+                log.localStartOffset(),
+                log.epochs(),
+                new RecordComparison(reign, log)),
             reign.then(result -> onRecovered(result, then), then))
-        .begin(view.log().logStartOffset(), view.log().localStartOffset());
+        .begin();
   }
 
   private void onRecovered(CatalogRecovery.Result result, Completion<Done> then) {
     reconciled = result.generation();
+    if (result.diverges() || result.manifestEpoch() > reign.leaderEpoch()) {
+      divergentEpoch = Math.max(divergentEpoch, result.manifestEpoch());
+    }
     TierView view = reign.view();
     if (view == null || !isReconciled() || !hasGap(view)) {
       then.onDone(Done.DONE);

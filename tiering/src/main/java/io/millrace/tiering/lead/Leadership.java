@@ -66,7 +66,10 @@ public final class Leadership {
       Disposal disposal = new Disposal(reign, manifests, copies);
       slots.add(new Slot("write its manifest", manifests));
       slots.add(new Slot("discard remote segments", disposal::decideDiscard));
-      slots.add(new Slot("copy a segment to remote storage", copies));
+      slots.add(
+          new Slot(
+              "copy a segment to remote storage",
+              view -> gaps.isManifestDivergent() ? null : copies.decide(view)));
       slots.add(new Slot("store a compacted segment", compactions));
       slots.add(new Slot("delete remote segments", disposal::decideDeletion));
     }

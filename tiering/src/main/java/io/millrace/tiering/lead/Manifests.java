@@ -7,6 +7,7 @@ import io.millrace.tiering.read.TierView;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentStore.Done;
+import io.millrace.tiering.store.StoreMetadata;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;
@@ -92,10 +93,60 @@ final class Manifests implements Duty {
             reign.host().settings().topicDefaults(),
             view.log().logStartOffset(),
             view.chain().links());
+    if (gaps.isManifestDivergent()) {
+      return then -> replace(view, now, then);
+    }
     boolean early =
         written != null
             && reign.host().nanos() - writtenNanos < written.links.size() * PAUSE_NANOS_A_SEGMENT;
     return early || now.equals(written) ? null : then -> write(view, now, then);
+  }
+
+  /// After a restore of all disks, the manifests of undone leader epochs would hide this leader's,
+  /// so they are deleted. A deposed leader also finds a later manifest. But either the catalog
+  /// shows its successor, or that has not changed any segment.
+  private void replace(TierView view, Content content, Completion<Done> then) {
+    TopicIdPartition id = view.partition().id();
+    StoreMetadata store = reign.host().store().metadata();
+    Completion<Done> end =
+        reign
+            .host()
+            .control()
+            .then(
+                done -> {
+                  gaps.onManifestReplaced();
+                  then.onDone(done);
+                },
+                failure -> {
+                  invalidate();
+                  then.onFailed(failure);
+                });
+    write(
+        view,
+        content,
+        end.after(_ ->
+            store.deleteLaterManifests(
+                id, reign.leaderEpoch(), gaps.divergentEpoch(), this::confirmLeader, end)));
+  }
+
+  /// Any thread.
+  private void confirmLeader(Completion<Done> then) {
+    Completion<Done> confirmed =
+        reign.then(
+            done -> {
+              if (reign.view() instanceof TierView view
+                  && gaps.isReconciled()
+                  && view.segments().leaderEpoch() <= reign.leaderEpoch()) {
+                then.onDone(done);
+              } else {
+                then.onFailed(Upload.overtaken());
+              }
+            },
+            then);
+    reign
+        .host()
+        .control()
+        .execute(() -> reign.catalog().confirm(reign.partition().id(), confirmed));
   }
 
   /// A view: Kafka's class takes four times the memory of a segment in the catalog.

@@ -38,6 +38,11 @@ public record Chain(List<Link> links, boolean gapsAreLost, long bytes, long miss
               .iterator();
     }
 
+    /// Whether the segment also has later records, which a restore or an unclean election undid.
+    public boolean isPartial() {
+      return to < segment.endOffset();
+    }
+
     /// The bytes of these offsets, if all records are alike.
     public long bytes() {
       return (long)

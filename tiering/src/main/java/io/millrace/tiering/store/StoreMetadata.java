@@ -4,6 +4,7 @@ import io.millrace.tiering.store.SegmentStore.Done;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -58,6 +59,18 @@ public interface StoreMetadata {
   default void readManifest(
       TopicIdPartition partition, Completion<Optional<PartitionManifest>> then) {
     then.onDone(Optional.empty());
+  }
+
+  /// Deletes the manifests and deletion markers of the leader epochs in `(leaderEpoch, lastEpoch]`.
+  ///
+  /// @param check must succeed between the listing and the deletion
+  default void deleteLaterManifests(
+      TopicIdPartition partition,
+      int leaderEpoch,
+      int lastEpoch,
+      Consumer<Completion<Done>> check,
+      Completion<Done> then) {
+    then.onDone(Done.DONE);
   }
 
   /// Records an uploaded segment until a manifest lists it or it is deleted.

@@ -2,6 +2,7 @@ package io.millrace.tiering.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.epoch.LeaderEpochs;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
@@ -17,6 +18,11 @@ class RecoveryPlanTest {
   private final PartitionSegments catalog = new PartitionSegments(ORDERS);
   private long next;
   private int broker;
+  private final LeaderEpochs epochs = new LeaderEpochs();
+
+  private RecoveryPlan plan(List<RemoteLogSegmentMetadata> listed) {
+    return new RecoveryPlan(catalog, listed, epochs);
+  }
 
   private RemoteLogSegmentMetadata segment(long first, long last) {
     return segment(first, last, Map.of(0, first));
@@ -53,16 +59,25 @@ class RecoveryPlanTest {
   @Test
   void aListedSegmentIsLostIfItsStartOrItsCommitIs() {
     var listed = List.of(live(0, 9), uncommitted(10, 19), segment(20, 29));
-    assertThat(new RecoveryPlan(catalog, listed).lost()).isEqualTo(listed.subList(1, 3));
+    assertThat(plan(listed).lost()).isEqualTo(listed.subList(1, 3));
   }
 
   @Test
   void afterARestoreNoLostSegmentPassesForACopyOfLocalRecords() {
     var listed = List.of(segment(0, 9), segment(10, 29, Map.of(1, 10L, 2, 20L)), segment(30, 39));
 
-    assertThat(new RecoveryPlan(catalog, listed).preferringLogFrom(20).lost())
+    assertThat(plan(listed).limitedTo(listed, 0, 20))
         .<Map<Integer, Long>>map(RemoteLogSegmentMetadata::segmentLeaderEpochs)
         .containsExactly(Map.of(0, 0L), Map.of(1, 10L));
+  }
+
+  @Test
+  void aPartlyUndoneSegmentDoesNotHideThePendingCopiesOfNewRecords() {
+    epochs.assign(0, 0);
+    epochs.assign(1, 10);
+    var pending = List.of(segment(10, 19, Map.of(1, 10L)));
+
+    assertThat(plan(List.of(live(0, 29))).continuation(pending, 0, 20)).isEqualTo(pending);
   }
 
   @Test
@@ -70,7 +85,7 @@ class RecoveryPlanTest {
     live(0, 9);
     live(10, 19);
     live(20, 29);
-    RecoveryPlan plan = new RecoveryPlan(catalog, List.of(segment(5, 14), segment(15, 24)));
+    RecoveryPlan plan = plan(List.of(segment(5, 14), segment(15, 24)));
     assertThat(plan.outdated(plan.lost(), List.of(), 5))
         .extracting(RemoteLogSegmentMetadata::startOffset)
         .containsExactly(0L, 10L);
@@ -78,7 +93,7 @@ class RecoveryPlanTest {
 
   @Test
   void pendingCopiesFillOnlyOffsetsThatHaveLeftTheDisk() {
-    RecoveryPlan plan = new RecoveryPlan(catalog, List.of(live(0, 9)));
+    RecoveryPlan plan = plan(List.of(live(0, 9)));
     var abandoned = segment(10, 19);
     var repeated = segment(10, 19);
     var last = uncommitted(20, 29);
@@ -94,7 +109,7 @@ class RecoveryPlanTest {
     var listed = List.of(segment(0, 9), segment(10, 24));
     broker = 2;
     var pending = List.of(segment(0, 19), live(20, 29));
-    RecoveryPlan plan = new RecoveryPlan(catalog, listed);
+    RecoveryPlan plan = plan(listed);
 
     assertThat(plan.continuation(pending, 0, 0)).isEqualTo(pending);
     assertThat(plan.replacedBy(pending, 0)).isEqualTo(listed);

@@ -70,7 +70,10 @@ class RemoteCompactionTest implements RemoteCompaction.Owner {
 
   /// @return whether a pass was due
   private boolean compact(long nowMs) throws IOException {
-    Chain chain = tier.chain();
+    return compact(tier.chain(), nowMs);
+  }
+
+  private boolean compact(Chain chain, long nowMs) throws IOException {
     CompactionPlan plan = CompactionPlan.decide(chain, Long.MAX_VALUE, config, nowMs);
     if (plan != null) {
       var local =
@@ -137,6 +140,25 @@ class RemoteCompactionTest implements RemoteCompaction.Owner {
     compact(0);
 
     assertThat(left()).containsExactly("a=1", "b=1");
+  }
+
+  @Test
+  void aPartlyUndoneSegmentIsMergedWithTheNextOne() throws Exception {
+    config = config.with("segment.bytes", 1);
+    tier.write(record(0, "a", "1"), record(0, "b", "1"));
+    tier.write(record(0, "b", "undone"));
+    tier.copy();
+    tier.log.truncateTo(2);
+    tier.write(record(0, "a", "2"), record(0, "c", "1"));
+    tier.copy();
+    var partial = new Chain.Link(tier.segments.getFirst(), 0, 2);
+    var next = new Chain.Link(tier.segments.getLast(), 2, 4);
+
+    assertThat(compact(new Chain(List.of(partial), false, 0, 0), 0)).isFalse();
+    assertThat(compact(new Chain(List.of(partial, next), false, 0, 0), 0)).isTrue();
+
+    assertThat(tier.segments).hasSize(1);
+    assertThat(left()).containsExactly("b=1", "a=2", "c=1");
   }
 
   @Test

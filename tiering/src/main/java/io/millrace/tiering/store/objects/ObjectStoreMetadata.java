@@ -13,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -72,6 +74,26 @@ record ObjectStoreMetadata(SealedObjects objects, Lane lane) implements StoreMet
   public void readManifest(
       TopicIdPartition partition, Completion<Optional<PartitionManifest>> then) {
     new Inventory(objects, lane).intactManifest(partition).start(then);
+  }
+
+  @Override
+  public void deleteLaterManifests(
+      TopicIdPartition partition,
+      int leaderEpoch,
+      int lastEpoch,
+      Consumer<Completion<Done>> check,
+      Completion<Done> then) {
+    Predicate<String> isLater =
+        key ->
+            (ObjectNames.isManifest(key) || key.endsWith(ObjectNames.DELETED))
+                && ObjectNames.numberOf(key) > leaderEpoch
+                && ObjectNames.numberOf(key) <= lastEpoch;
+    Call<Done> checked = check::accept;
+    objects
+        .keysIn(lane, ObjectNames.manifests(partition))
+        .flatMap(
+            keys -> checked.flatMap(_ -> objects.deleteAll(lane, keys.stream().filter(isLater))))
+        .start(then);
   }
 
   @Override
