@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,11 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -28,8 +22,10 @@ import org.apache.kafka.common.requests.FetchResponse;
 /// Finds out how the source has ended the transactions that are open at a divergence. A failover
 /// writes their markers at that offset, before any new record.
 ///
-/// The source lists an aborted transaction only until compaction removes it. If the markers show
-/// signs of compaction, each transaction without a COMMIT marker therefore counts as aborted.
+/// The source lists an aborted transaction only until compaction removes it, and its current
+/// `cleanup.policy` does not show whether that has happened. An unlisted ABORT marker is therefore
+/// matched against the local log. If compaction may have removed markers too, each transaction
+/// without a COMMIT marker counts as aborted.
 final class SourceOutcomes {
   private static final int FETCH_BYTES = 64 << 10;
 
@@ -39,8 +35,8 @@ final class SourceOutcomes {
   private final long divergence;
   private final Map<Long, Long> aborted = new TreeMap<>();
   private final Set<Long> committed = new TreeSet<>();
+  private final Set<Long> unlistedAborts = new TreeSet<>();
   private boolean sawGap;
-  private boolean sawUnlistedAbort;
 
   SourceOutcomes(
       RemoteCluster remote, RemoteMetadata source, TopicIdPartition id, long divergence) {
@@ -56,33 +52,18 @@ final class SourceOutcomes {
   CompletableFuture<Map<Long, Long>> findAborted(
       Supplier<CompletableFuture<Map<Long, Long>>> findOpen) {
     return fetchMarkers(divergence)
-        .thenCompose(
-            _ -> sawUnlistedAbort && !sawGap ? isCompactedTopic() : completedFuture(sawGap))
-        .thenCompose(
-            compacted -> compacted ? findOpen.get() : completedFuture(Map.<Long, Long>of()))
+        .thenCompose(_ ->
+            sawGap || !unlistedAborts.isEmpty()
+                ? findOpen.get()
+                : completedFuture(Map.<Long, Long>of()))
         .thenApply(open -> {
           open.forEach((producerId, firstOffset) -> {
-            if (!committed.contains(producerId)) {
+            if (!committed.contains(producerId)
+                && (sawGap || unlistedAborts.contains(producerId))) {
               aborted.put(producerId, firstOffset);
             }
           });
           return aborted;
-        });
-  }
-
-  /// In other topics, an ABORT marker without a transaction only resets a producer's state.
-  private CompletableFuture<Boolean> isCompactedTopic() {
-    var resource =
-        new DescribeConfigsResource()
-            .setResourceType(ConfigResource.Type.TOPIC.id())
-            .setResourceName(source.name(id.topicId()))
-            .setConfigurationKeys(List.of(TopicConfig.CLEANUP_POLICY_CONFIG));
-    return remote
-        .send(new DescribeConfigsRequestData().setResources(List.of(resource)))
-        .thenApply(response -> {
-          var result = ((DescribeConfigsResponseData) response).results().getFirst();
-          Requests.check(result.errorCode(), "describe the source's cleanup policy");
-          return result.configs().getFirst().value().contains(TopicConfig.CLEANUP_POLICY_COMPACT);
         });
   }
 
@@ -113,8 +94,8 @@ final class SourceOutcomes {
       if (markers.hasNext()
           && ControlRecordType.parse(markers.next().key()) == ControlRecordType.COMMIT) {
         committed.add(batch.producerId());
-      } else {
-        sawUnlistedAbort |= !aborted.containsKey(batch.producerId());
+      } else if (!aborted.containsKey(batch.producerId())) {
+        unlistedAborts.add(batch.producerId());
       }
       next = batch.nextOffset();
     }

@@ -271,11 +271,15 @@ public final class LinkStorageScenes {
   }
 
   public static void aCommitIsReportedAfterTheNewPrimaryHasCompactedItsAbortedCopy() {
-    healAfterCompaction("1000");
-    healAfterCompaction("3600000");
+    healAfterCompaction("1000", "compact");
+    healAfterCompaction("3600000", "compact");
   }
 
-  private static void healAfterCompaction(String markerRetentionMs) {
+  public static void aCommitIsReportedAfterTheNewPrimaryHasStoppedCompacting() {
+    healAfterCompaction("3600000", "delete");
+  }
+
+  private static void healAfterCompaction(String markerRetentionMs, String finalPolicy) {
     Map<String, String> settings = new TreeMap<>(COMPACTED);
     settings.put("delete.retention.ms", markerRetentionMs);
     var pair = new LinkPair(1).mirroring(settings);
@@ -293,6 +297,8 @@ public final class LinkStorageScenes {
       pair.write(pair.west, "filler");
       pair.runSeconds(1);
     }
+    assertThat(new SiteAdmin(pair.clusters, pair.west).set("orders", "cleanup.policy", finalPolicy))
+        .isEqualTo(Errors.NONE);
 
     assertThat(pair.heal().records()).isEqualTo(1);
 
