@@ -117,7 +117,7 @@ final class FinalState {
                 .anyMatch(ms -> isExpired(item, Long.parseLong(ms)))
             || operator.values(topic, "retention.bytes").findAny().isPresent();
     return (trimmed && isBeforeStart(item, view))
-        || (mayBeCompacted(topic) && isSuperseded(item, view))
+        || isCompactable(item, view)
         || operator.any(
             affects.and(it ->
                 it.has("type", "unclean")
@@ -142,6 +142,12 @@ final class FinalState {
   private static boolean trims(Options trim, Write.Item item) {
     return trim.integer("partition") == item.partition().partition()
         && (trim.number("offset") == -1 || item.write().offset < trim.number("offset"));
+  }
+
+  /// Replicas compact independently, so a leader may have removed such a record although the
+  /// replica in this view still has it.
+  boolean isCompactable(Write.Item item, ClusterView view) {
+    return mayBeCompacted(item.write().topic()) && isSuperseded(item, view);
   }
 
   boolean mayBeCompacted(String topic) {

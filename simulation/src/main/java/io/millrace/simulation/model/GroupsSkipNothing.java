@@ -72,7 +72,8 @@ final class GroupsSkipNothing {
         .offsets()
         .forEach((value, offset) -> {
           if (places.stream()
-              .anyMatch(view -> end.clients.deliveredTo(group, view.name()).contains(value))) {
+                  .anyMatch(view -> end.clients.deliveredTo(group, view.name()).contains(value))
+              || end.isCompactable(end.clients.item(value), primary)) {
             return;
           }
           List<Attempt> resets =
@@ -153,7 +154,7 @@ final class GroupsSkipNothing {
       }
     }
     end.items(primary, input)
-        .filter(item -> !copied.contains(item.value()))
+        .filter(item -> !copied.contains(item.value()) && !end.isCompactable(item, primary))
         .forEach(item -> fail("did not copy " + item));
   }
 
