@@ -119,7 +119,10 @@ public final class ClusterAccess implements BlockingClient {
           new Poll(partition, offset, response.responses().getFirst().partitions().getFirst());
       Errors.forCode(poll.data().errorCode()).maybeThrow();
       records.addAll(poll.committedRecords());
-      if (poll.next() >= poll.data().lastStableOffset()) {
+      // Compaction may have removed the batches before an open transaction or a mirror's cut.
+      long stable = poll.data().lastStableOffset();
+      boolean inGap = waitMs > 0 && poll.next() == offset && stable < poll.data().highWatermark();
+      if (poll.next() >= stable || inGap) {
         return ClusterView.Contents.of(start, poll.isAtEnd(), records);
       }
       waitMs = poll.next() == offset ? 100 : 0;
