@@ -125,9 +125,13 @@ final class KeptOrReported {
   }
 
   /// A retry can store a saved record again, and healing saves the records that it cannot compare.
+  /// A former primary keeps its tail while it warns of an unsafe side topic.
   private static boolean mayBeInBoth(FinalState end, Write.Item item, ClusterView home) {
     Write write = item.write();
     return !end.operator.followedRunbook()
+        || (isSideTopicChanged(end, item)
+            && !end.operator.isPrimary(home.name())
+            && home.warnsOfLinks())
         || end.operator.replaced(write.topic())
         || end.mayBeCompacted(write.topic())
         || home.log(item.partition()).startOffset() > 0
