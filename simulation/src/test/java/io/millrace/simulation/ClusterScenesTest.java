@@ -9,6 +9,7 @@ import io.millrace.simulation.identity.QuorumRecoveryScenes;
 import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
 import io.millrace.simulation.scene.MetadataBackupScenes;
+import io.millrace.simulation.scene.TierRecoveryScenes;
 import io.millrace.simulation.scene.TrashLimitScenes;
 import io.millrace.simulation.scene.TrashScenes;
 import java.util.stream.Stream;
@@ -22,6 +23,11 @@ class ClusterScenesTest {
   Stream<DynamicTest> coordinators() {
     return SharedLoader.scenes(
         ClockScenes.class, CompletionScenes.class, FullDiskScenes.class, UnreadableScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> tiering() {
+    return SharedLoader.scenes(TierRecoveryScenes.class);
   }
 
   @TestFactory

@@ -12,6 +12,7 @@ import io.millrace.tiering.catalog.PartitionSegments;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TierTraffic;
 import io.millrace.tiering.host.TieringSettings;
+import io.millrace.tiering.lead.LeaderCheck;
 import io.millrace.tiering.lead.Leadership;
 import io.millrace.tiering.lead.Sweeper;
 import io.millrace.tiering.lead.Turns;
@@ -48,6 +49,7 @@ public final class Tiering implements RemoteTrash {
   private static final long TRIM_RECORDS = 10_000;
 
   private final TierHost host;
+  private final LeaderCheck leader;
   private final Supplier<TopicTable> hosted;
   private final Runnable createCatalog;
   private final Catalog catalog;
@@ -71,10 +73,12 @@ public final class Tiering implements RemoteTrash {
   public Tiering(
       TierHost host,
       Peers brokers,
+      LeaderCheck leader,
       Supplier<TopicTable> hosted,
       Runnable createCatalog,
       Predicate<Uuid> inTrash) {
     this.host = host;
+    this.leader = leader;
     this.hosted = hosted;
     this.createCatalog = createCatalog;
     this.catalog = new Catalog(host, brokers, new CatalogNews());
@@ -245,7 +249,7 @@ public final class Tiering implements RemoteTrash {
                   catalog,
                   cache,
                   partition,
-                  reign -> new Leadership(reign, cache, tasks, compactions)));
+                  reign -> new Leadership(reign, cache, tasks, compactions, leader)));
     }
   }
 

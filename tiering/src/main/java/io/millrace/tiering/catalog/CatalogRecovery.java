@@ -1,5 +1,7 @@
 package io.millrace.tiering.catalog;
 
+import static java.util.function.Predicate.not;
+
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.PartitionManifest;
@@ -7,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -61,6 +64,9 @@ public final class CatalogRecovery {
 
   private boolean diverges;
 
+  /// Live copies of local records whose objects the undone history has deleted.
+  private List<RemoteLogSegmentMetadata> deletedCopies = List.of();
+
   public CatalogRecovery(
       TierHost host,
       Catalog catalog,
@@ -103,8 +109,24 @@ public final class CatalogRecovery {
                     "The remote segments of {} do not match its log from offset {} on, as after a restore of all disks. The local records are kept, and those segments stay in the store",
                     partition.topicPartition(),
                     commonEnd);
+                findDeletedCopies(now);
+              } else {
+                findExisting(plan(now.catalog()));
               }
-              findExisting(plan(now.catalog()));
+            }));
+  }
+
+  /// Compaction may have merged live segments into one that is not restored. They must be uploaded
+  /// again before local retention relies on them.
+  private void findDeletedCopies(RecoveryPlan plan) {
+    List<RemoteLogSegmentMetadata> copies = plan.unlistedCopies(log);
+    host.store()
+        .metadata()
+        .existing(
+            copies,
+            step((existing, now) -> {
+              deletedCopies = copies.stream().filter(not(Set.copyOf(existing)::contains)).toList();
+              findExisting(now);
             }));
   }
 
@@ -116,7 +138,7 @@ public final class CatalogRecovery {
   private void findPending(List<RemoteLogSegmentMetadata> existing, RecoveryPlan plan) {
     long start = Math.max(log.logStartOffset(), deletedBelow());
     if (existing.isEmpty() && plan.firstUncovered(start) >= log.localStartOffset()) {
-      finish(plan);
+      write(deletedCopies.stream().map(this::discard).toList(), plan);
       return;
     }
     host.store()
@@ -148,7 +170,9 @@ public final class CatalogRecovery {
       List<RemoteLogSegmentMetadata> copies,
       RecoveryPlan plan) {
     List<Change> changes = new ArrayList<>();
-    plan.outdated(existing, copies, log.logStartOffset())
+    Stream.concat(
+            deletedCopies.stream(), plan.outdated(existing, copies, log.logStartOffset()).stream())
+        .distinct()
         .forEach(each -> changes.add(discard(each)));
     changes.addAll(
         announce(Stream.concat(copies.stream().filter(plan::isLost), existing.stream()).toList()));

@@ -94,6 +94,18 @@ record RecoveryPlan(
         .toList();
   }
 
+  /// The live segments that the manifest lacks, and that serve no offset below the local start.
+  List<RemoteLogSegmentMetadata> unlistedCopies(LocalLog log) {
+    Set<RemoteLogSegmentId> listedIds = idsOf(listed.stream());
+    return catalog.all().stream()
+        .filter(each -> each.isLive() && each.endOffset() > log.localStartOffset())
+        .filter(
+            each -> Math.max(each.startOffset(), log.logStartOffset()) >= log.localStartOffset())
+        .map(RemoteSegment::metadata)
+        .filter(each -> !listedIds.contains(each.remoteLogSegmentId()))
+        .toList();
+  }
+
   /// The listed segments whose offsets were uploaded again.
   List<RemoteLogSegmentMetadata> replacedBy(
       List<RemoteLogSegmentMetadata> continuation, long logStartOffset) {

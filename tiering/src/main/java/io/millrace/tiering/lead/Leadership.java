@@ -51,13 +51,14 @@ public final class Leadership {
 
   /// @param turns shared by the tasks of all partitions
   /// @param compacting shared by their compactions
-  public Leadership(Reign reign, RemoteCache cache, Turns turns, Turns compacting) {
+  public Leadership(
+      Reign reign, RemoteCache cache, Turns turns, Turns compacting, LeaderCheck leader) {
     this.reign = reign;
     this.turns = turns;
 
     this.gaps = new Gaps(reign);
     this.compactions = new Compactions(reign, cache, compacting, this::look);
-    this.manifests = new Manifests(reign, gaps);
+    this.manifests = new Manifests(reign, gaps, leader);
     this.audit = new StoreAudit(reign, gaps, manifests);
     this.store = reign.host().store().metadata();
     slots.add(new Slot("find its remote segments", gaps));

@@ -32,6 +32,7 @@ final class Manifests implements Duty {
 
   private final Reign reign;
   private final Gaps gaps;
+  private final LeaderCheck leader;
   private long writtenNanos;
 
   /// The segments that were already discarded when the stored manifest was decided.
@@ -48,9 +49,10 @@ final class Manifests implements Duty {
       long logStartOffset,
       List<Chain.Link> links) {}
 
-  Manifests(Reign reign, Gaps gaps) {
+  Manifests(Reign reign, Gaps gaps, LeaderCheck leader) {
     this.reign = reign;
     this.gaps = gaps;
+    this.leader = leader;
   }
 
   /// Has the manifest written again.
@@ -103,8 +105,8 @@ final class Manifests implements Duty {
   }
 
   /// After a restore of all disks, the manifests of undone leader epochs would hide this leader's,
-  /// so they are deleted. A deposed leader also finds a later manifest. But either the catalog
-  /// shows its successor, or that has not changed any segment.
+  /// so they are deleted. A deposed leader also finds a later manifest, and must keep it. The
+  /// controller is asked too, because the catalog may have lost the successor's records.
   private void replace(TierView view, Content content, Completion<Done> then) {
     TopicIdPartition id = view.partition().id();
     StoreMetadata store = reign.host().store().metadata();
@@ -143,10 +145,8 @@ final class Manifests implements Duty {
               }
             },
             then);
-    reign
-        .host()
-        .control()
-        .execute(() -> reign.catalog().confirm(reign.partition().id(), confirmed));
+    leader.confirm(
+        reign, reign.then(_ -> reign.catalog().confirm(reign.partition().id(), confirmed), then));
   }
 
   /// A view: Kafka's class takes four times the memory of a segment in the catalog.

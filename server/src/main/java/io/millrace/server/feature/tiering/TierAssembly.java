@@ -12,6 +12,7 @@ import io.millrace.tiering.catalog.CatalogTopic;
 import io.millrace.tiering.host.Scratch;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TieringSettings;
+import io.millrace.tiering.lead.LeaderCheck;
 import io.millrace.tiering.store.SegmentStore;
 import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.open.SegmentStores;
@@ -51,6 +52,7 @@ final class TierAssembly {
         new Tiering(
             TierHost.of(broker.nodeId(), world, store, scratch, () -> settings),
             broker.brokers(),
+            new LeaderCheck(broker.quorum().controllerChannel(), broker.quorum()::brokerEpoch),
             partitions::table,
             new InternalTopicCreator(new RemoteLogMetadataTopic(), broker)::request,
             topicId -> partitions.directories().trash().rules().keepsDeleted(topicId));

@@ -1,0 +1,103 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.TrashCluster.ORDERS;
+import static io.millrace.simulation.scene.TrashCluster.read;
+
+import io.millrace.runtime.virtual.DiskSnapshot;
+import io.millrace.simulation.client.admin.AdminRequests;
+import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.tier.TieredWork;
+import io.millrace.tiering.catalog.Catalog;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+
+/// Catalog recoveries by a leader whose log is older than the manifest.
+public final class TierRecoveryScenes {
+  private static final TopicPartition CATALOG = new TopicPartition(Catalog.TOPIC, 0);
+
+  private TierRecoveryScenes() {}
+
+  public static void aDeposedLeaderKeepsItsSuccessorsManifest() {
+    var c = tiered(Map.of("local.retention.bytes", "1"));
+    SimulatedNode controller = c.site.leader(CATALOG);
+    SimulatedNode deposed = c.site.cluster.addBroker();
+    SimulatedNode successor = c.site.cluster.addBroker();
+    SimulatedNode catalog = c.site.cluster.addBroker();
+    c.clusters.start();
+    c.site.send(AdminRequests.reassign(Catalog.TOPIC, 0, List.of(catalog.id())));
+    c.site.send(AdminRequests.reassign("orders", 0, List.of(deposed.id(), successor.id())));
+    c.clusters.await("the move", () -> c.site.leader(ORDERS) == deposed);
+    writeDistinctKeys(c, "before");
+    c.clusters.world.network().cut(deposed.name(), controller.name());
+    c.clusters.await("an election", () -> c.site.leader(ORDERS) == successor);
+    writeDistinctKeys(c, "after");
+    List<String> records = read(c.site, ORDERS);
+
+    // The deposed leader recovers the catalog first.
+    c.clusters.world.network().cut(successor.name(), catalog.name());
+    loseCatalog(c);
+    c.run(3);
+    c.clusters.heal();
+    c.run(10);
+    c.expect(ORDERS, records);
+    c.clusters.await("all replicas are in sync", c.site.cluster::isWhole);
+  }
+
+  public static void aRestoredLogOutlivesTheCompactionOfItsCopies() {
+    var c = tiered(Map.of("cleanup.policy", "compact", "min.compaction.lag.ms", "3600000"));
+    loseCatalog(c);
+    writeDistinctKeys(c, "before");
+    List<String> records = read(c.site, ORDERS);
+    List<String> copies = c.objects().stream().filter(it -> it.endsWith(".log")).toList();
+    DiskSnapshot snapshot = c.disk().snapshot();
+    writeDistinctKeys(c, "undone");
+    c.admin.set("orders", "min.compaction.lag.ms", "0").maybeThrow();
+    c.clusters.await("compaction", () -> copies.stream().noneMatch(c.objects()::contains));
+
+    SimulatedNode node = c.site.leader(ORDERS);
+    node.powerOff();
+    c.disk().restore(snapshot, Path.of("/"));
+    node.onRollback();
+    c.powerCycle();
+    c.expect(ORDERS, records);
+    writeDistinctKeys(c, "after");
+    records = read(c.site, ORDERS);
+    c.admin.set("orders", "local.retention.bytes", "1").maybeThrow();
+    c.clusters.await(
+        "local retention", () -> c.files("orders-0/00000000000000000000.log").isEmpty());
+    c.expect(ORDERS, records);
+    loseCatalog(c);
+    c.powerCycle();
+    c.expect(ORDERS, records);
+  }
+
+  private static TrashCluster tiered(Map<String, String> settings) {
+    Map<String, String> properties = new TreeMap<>(TieredWork.SETTINGS);
+    properties.put("rlmm.config.remote.log.metadata.topic.num.partitions", "1");
+    properties.put("log.initial.task.delay.ms", "0");
+    properties.put("trash.retention.ms", "0");
+    Map<String, String> all = new TreeMap<>(settings);
+    all.putAll(Map.of("remote.storage.enable", "true", "file.delete.delay.ms", "100"));
+    return new TrashCluster(1, properties, all);
+  }
+
+  private static void loseCatalog(TrashCluster c) {
+    c.admin.deleteRecords(CATALOG, c.site.leaderReplica(CATALOG).highWatermark()).maybeThrow();
+  }
+
+  private static void writeDistinctKeys(TrashCluster c, String prefix) {
+    for (int i = 0; i < 4; i++) {
+      byte[] key = Utils.utf8(prefix + i);
+      var record = new SimpleRecord(c.clusters.world.clock().wallMs(), key, key);
+      c.site.produce(ORDERS, MemoryRecords.withRecords(Compression.NONE, record)).maybeThrow();
+      c.run(2);
+    }
+  }
+}
