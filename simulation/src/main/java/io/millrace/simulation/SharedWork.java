@@ -8,6 +8,7 @@ import io.millrace.runtime.World;
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.audit.Progress;
+import io.millrace.simulation.audit.tier.LatestManifestStays;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.bucket.StoreWeather;
 import io.millrace.simulation.bucket.VirtualObjectStore;
@@ -46,6 +47,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 
 /// The part of a run that uses the shared topics: clients in each cluster, the operator, and the
@@ -62,6 +64,7 @@ final class SharedWork {
   private final List<RestoreProbe> probes = new ArrayList<>();
   private final Operator operator;
   private final List<Application> applications = new ArrayList<>();
+  private final Map<String, Bucket> buckets = new TreeMap<>();
   private final StoreWeather storeFaults;
   private final Map<String, ClusterView> views = new LinkedHashMap<>();
   final Map<String, Integer> wanFaults = new TreeMap<>();
@@ -90,18 +93,25 @@ final class SharedWork {
             machine.entropy().stream("store"),
             clusters.timeline,
             program.has("lost-catalog"));
-    Map<String, Bucket> buckets = new TreeMap<>();
     world.objectStores(node ->
         new VirtualObjectStore(
-            world,
-            node,
-            buckets.computeIfAbsent(
-                node.name().replaceFirst("\\d.*", ""), _ -> new Bucket(_ -> {})),
-            storeFaults));
+            world, node, bucket(node.name().replaceFirst("\\d.*", "")), storeFaults));
     for (Site one : clusters.sites()) {
       clusters.sites().stream()
           .filter(other -> other != one)
           .forEach(other -> clusters.roundTrip(one, other, program.roundTripMs()));
+    }
+  }
+
+  private Bucket bucket(String cluster) {
+    return buckets.computeIfAbsent(cluster, _ -> new Bucket(key -> onObjectLost(cluster, key)));
+  }
+
+  private void onObjectLost(String name, String key) {
+    SimulatedCluster cluster = clusters.site(name).cluster;
+    if (cluster.nodes().stream().allMatch(node -> node.rollbacks() == 0)
+        && cluster.image() instanceof MetadataImage image) {
+      LatestManifestStays.check(bucket(name), key, image);
     }
   }
 

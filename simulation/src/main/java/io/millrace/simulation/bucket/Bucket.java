@@ -31,8 +31,7 @@ public final class Bucket {
   }
 
   public void put(String key, Stored object) {
-    delete(key, object.arrivedNanos);
-    objects.put(key, object);
+    onChange(key, objects.put(key, object), object.arrivedNanos);
   }
 
   @Nullable Stored get(String key) {
@@ -40,10 +39,13 @@ public final class Bucket {
   }
 
   public void delete(String key, long nanos) {
+    onChange(key, objects.remove(key), nanos);
+  }
+
+  private void onChange(String key, @Nullable Stored previous, long nanos) {
     changedNanos = nanos;
-    Stored object = objects.remove(key);
-    if (object != null) {
-      gone.add(new Gone(key, object, nanos));
+    if (previous != null) {
+      gone.add(new Gone(key, previous, nanos));
       onLoss.accept(key);
     }
   }

@@ -169,13 +169,26 @@ public final class Programs {
       settings += " retention.ms=" + (slow ? 600_000 : 15_000);
     }
     if (selects(random, 4, Workload.TIERED) || required.has("tiering")) {
-      settings += " remote.storage.enable=true local.retention.bytes=1";
+      settings += " remote.storage.enable=true " + tierSettings(name, compacted);
     }
     if (selects(random, 5) || required.has("sync")) {
       settings += " flush.messages=1";
     }
     return new Program.SharedTopic(
         name, slow && compacted && required.equals(Effects.NONE) ? 40 : 4, Options.parse(settings));
+  }
+
+  /// Most programs read from the store as early as possible. A recovery of the catalog also depends
+  /// on which records are still local, and on which objects are already merged or deleted.
+  private String tierSettings(String topic, boolean compacted) {
+    if (scenario.hasDefaultTimers() || !NestedFaults.outdateCatalog(scenario.faults())) {
+      return "local.retention.bytes=1";
+    }
+    var random = new Choices(seed, scenario, "tiering " + topic);
+    return "local.retention."
+        + random.of(List.of("bytes=1", "bytes=1000", "bytes=4000", "ms=5000"))
+        + (random.oneIn(4) ? "" : " file.delete.delay.ms=100")
+        + (compacted && random.oneIn(3) ? " min.compaction.lag.ms=3000" : "");
   }
 
   private Stream<Program.Client> clients(Program.SharedTopic topic) {

@@ -208,6 +208,13 @@ final class StepGenerator {
     List<FaultKind> kinds = new ArrayList<>(scenario.possibleFaults());
     if (program.topics().stream().noneMatch(Program.SharedTopic::isTiered)) {
       kinds.remove(FaultKind.LOST_CATALOG);
+    } else if (NestedFaults.outdateCatalog(kinds)) {
+      var random = new Choices(program.seed(), scenario, "nested faults");
+      if (!random.oneIn(3)) {
+        new NestedFaults(this, random, random.of(topology.dataClusters()), scenario.nodes())
+            .generate(kinds, durationMs);
+        return;
+      }
     }
     List<String> candidates = new ArrayList<>(topology.clusters());
     maybeAddLongOutage().ifPresent(candidates::remove);
@@ -258,9 +265,7 @@ final class StepGenerator {
   private void addFault(FaultKind kind, List<String> clusters, List<Integer> targets) {
     Choices random = nextStream();
     int nodes = scenario.nodes();
-    // These affect the whole world, and only the first cluster checks response times.
-    boolean global = kind == FaultKind.LOSS || kind == FaultKind.SILENT_CLIENTS;
-    String cluster = global ? Topology.ORIGIN : random.of(clusters);
+    String cluster = isGlobal(kind) ? Topology.ORIGIN : random.of(clusters);
     OptionalInt isolatedMs = lateInIsolation(cluster, random);
     // An incident may have to wait until the cluster has recovered from other faults.
     int atMs = kind.isIncident() ? time(random) * 2 / 3 : isolatedMs.orElseGet(() -> time(random));
@@ -304,7 +309,12 @@ final class StepGenerator {
     return OptionalInt.of((int) (isolation.atNanos() / MS) + random.between(forMs / 2, forMs));
   }
 
-  private String faultOptions(int forMs, int node, Choices random) {
+  /// These affect the whole world, and only the first cluster checks response times.
+  static boolean isGlobal(FaultKind kind) {
+    return kind == FaultKind.LOSS || kind == FaultKind.SILENT_CLIENTS;
+  }
+
+  String faultOptions(int forMs, int node, Choices random) {
     int nodes = scenario.nodes();
     int other = (node + random.between(0, nodes - 1)) % (nodes + 1) + 1;
     return lasting(forMs)

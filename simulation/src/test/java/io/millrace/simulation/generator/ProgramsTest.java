@@ -28,6 +28,7 @@ class ProgramsTest {
         "faults=all workloads=all",
         "topology=chain faults=all workloads=mixed,operator",
         "nodes=1 seconds=1 clusters=3",
+        "seconds=1 workloads=mixed,tiered faults=restore-cluster,lost-catalog",
         "workloads=background,mixed"
       })
   void aGeneratedProgramIsReadBackUnchanged(String scenario) {
@@ -54,6 +55,19 @@ class ProgramsTest {
             assertThat(program.steps())
                 .map(Step::action)
                 .containsExactly("links/pause", "links/resume"));
+  }
+
+  @Test
+  void tieredClustersOftenGetAFaultBeforeTheirRestoreAndAnotherAfterIt() {
+    assertThat(programs("seconds=20 workloads=mixed,tiered faults=restore-cluster,lost-catalog"))
+        .filteredOn(program -> {
+          Step first = program.steps().getFirst();
+          long endNanos = first.atNanos() + first.options().nanos("for");
+          return first.action().equals("restore-cluster")
+              && program.steps().stream().skip(1).anyMatch(it -> it.atNanos() < endNanos)
+              && program.steps().getLast().atNanos() > endNanos;
+        })
+        .hasSizeGreaterThan(45);
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.lang.classfile.TypeKind;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,26 @@ sealed interface Bug {
       InvokeInstruction call = call(instruction);
       popArguments(code, call);
       push(code, call.typeSymbol().returnType(), result);
+    }
+  }
+
+  /// An asynchronous call is not made, and its last argument, a `Completion`, succeeds at once.
+  record AssumedDone(String name) implements Bug {
+    @Override
+    public boolean isAt(CodeElement instruction) {
+      return call(instruction, name) != null;
+    }
+
+    @Override
+    public void write(CodeBuilder code, CodeElement instruction) {
+      InvokeInstruction call = call(instruction);
+      code.dup()
+          .aconst_null()
+          .invokeinterface(
+              call.typeSymbol().parameterList().getLast(),
+              "onDone",
+              MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_Object));
+      popArguments(code, call);
     }
   }
 

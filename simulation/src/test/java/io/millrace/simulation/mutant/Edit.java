@@ -72,6 +72,10 @@ record Edit(String owner, String method, What what) {
       return with(new Bug.NotCalled(name, result));
     }
 
+    Edit assumesDone(String name) {
+      return with(new Bug.AssumedDone(name));
+    }
+
     Edit ignores(String name, Object result) {
       return with(new Bug.ResultIgnored(name, result));
     }

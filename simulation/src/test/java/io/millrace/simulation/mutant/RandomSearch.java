@@ -50,6 +50,15 @@ record RandomSearch(String bug, String options, List<String> needs) {
           single(
               "a directory move confirms an inferred log start",
               "durability=page-cache faults=restore-files workloads=operator"),
+          single(
+              "tiering lets a deposed leader delete its successor's manifest",
+              "seconds=16 faults=lost-catalog,cut-pair workloads=mixed,tiered"),
+          single(
+              "tiering relies on copies that were deleted after a backup",
+              "nodes=1 seconds=20 faults=restore-cluster workloads=mixed,tiered",
+              COMPACTED,
+              "file.delete.delay.ms",
+              "local.retention.bytes=4000"),
           failover("a former primary drops its tail"),
           failover("a failover aborts per partition", "transactional"),
           failover("a failover keeps outdated group offsets", "copier"),

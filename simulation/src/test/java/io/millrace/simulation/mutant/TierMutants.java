@@ -39,6 +39,19 @@ final class TierMutants {
                 in("tiering.catalog.CatalogRecovery", "plan").misreads("commonEnd", Long.MAX_VALUE))
             .caught(1, Set.of("KeptOrReported")),
         of(
+            "lets a deposed leader delete its successor's manifest",
+            Garden.SCENE + "TierRecoveryScenes.aDeposedLeaderKeepsItsSuccessorsManifest",
+            1,
+            "Scene",
+            in("tiering.lead.Manifests", "confirmLeader").assumesDone("LeaderCheck.confirm")),
+        of(
+            "relies on copies that were deleted after a backup",
+            Garden.SCENE + "TierRecoveryScenes.aRestoredLogOutlivesTheCompactionOfItsCopies",
+            1,
+            "Scene",
+            in("tiering.catalog.CatalogRecovery", "findDeletedCopies")
+                .doesNotStore("deletedCopies")),
+        of(
             "counts twice what is both local and remote",
             CALM,
             1,
